@@ -33,6 +33,15 @@ public sealed class UnstableBrokerTests
     }
 
     [Fact]
+    public void The_time_that_it_needs_to_start_does_not_make_it_stable()
+    {
+        int[] delays = [.. Enumerable.Range(0, 5).Select(_ => SecondsUntilReturn(startup: TimeSpan.FromSeconds(70)))];
+
+        Assert.Equal([0, 0, 0, 0, 0], delays);
+        Assert.Equal(4, SecondsUntilReturn());
+    }
+
+    [Fact]
     public void A_broker_that_has_served_for_a_while_is_stable_again()
     {
         for (int loss = 0; loss < 6; loss++)
@@ -128,9 +137,10 @@ public sealed class UnstableBrokerTests
     }
 
     /// <summary>The process ends, is started again at once, and sends a heartbeat each second.</summary>
-    private int SecondsUntilReturn()
+    private int SecondsUntilReturn(TimeSpan startup = default)
     {
         ProcessEnds();
+        _context.Pass(startup);
         Assert.True(_context.Image.Brokers[new BrokerId(Unstable)].Fenced);
         _epoch = _context.Register(Unstable).Response.BrokerEpoch;
         int seconds = 0;

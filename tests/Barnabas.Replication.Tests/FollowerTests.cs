@@ -136,6 +136,24 @@ public sealed class FollowerTests
             ErrorCode.NotLeaderOrFollower, followed.Follower.Append(answer, former.Epoch, nowMs: 0).Error);
     }
 
+    /// <summary>Two fetchers follow a new replica at first. A leader tells each its offsets once (KIP-227).</summary>
+    [Fact]
+    public void An_answer_whose_records_are_there_already_still_tells_what_is_committed()
+    {
+        Partition followed = WithUncommittedRecord().Followed;
+        ReplicatedAnswer late = new()
+        {
+            FetchOffset = Offset.Zero,
+            HighWatermark = new Offset(1),
+            LogStartOffset = new Offset(1),
+        };
+
+        followed.Follower.Append(late, followed.Leadership.Epoch, nowMs: 0);
+
+        Assert.Equal(new Offset(1), followed.Log.HighWatermark);
+        Assert.Equal(new Offset(1), followed.Log.LogStartOffset);
+    }
+
     /// <summary>The new leader may have the record, too, and count on this copy (KIP-101).</summary>
     [Fact]
     public void A_record_that_is_not_committed_yet_outlives_a_change_of_the_leader()

@@ -238,13 +238,16 @@ public sealed class LogDirectoryTests
         Assert.False(test.Disk.DirectoryExists(PartitionPath));
     }
 
-    [Fact]
-    public void What_a_deletion_could_not_rename_does_not_keep_the_others_and_is_tried_again()
+    /// <summary>On Windows, a directory cannot be renamed while a file in it is open.</summary>
+    [Theory]
+    [InlineData(DiskError.NoSpace)]
+    [InlineData(DiskError.NotPermitted)]
+    public void What_a_deletion_could_not_rename_does_not_keep_the_others_and_is_tried_again(DiskError error)
     {
         var test = new TestLog();
         TopicPartition[] partitions = [.. Enumerable.Range(0, 3).Select(static n => new TopicPartition("orders", n))];
         Array.ForEach(partitions, id => test.Directory.Open(id, TestLog.TopicId, test.Config, TestLog.Now));
-        test.Simulated.FailNext(SimulatedDiskCall.Names, DiskError.NoSpace, below: "/data/orders-1");
+        test.Simulated.FailNext(SimulatedDiskCall.Names, error, below: "/data/orders-1");
         test.Directory.Delete(partitions, TestLog.Now);
         Assert.Null(test.Directory.OfflineReason);
         Assert.Equal([false, true, false], partitions.Select(id => test.Disk.DirectoryExists($"/data/{id}")));

@@ -122,6 +122,28 @@ public sealed class ProducerInspectionTests
         Assert.Equal(before, AtomicFile.Read(test.Disk, path));
     }
 
+    /// <summary>A start reads the producers from the log start on, so the transaction then begins there.</summary>
+    [Fact]
+    public void A_transaction_whose_first_records_were_deleted_is_sound()
+    {
+        var test = new TestLog();
+        PartitionLog log = test.Open();
+        Assert.Equal(ErrorCode.None, log.AppendTransactional(Batch(0)).Error);
+        Assert.Equal(ErrorCode.None, log.AppendTransactional(Batch(1)).Error);
+        lock (log.Gate)
+        {
+            Assert.Equal(ErrorCode.None, log.AdvanceLogStartOffset(new Offset(1)));
+        }
+
+        test.Directory.CheckpointLogStartOffsets();
+        test = test.Restart();
+        Assert.Equal(
+            ErrorCode.None, test.Open().AppendTransactional(TestLog.Marker(7, isAbort: true)).Error);
+        Assert.True(test.Directory.Close(1));
+
+        Assert.Empty(Assert.Single(new LogDirectoryInspection(test.Disk, TestLog.Root).Run()).Findings);
+    }
+
     /// <summary>
     /// Segments 0, 15 and 30, of which the first two are compacted. Nothing is left of the first transaction of
     /// producer 7, from 10 to its marker at 15. The second one, from 31 to 34, was aborted.

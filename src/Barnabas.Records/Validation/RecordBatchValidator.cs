@@ -110,7 +110,9 @@ public sealed class RecordBatchValidator(CompressionCodecs codecs, RecordScratch
         {
             DecompressionLimit affordable = isShort ? new DecompressionLimit(budget.BytesLeft, 0) : limit;
             fault = scratch.Examine(batch, codecs, affordable, ref findings);
-            budget.Spend(scratch.ExaminedBytes);
+
+            // How far a corrupt batch was expanded is not known.
+            budget.Spend(fault == RecordFault.BadCompression ? budget.BytesLeft : scratch.ExaminedBytes);
         }
 
         if (fault == RecordFault.LimitExceeded && isShort)

@@ -14,8 +14,8 @@ public sealed class FollowerReplica
     internal FollowerReplica(Replica replica) => _replica = replica;
 
     /// <summary>
-    /// Appends records from the leader, and updates the high watermark and log start offset. Also fails if the log has
-    /// changed since the request.
+    /// Appends records from the leader, and updates the high watermark and log start offset. The records are refused if
+    /// the log has changed since the request.
     /// </summary>
     public AppendResult Append(in ReplicatedAnswer answer, LeaderEpoch epoch, long nowMs)
     {
@@ -23,13 +23,18 @@ public sealed class FollowerReplica
         using (_replica.Enter())
         {
             PartitionLog log = _replica.Log;
-            if (!Follows(epoch) || log.LogEndOffset != answer.FetchOffset)
+            if (!Follows(epoch) || log.LogEndOffset < answer.FetchOffset)
             {
                 return AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null);
             }
 
-            result = log.AppendWithOffsets(answer.Records, epoch, nowMs);
-            if (result.Error != ErrorCode.None)
+            // If another fetcher has appended these records, the offsets are still needed: the leader does not repeat
+            // them in this session.
+            bool isLate = log.LogEndOffset > answer.FetchOffset;
+            result = isLate
+                ? AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null)
+                : log.AppendWithOffsets(answer.Records, epoch, nowMs);
+            if (result.Error != ErrorCode.None && !isLate)
             {
                 return result;
             }

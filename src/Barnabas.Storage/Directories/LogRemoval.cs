@@ -141,8 +141,7 @@ internal sealed class LogRemoval(
         var renamed = new List<Removal>(removals.Count);
         foreach (Removal removal in removals)
         {
-            if (removal.IsRenamed || Try(() =>
-                services.Disk.Rename($"{path}/{removal.Name}", $"{path}/{removal.DeletedName}")))
+            if (removal.IsRenamed || TryRename(removal))
             {
                 renamed.Add(removal with { IsRenamed = true });
             }
@@ -171,6 +170,20 @@ internal sealed class LogRemoval(
         {
             _postponed.AddRange(removals);
             _hasPostponed = true;
+        }
+    }
+
+    /// <summary>False if it may succeed later.</summary>
+    private bool TryRename(Removal removal)
+    {
+        try
+        {
+            return Try(() => services.Disk.Rename($"{path}/{removal.Name}", $"{path}/{removal.DeletedName}"));
+        }
+        catch (DiskException failure) when (failure.Error == DiskError.NotPermitted)
+        {
+            // On Windows, a directory cannot be renamed while a file in it is open, such as one that is being flushed.
+            return false;
         }
     }
 

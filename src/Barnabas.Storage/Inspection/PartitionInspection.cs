@@ -40,7 +40,8 @@ internal sealed class PartitionInspection(
         long bytes = 0;
         bool isCut = false;
         var epochs = new EpochInspection(first);
-        var producers = new ProducerInspection(disk, files, Offset.Max(first, CleanedTo), kept, _findings);
+        Offset start = Offset.Max(first, logStart);
+        var producers = new ProducerInspection(disk, files, start, CleanedTo, kept, _findings);
         foreach (Offset segment in files.Segments)
         {
             isCut |= segment > end && segment > kept && !_isCompacted;
@@ -78,7 +79,6 @@ internal sealed class PartitionInspection(
         producers.Finish(end);
         CheckNames();
         CheckEpochs(epochs, Offset.Min(end, kept));
-        Offset start = Offset.Max(first, logStart);
         return new PartitionReport(partition, files.Directory, files.Segments.Count, total, start, end, _findings);
     }
 

@@ -7,15 +7,19 @@ namespace Barnabas.Storage;
 /// Replays the batches of a partition, and compares the producer snapshots and the indexes of aborted transactions with
 /// the result. Changes nothing.
 /// </summary>
-/// <param name="start">The first offset that may be there; the log may be compacted up to here.</param>
+/// <param name="start">Where the log begins. Batches before it are ignored, as at a start of the node.</param>
+/// <param name="cleanedTo">The log may be compacted up to here.</param>
 /// <param name="judgedBelow">The next start examines later batches and makes the files anew.</param>
 internal sealed class ProducerInspection(
     IDisk disk,
     InspectedFiles files,
     Offset start,
+    Offset cleanedTo,
     Offset judgedBelow,
     List<Finding> findings)
 {
+    private readonly Offset _start = start;
+
     // What the batches say alone. A snapshot must not change it: a transaction that it calls open may have ended with
     // a marker that compaction has removed since.
     private readonly ProducerState _state = new();
@@ -29,7 +33,7 @@ internal sealed class ProducerInspection(
 
     // The end of the last batch with a gap in it or before it. What the files say about earlier batches is not
     // compared, because compaction, retention or a loss may have removed some.
-    private Offset _judgedFrom = start;
+    private Offset _judgedFrom = Offset.Max(start, cleanedTo);
     private Offset _end = start;
     private bool _isIncomplete;
 
@@ -40,6 +44,11 @@ internal sealed class ProducerInspection(
     /// <summary>Adds the next batch of the log, which must be whole.</summary>
     public void Apply(RecordBatch batch)
     {
+        if (batch.NextOffset <= _start)
+        {
+            return;
+        }
+
         if (batch.BaseOffset > _end || LacksRecords(batch))
         {
             _judgedFrom = Offset.Max(_judgedFrom, batch.NextOffset);

@@ -53,6 +53,20 @@ public class ExpansionBudgetTests : ValidatorTestBase
         Assert.False(_budget.TakeRefusal());
     }
 
+    /// <summary>The last bytes are wrong, so the codec finds out only after it has expanded all others.</summary>
+    [Theory]
+    [MemberData(nameof(Types))]
+    public void A_corrupt_batch_spends_all_of_it(CompressionType type)
+    {
+        byte[] batch = Of(type, new TestRecord("k", new string('v', ValueBytes), Now));
+        batch.AsSpan(^4..).Fill(0xEE);
+        new MutableRecordBatch(batch).RenewCrc();
+        _budget.Begin(10 * ValueBytes);
+        Assert.NotEqual(ErrorCode.None, Check(batch, _budget));
+        Assert.False(_budget.TakeRefusal());
+        Assert.InRange(_budget.BytesLeft, 0, 9 * ValueBytes);
+    }
+
     private ErrorCode Check(byte[] batch, ExpansionBudget? budget, AppendRules? rules = null) => _validator.Validate(
         batch,
         rules ?? new AppendRules(),

@@ -29,6 +29,7 @@ internal static class BrokerChanges
     /// </summary>
     public static void AddUnfencing(ControllerStep step, BrokerRegistration broker)
     {
+        step.Sessions.Losses.AddReturn(broker.Id, step.Now);
         step.Add(
             new BrokerRegistrationChangeRecord { BrokerId = broker.Id.Value, BrokerEpoch = broker.Epoch, Fenced = -1 },
             0);

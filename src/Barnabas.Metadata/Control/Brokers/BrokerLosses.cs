@@ -21,6 +21,7 @@ internal sealed class BrokerLosses
     /// <summary>How often it is checked whether a partition needs a broker that waits: that may look at all.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
+    // ReturnsAt: when the broker may return, or when it did.
     private readonly Dictionary<BrokerId, (int Count, MonotonicTime ReturnsAt)> _losses = [];
     private readonly Dictionary<BrokerId, (int Count, MonotonicTime ReturnsAt)> _undecided = [];
     private readonly Dictionary<BrokerId, MonotonicTime> _nextLooks = [];
@@ -32,7 +33,7 @@ internal sealed class BrokerLosses
         _nextLooks.Clear();
     }
 
-    /// <summary>The records that fence the brokers are in the log.</summary>
+    /// <summary>The records that fence or unfence the brokers are in the log.</summary>
     public void OnAppended()
     {
         foreach ((BrokerId broker, var loss) in _undecided)
@@ -58,6 +59,15 @@ internal sealed class BrokerLosses
         TimeSpan delay = DelayAfter(count);
         _undecided[broker] = (count, now + delay);
         return delay;
+    }
+
+    /// <summary>The broker serves again, which counts after <see cref="OnAppended"/>.</summary>
+    public void AddReturn(BrokerId broker, MonotonicTime now)
+    {
+        if (_losses.TryGetValue(broker, out (int Count, MonotonicTime ReturnsAt) losses))
+        {
+            _undecided[broker] = losses with { ReturnsAt = now };
+        }
     }
 
     public bool IsHeldBack(BrokerId broker, MonotonicTime now) =>
