@@ -35,6 +35,10 @@ internal sealed class ClusterClient
     /// <summary>Any broker, for requests that every broker can answer.</summary>
     public SimulatedClient Any => _brokers.Values.ElementAt(_random.Next(_brokers.Count));
 
+    public SimulatedClient Broker(BrokerId id) => _brokers[id.Value];
+
+    public int IdOf(SimulatedClient broker) => _brokers.First(one => one.Value == broker).Key;
+
     /// <summary>Returns the leader of a partition, or null after a metadata refresh was started.</summary>
     public SimulatedClient? Leader(string topic, int partition) => Leader(topic, partition, out _);
 

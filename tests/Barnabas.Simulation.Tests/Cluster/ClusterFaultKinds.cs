@@ -17,5 +17,8 @@ public enum ClusterFaultKinds
     Elections = 512,
     TopicChanges = 1024,
     VoterChanges = 2048,
-    All = 4095,
+    Crashes = 4096,
+    ConfigChanges = 8192,
+    FeatureChanges = 16384,
+    All = 32767,
 }

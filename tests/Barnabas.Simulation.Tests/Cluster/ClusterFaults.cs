@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>Causes faults of the nodes, with one method for each kind.</summary>
@@ -11,9 +13,13 @@ internal sealed class ClusterFaults(
 {
     private const long UsualCapacity = 1L << 30;
 
+    /// <summary>A node that starts makes about this many calls to its disk.</summary>
+    private const int CallsMax = 200;
+
     private readonly SimulatedRandom _random = world.Random.Split();
     private readonly HashSet<SimulatedBroker> _withDroppedPages = [];
     private bool _hasLostData;
+    private SimulatedBroker? _crashing;
 
     /// <summary>How often each kind has occurred.</summary>
     public SortedDictionary<ClusterFaultKinds, int> Done { get; } = [];
@@ -36,9 +42,21 @@ internal sealed class ClusterFaults(
         }
     }
 
+    /// <summary>Runs the cluster for some time. A node that ends within a call to its disk is down then.</summary>
+    public void RunFor(TimeSpan time)
+    {
+        MonotonicTime end = world.Now + time;
+        while (world.Now < end)
+        {
+            Survive(() => world.RunFor(end - world.Now));
+        }
+    }
+
     /// <summary>Starts the nodes that are down, reconnects those that are disconnected, and frees disk space.</summary>
     public void Heal()
     {
+        _crashing?.Node.Disk.CrashAfter(null);
+        _crashing = null;
         world.Links.HealAll();
         foreach (SimulatedBroker node in cluster.Nodes)
         {
@@ -66,6 +84,7 @@ internal sealed class ClusterFaults(
         ClusterFaultKinds.FullDisks => FillDisk(victim),
         ClusterFaultKinds.FailingDisks => FailDirectory(victim),
         ClusterFaultKinds.Restarts => Restart(victim),
+        ClusterFaultKinds.Crashes => Crash(victim),
         _ => clusterOperator.Change(kind),
     };
 
@@ -147,9 +166,44 @@ internal sealed class ClusterFaults(
             return false;
         }
 
-        victim.Close(TimeSpan.FromSeconds(30));
+        Survive(() => victim.Close(TimeSpan.FromSeconds(30)));
+        victim.Stop(SimulatedEnd.Kill);
         victim.Start();
         return true;
+    }
+
+    /// <summary>The node will end between two operations of its disk or within one, perhaps while it starts.</summary>
+    private bool Crash(SimulatedBroker victim)
+    {
+        if (_crashing is not null)
+        {
+            return false;
+        }
+
+        _crashing = victim;
+        if (_random.OneIn(2))
+        {
+            victim.Node.Disk.CrashAfter(_random.Next(CallsMax));
+            return true;
+        }
+
+        victim.Stop(SimulatedEnd.Kill);
+        Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax))));
+        return true;
+    }
+
+    private void Survive(Action part)
+    {
+        try
+        {
+            part();
+        }
+        catch (SimulatedCrashException)
+        {
+            bool losesPower = plan.Kinds.HasFlag(ClusterFaultKinds.PowerLosses) && _random.OneIn(2) && MayLoseData();
+            _crashing!.Stop(losesPower ? SimulatedEnd.PowerLoss : SimulatedEnd.Kill);
+            _crashing = null;
+        }
     }
 
     private bool MayLoseData()

@@ -9,7 +9,12 @@ namespace Barnabas.Simulation.Tests;
 /// cluster at the end.
 /// </summary>
 internal sealed class ClusterOperator(
-    IReactor reactor, SimulatedCluster cluster, ClusterClient client, ClusterPlan plan, SimulatedRandom random)
+    IReactor reactor,
+    SimulatedCluster cluster,
+    ClusterClient client,
+    ClusterSettings settings,
+    ClusterPlan plan,
+    SimulatedRandom random)
 {
     private const int TimeoutMs = 10_000;
 
@@ -61,6 +66,8 @@ internal sealed class ClusterOperator(
         ClusterFaultKinds.Elections => ElectPreferred(),
         ClusterFaultKinds.TopicChanges => ChangeTopics(),
         ClusterFaultKinds.VoterChanges => ChangeVoters(),
+        ClusterFaultKinds.ConfigChanges => InTurn(settings.ChangeConfigs),
+        ClusterFaultKinds.FeatureChanges => InTurn(settings.ChangeFeature),
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -152,6 +159,12 @@ internal sealed class ClusterOperator(
             })],
         };
         Send<AddRaftVoterResponse>(join, 0);
+        return true;
+    }
+
+    private bool InTurn(Action action)
+    {
+        reactor.Post(new Turn(action));
         return true;
     }
 

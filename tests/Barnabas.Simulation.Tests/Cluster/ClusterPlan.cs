@@ -25,6 +25,9 @@ internal sealed record ClusterPlan
     /// </summary>
     public required bool FlushesFirst { get; init; }
 
+    /// <summary>Records are deleted while others are written, replicated and read.</summary>
+    public required bool DeletesRecords { get; init; }
+
     /// <summary>Clients that read, write and commit in transactions.</summary>
     public required int Copiers { get; init; }
 
@@ -36,10 +39,19 @@ internal sealed record ClusterPlan
     /// <summary>Members of a consumer group (KIP-848).</summary>
     public required int Members { get; init; }
 
+    /// <summary>Members of a classic group.</summary>
+    public required int ClassicMembers { get; init; }
+
     /// <summary>
     /// The <c>delete.retention.ms</c> of the compacted topic in which a client keeps a table; null without this client.
     /// </summary>
     public required int? TableRetentionMs { get; init; }
+
+    /// <summary>The records of this topic are also deleted after some time.</summary>
+    public required bool TableExpires { get; init; }
+
+    /// <summary>The release whose features the cluster begins with; null for the newest.</summary>
+    public required string? Release { get; init; }
 
     public required int Faults { get; init; }
 
@@ -63,6 +75,8 @@ internal sealed record ClusterPlan
             _ => (3, 0, 0),
         };
         bool hasThreeReplicas = combined + brokers >= 3;
+        bool flushesFirst = !hasThreeReplicas || random.OneIn(4);
+        bool hasTable = !random.OneIn(3);
         return new ClusterPlan
         {
             Combined = combined,
@@ -70,17 +84,19 @@ internal sealed record ClusterPlan
             Brokers = brokers,
             HasDynamicVoters = combined + controllers >= 3 && random.OneIn(3),
             Directories = random.OneIn(3) ? 2 : 1,
-            FlushesFirst = !hasThreeReplicas || random.OneIn(4),
+            FlushesFirst = flushesFirst,
+            DeletesRecords = random.OneIn(2),
             Copiers = random.Next(3),
             HasRivals = random.OneIn(3),
             Groups = random.Next(3),
             Members = random.Next(4),
-            TableRetentionMs = random.Next(3) switch
-            {
-                0 => TableKeeper.ShortRetentionMs,
-                1 => TableKeeper.LongRetentionMs,
-                _ => null,
-            },
+            ClassicMembers = random.Next(4),
+            TableRetentionMs = !hasTable ? null
+                : random.OneIn(2) ? TableKeeper.ShortRetentionMs
+                : TableKeeper.LongRetentionMs,
+            TableExpires = hasTable && random.OneIn(2),
+            // Has no eligible leader replicas: see ClusterSettings.
+            Release = flushesFirst && random.OneIn(3) ? "4.0" : null,
             Faults = (int)random.Between(4, 12),
             Kinds = (ClusterFaultKinds)random.Next((int)ClusterFaultKinds.All + 1),
         };
@@ -88,8 +104,10 @@ internal sealed record ClusterPlan
 
     public override string ToString() =>
         $"{Combined}+{Controllers}+{Brokers} nodes{(HasDynamicVoters ? " with dynamic voters" : "")}, "
-        + $"{Directories} directories{(FlushesFirst ? ", flushes first" : "")}, {Copiers} copiers"
-        + $"{(HasRivals ? " with rivals" : "")}, {Groups} groups, {Members} members, "
-        + $"{(TableRetentionMs is { } kept ? $"a table that keeps deletions for {kept} ms, " : "")}"
+        + $"{Directories} directories{(FlushesFirst ? ", flushes first" : "")}"
+        + $"{(DeletesRecords ? ", deletes records" : "")}, {Copiers} copiers"
+        + $"{(HasRivals ? " with rivals" : "")}, {Groups} groups, {Members}+{ClassicMembers} members, "
+        + $"{(TableRetentionMs is { } kept ? $"a table that keeps deletions for {kept} ms" : "no table")}"
+        + $"{(TableExpires ? " and expires" : "")}, {(Release is null ? "" : $"release {Release}, ")}"
         + $"{Faults} times {Kinds}";
 }

@@ -9,7 +9,13 @@ namespace Barnabas.Simulation.Tests;
 /// acknowledged. At the end the partition must contain every value once and in order.
 /// </summary>
 internal sealed class ClusterProducer(
-    ClusterClient client, string topic, int partition, TimeProvider time, SimulatedRandom random, Findings findings)
+    ClusterClient client,
+    string topic,
+    int partition,
+    InSyncWatch inSync,
+    TimeProvider time,
+    SimulatedRandom random,
+    Findings findings)
 {
     private const short Version = 12;
     private const int RecordsMax = 3;
@@ -22,6 +28,10 @@ internal sealed class ClusterProducer(
 
     /// <summary>Offset and value, in the order in which they were acknowledged.</summary>
     public List<(long Offset, long Value)> Acknowledged { get; } = [];
+
+    public string Topic => topic;
+
+    public int Partition => partition;
 
     public string Name { get; } = $"{topic}-{partition}";
 
@@ -73,14 +83,16 @@ internal sealed class ClusterProducer(
             TimeoutMs = 2000,
             TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = records }] }],
         };
-        client.Ask<ProduceResponse>(leader, request, Version, Take);
+        MonotonicTime sentAt = inSync.Now;
+        client.Ask<ProduceResponse>(leader, request, Version, answer => Take(answer, sentAt));
     }
 
-    private void Take(ProduceResponse? answer)
+    private void Take(ProduceResponse? answer, MonotonicTime sentAt)
     {
         ProduceResponse.PartitionProduceResponse? result = answer?.Responses[0].PartitionResponses[0];
         if (result is { ErrorCode: 0 })
         {
+            inSync.OnAcknowledged(result.BaseOffset, sentAt);
             long last = Acknowledged.Count == 0 ? -1 : Acknowledged[^1].Offset;
             findings.Require(
                 result.BaseOffset > last, $"{Name}: {result.BaseOffset} was acknowledged after {last} (I-29)");

@@ -67,7 +67,7 @@ internal sealed class ClusterSimulation
         _users.Begin();
         for (int i = 0; i < Plan.Faults; i++)
         {
-            _world.RunFor(_world.Random.Between(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(4)));
+            _faults.RunFor(_world.Random.Between(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(4)));
             _faults.Strike();
         }
 
@@ -90,6 +90,6 @@ internal sealed class ClusterSimulation
         // The followers' next fetch, for the last markers.
         _world.RunFor(TimeSpan.FromSeconds(2));
         _cluster.Nodes.ForEach(static node => node.Stop(SimulatedEnd.Kill));
-        ReplicaComparison.Run(_cluster, _cluster.Nodes[0].Image, Findings);
+        ReplicaComparison.Run(_cluster, _cluster.Nodes[0].Image, _users.DeletedUpTo, Findings);
     }
 }

@@ -19,7 +19,10 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
         static plan => plan with
         {
             FlushesFirst = true,
-            Kinds = ClusterFaultKinds.PowerLosses | ClusterFaultKinds.Kills | ClusterFaultKinds.SlowDisks,
+            Kinds = ClusterFaultKinds.PowerLosses
+                | ClusterFaultKinds.Kills
+                | ClusterFaultKinds.Crashes
+                | ClusterFaultKinds.SlowDisks,
             Copiers = 1,
             Groups = 1,
         },

@@ -9,17 +9,21 @@ internal sealed class ClusterUsers
     /// <summary>Compaction overtakes a reader with such pauses.</summary>
     private const int SlowReaderPauseMs = 5000;
 
+    /// <summary>A member that joins waits this long for the others, and no response takes longer than that.</summary>
+    private static readonly TimeSpan ClassicSession = TimeSpan.FromSeconds(3);
+
     private readonly SimulatedWorld _world;
     private readonly SimulatedCluster _cluster;
     private readonly ClusterPlan _plan;
     private readonly Findings _findings;
     private readonly NodeSeams _machine;
-    private readonly List<ClusterProducer> _producers = [];
-    private readonly List<PartitionReader> _readers = [];
+    private readonly List<ProducedPartition> _partitions = [];
     private readonly List<PartitionReader> _copies = [];
     private readonly List<TransactionalCopier> _copiers = [];
     private readonly List<OffsetKeeper> _keepers = [];
-    private readonly List<ConsumerGroupMember> _members = [];
+    private readonly List<IGroupMember> _members = [];
+    private readonly List<IGroupMember> _classicMembers = [];
+    private readonly ClusterSettings _settings;
     private readonly TableKeeper? _table;
     private readonly PartitionReader? _slowReader;
 
@@ -33,9 +37,8 @@ internal sealed class ClusterUsers
         (string topic, int partitions) = ClusterSimulation.Topics[0];
         for (int i = 0; i < partitions; i++)
         {
-            _producers.Add(new ClusterProducer(
-                NewClient($"producer-{i}"), topic, i, _machine.Time, world.Random.Split(), findings));
-            _readers.Add(new PartitionReader(NewClient($"reader-{i}"), topic, i, findings));
+            _partitions.Add(new ProducedPartition(
+                world, cluster, plan, i, NewClient, _machine.Time, findings));
         }
 
         for (int i = 0; i < TransactionalCopier.TargetPartitions && plan.Copiers > 0; i++)
@@ -47,7 +50,12 @@ internal sealed class ClusterUsers
         {
             int number = i % plan.Copiers;
             _copiers.Add(new TransactionalCopier(
-                NewClient($"copier-{i}"), _readers[number], number, _machine.Time, world.Random.Split(), findings));
+                NewClient($"copier-{i}"),
+                _partitions[number].Reader,
+                number,
+                _machine.Time,
+                world.Random.Split(),
+                findings));
         }
 
         for (int i = 0; i < plan.Groups; i++)
@@ -58,21 +66,29 @@ internal sealed class ClusterUsers
 
         if (plan.TableRetentionMs is not null)
         {
-            _table = new TableKeeper(NewClient("table-keeper"), _machine.Time, world.Random.Split(), findings);
-            _slowReader = new PartitionReader(
-                NewClient("table-reader"), TableKeeper.Topic, 0, findings, SlowReaderPauseMs);
+            _table = new TableKeeper(
+                NewClient("table-keeper"), plan.TableExpires, _machine.Time, world.Random.Split(), findings);
+            _slowReader = NewTableReader("table-reader", SlowReaderPauseMs);
         }
 
-        PartitionOwners owners = new("consumers", world, cluster, findings);
+        _settings = new ClusterSettings(NewClient("settings"), cluster, plan, world.Random.Split());
+        PartitionOwners owners = new("consumers", SimulatedCluster.ConsumerSession, world, cluster, findings);
         for (int i = 0; i < plan.Members; i++)
         {
             _members.Add(new ConsumerGroupMember(
                 NewClient($"member-{i}"), owners, topic, world.Random.Split(), findings));
         }
+
+        PartitionOwners classic = new("classic", ClassicSession, world, cluster, findings);
+        for (int i = 0; i < plan.ClassicMembers; i++)
+        {
+            _classicMembers.Add(new ClassicGroupMember(
+                NewClient($"classic-{i}"), classic, topic, partitions, world.Random.Split(), findings));
+        }
     }
 
     /// <summary>The number of acknowledged records.</summary>
-    public int Acknowledged => _producers.Sum(static producer => producer.Acknowledged.Count);
+    public int Acknowledged => _partitions.Sum(static one => one.Producer.Acknowledged.Count);
 
     public int Transactions => _copiers.Sum(static copier => copier.Committed);
 
@@ -80,7 +96,11 @@ internal sealed class ClusterUsers
     public long Commits => _keepers.Sum(static keeper => keeper.Acknowledged);
 
     public ClusterOperator NewOperator() =>
-        new(_machine.Network.Reactors[0], _cluster, NewClient("operator"), _plan, _world.Random.Split());
+        new(_machine.Network.Reactors[0], _cluster, NewClient("operator"), _settings, _plan, _world.Random.Split());
+
+    /// <summary>Records from here on must be in every replica.</summary>
+    public long DeletedUpTo(string topic, int partition) =>
+        topic == ClusterSimulation.Topics[0].Name ? _partitions[partition].DeletedUpTo : 0;
 
     public bool CreateTopics(ClusterOperator clusterOperator)
     {
@@ -96,7 +116,8 @@ internal sealed class ClusterUsers
             clusterOperator.Create(
                 [(TableKeeper.Topic, 1)],
                 () => done = true,
-                ("cleanup.policy", "compact"),
+                ("cleanup.policy", _plan.TableExpires ? "compact,delete" : "compact"),
+                ("retention.ms", $"{TableKeeper.ExpiresAfterMs}"),
                 ("delete.retention.ms", retentionMs.ToString(CultureInfo.InvariantCulture)),
                 // Only segments that are complete are compacted.
                 ("segment.ms", "500"),
@@ -107,12 +128,12 @@ internal sealed class ClusterUsers
 
     public void Begin() => InTurn(() =>
     {
-        _producers.ForEach(static producer => producer.Begin());
-        _readers.ForEach(static reader => reader.Read());
+        _partitions.ForEach(static partition => partition.Begin());
         _copies.ForEach(static reader => reader.Read());
         _copiers.ForEach(static copier => copier.Begin());
         _keepers.ForEach(static keeper => keeper.Work());
         _members.ForEach(static member => member.Work());
+        _classicMembers.ForEach(static member => member.Work());
         _table?.Begin();
         _slowReader?.Read();
     });
@@ -126,16 +147,30 @@ internal sealed class ClusterUsers
             return false;
         }
 
-        _producers.ForEach(static producer => producer.IsStopped = true);
+        _partitions.ForEach(static partition => partition.Stop());
         _keepers.ForEach(static keeper => keeper.IsStopped = true);
         _members.ForEach(static member => member.IsStopped = true);
-        return _cluster.Settle(() => _producers.TrueForAll(static producer => producer.IsDone), "take the last records")
-            && _cluster.Settle(() => _readers.TrueForAll(HasAll), "let everything be read")
+        _classicMembers.ForEach(static member => member.IsStopped = true);
+        InTurn(_settings.Insist);
+        return _cluster.Settle(
+                () => _partitions.TrueForAll(static one => one.Producer.IsDone), "take the last records")
+            && _cluster.Settle(AreAllRead, "let everything be read")
             && _cluster.Settle(AreCopiersDone, "finish the last transactions")
             && ReadCopies()
             && _cluster.Settle(() => _keepers.TrueForAll(static keeper => keeper.AnswersAtEnd > 1), "tell offsets")
-            && _cluster.Settle(IsGroupBalanced, "assign every partition to one member (I-39)")
-            && (_table is null || CheckTable(_table, _slowReader!));
+            && _cluster.Settle(() => IsBalanced(_members), "assign every partition to one member (I-39)")
+            && _cluster.Settle(() => IsBalanced(_classicMembers), "complete the last generation (I-38)")
+            && _cluster.Settle(() => _settings.AreKnown, "apply the last settings")
+            && (_table is null || CheckTable(_table, _slowReader!))
+            && ReadReplicas();
+    }
+
+    private bool ReadReplicas()
+    {
+        List<PartitionReader> readers = [.. _partitions.SelectMany(static partition => partition.AddReaders())];
+        InTurn(() => readers.ForEach(static reader => reader.Read()));
+        return _cluster.Settle(AreAllRead, "let everything be read from each replica")
+            || _findings.Require(false, string.Join("; ", _partitions));
     }
 
     /// <summary>Reads the whole table.</summary>
@@ -147,7 +182,7 @@ internal sealed class ClusterUsers
             return false;
         }
 
-        PartitionReader reader = new(NewClient("last-table-reader"), TableKeeper.Topic, 0, _findings);
+        PartitionReader reader = NewTableReader("last-table-reader", 20);
         InTurn(reader.Read);
         int answers = slowReader.Answers + 1;
         if (!_cluster.Settle(() => reader.IsAtEnd, "let the table be read")
@@ -158,49 +193,46 @@ internal sealed class ClusterUsers
 
         table.Check(reader);
         // With a short retention, the slow reader may have missed deletions.
-        if (_plan.TableRetentionMs == TableKeeper.LongRetentionMs)
+        if (_plan is { TableRetentionMs: TableKeeper.LongRetentionMs, TableExpires: false })
         {
             table.Check(slowReader);
         }
 
-        return true;
+        return !_plan.TableExpires || _cluster.Settle(
+            () => slowReader.LogStart == slowReader.HighWatermark, "delete the records of the table when they expire");
+    }
+
+    private PartitionReader NewTableReader(string name, int pauseMsMax)
+    {
+        DeletedRecords? expired = null;
+        if (_plan.TableExpires)
+        {
+            expired = new DeletedRecords(_cluster, _plan, TableKeeper.Topic, 0);
+            // The keeper knows when each record may expire.
+            expired.Request(long.MaxValue);
+        }
+
+        return new PartitionReader(NewClient(name), TableKeeper.Topic, 0, _findings, pauseMsMax, expired);
     }
 
     /// <summary>Compares the records that were read with those that were acknowledged and copied.</summary>
     public void Audit()
     {
-        foreach ((ClusterProducer producer, PartitionReader reader) in _producers.Zip(_readers))
-        {
-            _findings.Require(
-                reader.Seen.SequenceEqual(producer.Acknowledged),
-                $"{producer.Name}: {FirstDifference(producer.Acknowledged, reader.Seen)} (I-07)");
-        }
-
+        _partitions.ForEach(static partition => partition.Audit());
         for (int source = 0; source < _plan.Copiers; source++)
         {
+            PartitionReader reader = _partitions[source].Reader;
             foreach (PartitionReader copies in _copies)
             {
-                long[] written = [.. _readers[source].Seen.Select(static record => record.Value)
+                long[] written = [.. reader.Seen.Select(static record => record.Value)
                     .Where(value => TransactionalCopier.PlaceOf(value) == _copies.IndexOf(copies))];
                 long[] copied = [.. copies.Seen.Select(static record => record.Value)
                     .Where(value => Values.PartitionOf(value) == source)];
                 _findings.Require(
                     copied.SequenceEqual(written),
-                    $"{copies.Name} of {_readers[source].Name}: {FirstDifference(written, copied)} (I-33, I-35, I-37)");
+                    $"{copies.Name} of {reader.Name}: {Values.FirstDifference(written, copied)} (I-33, I-35, I-37)");
             }
         }
-    }
-
-    private static string FirstDifference<T>(IReadOnlyList<T> expected, IReadOnlyList<T> found)
-    {
-        int same = 0;
-        while (same < expected.Count && same < found.Count && Equals(expected[same], found[same]))
-        {
-            same++;
-        }
-
-        return $"{expected.Count} records should be there and {found.Count} are; the first difference is number "
-            + $"{same}, {expected.ElementAtOrDefault(same)} and {found.ElementAtOrDefault(same)}";
     }
 
     private bool ReadCopies()
@@ -212,17 +244,16 @@ internal sealed class ClusterUsers
             "end all transactions (I-32)");
     }
 
-    private bool HasAll(PartitionReader reader) =>
-        reader.IsAtEnd && reader.Seen.Count >= _producers[_readers.IndexOf(reader)].Acknowledged.Count;
+    private bool AreAllRead() => _partitions.TrueForAll(static partition => partition.IsRead);
 
     // One of two rivals may have been fenced permanently by the other, which has completed the work.
     private bool AreCopiersDone() => Enumerable.Range(0, _plan.Copiers).All(number =>
         _copiers.Where((_, index) => index % _plan.Copiers == number).Any(static copier => copier.IsDone));
 
-    private bool IsGroupBalanced() => _members.Count == 0
-        || (_members.TrueForAll(member => member.Epoch > 0 && member.Epoch == _members[0].Epoch)
-            && _members.SelectMany(static member => member.Assigned).Distinct().Count() == _producers.Count
-            && _members.Sum(static member => member.Assigned.Count) == _producers.Count);
+    private bool IsBalanced(List<IGroupMember> members) => members.Count == 0
+        || (members.TrueForAll(member => member.Epoch > 0 && member.Epoch == members[0].Epoch)
+            && members.SelectMany(static member => member.Assigned).Distinct().Count() == _partitions.Count
+            && members.Sum(static member => member.Assigned.Count) == _partitions.Count);
 
     private ClusterClient NewClient(string name) =>
         new(_machine.Network.Reactors[0], _cluster, name, _world.Random.Split(), _findings);

@@ -9,19 +9,19 @@ namespace Barnabas.Simulation.Tests;
 /// </summary>
 internal sealed class ConsumerGroupMember(
     ClusterClient client, PartitionOwners owners, string topic, SimulatedRandom random, Findings findings)
+    : IGroupMember
 {
     private const short HeartbeatVersion = 1;
     private const int RebalanceTimeoutMs = 30_000;
 
-    private readonly string _id = Uuid.Random(random).ToString();
+    private readonly MemberOffsets _offsets = new(client, owners, topic, random);
+    private string _id = Uuid.Random(random).ToString();
     private readonly SortedSet<TopicIdPartition> _assigned = [];
     private MonotonicTime _expiresAt;
     private bool _hasMissedResponse;
 
-    /// <summary>It does not leave the group any more.</summary>
     public bool IsStopped { get; set; }
 
-    /// <summary>0 while it is not a member.</summary>
     public int Epoch { get; private set; }
 
     public IReadOnlyCollection<TopicIdPartition> Assigned => _assigned;
@@ -41,15 +41,8 @@ internal sealed class ConsumerGroupMember(
         }
         else if (Epoch > 0 && _assigned.Count > 0 && random.OneIn(3))
         {
-            TopicIdPartition partition = _assigned.ElementAt(random.Next(_assigned.Count));
-            if (random.OneIn(2))
-            {
-                Commit(coordinator, partition.Partition);
-            }
-            else
-            {
-                FetchOffset(coordinator, partition.Partition);
-            }
+            int partition = _assigned.ElementAt(random.Next(_assigned.Count)).Partition;
+            _offsets.Use(coordinator, _id, Epoch, partition, GoOn);
         }
         else
         {
@@ -82,6 +75,10 @@ internal sealed class ConsumerGroupMember(
             if (leaves)
             {
                 Epoch = 0;
+
+                // The request may still arrive on its old connection, also in Apache Kafka. It would remove this member
+                // after it has joined again.
+                _id = response is null ? Uuid.Random(random).ToString() : _id;
             }
             else if (response is { ErrorCode: 0 })
             {
@@ -95,7 +92,7 @@ internal sealed class ConsumerGroupMember(
     private void Take(ConsumerGroupHeartbeatResponse response, int coordinator, MonotonicTime sentAt)
     {
         Epoch = response.MemberEpoch;
-        _expiresAt = sentAt + PartitionOwners.SessionTimeout;
+        _expiresAt = sentAt + owners.Timeout;
         if (response.Assignment is { } assignment)
         {
             SortedSet<TopicIdPartition> wanted = [.. assignment.TopicPartitions.SelectMany(static one =>
@@ -117,69 +114,6 @@ internal sealed class ConsumerGroupMember(
             _assigned.Remove(partition);
             owners.Release(_id, partition);
         }
-    }
-
-    private void Commit(SimulatedClient coordinator, int partition)
-    {
-        long offset = owners.TakeOffset();
-        OffsetLedger.Commit commit = owners.Offsets.OnCommitting((topic, partition), offset);
-        OffsetCommitRequest request = new()
-        {
-            GroupId = owners.Group,
-            MemberId = _id,
-            GenerationIdOrMemberEpoch = Epoch,
-            Topics =
-            [
-                new()
-                {
-                    Name = topic,
-                    Partitions =
-                    [
-                        new()
-                        {
-                            PartitionIndex = partition,
-                            CommittedOffset = offset,
-                            CommittedMetadata = commit.Metadata,
-                        },
-                    ],
-                },
-            ],
-        };
-        client.Ask<OffsetCommitResponse>(coordinator, request, 9, response =>
-        {
-            ErrorCode? error = (ErrorCode?)response?.Topics[0].Partitions[0].ErrorCode;
-            owners.Offsets.OnAnswered((topic, partition), commit, error);
-            GoOn(error);
-        });
-    }
-
-    private void FetchOffset(SimulatedClient coordinator, int partition)
-    {
-        MonotonicTime askedAt = owners.Now;
-        OffsetFetchRequest request = new()
-        {
-            Groups =
-            [
-                new()
-                {
-                    GroupId = owners.Group,
-                    MemberId = _id,
-                    MemberEpoch = Epoch,
-                    Topics = [new() { Name = topic, PartitionIndexes = [partition] }],
-                },
-            ],
-        };
-        client.Ask<OffsetFetchResponse>(coordinator, request, 9, response =>
-        {
-            OffsetFetchResponse.OffsetFetchResponseGroup? group = response?.Groups[0];
-            if (group is { ErrorCode: 0, Topics: [{ Partitions: [{ ErrorCode: 0 } found] }] }
-                && owners.Offsets.Keys.Contains((topic, partition)))
-            {
-                owners.Offsets.OnFetched((topic, partition), found.CommittedOffset, found.Metadata, askedAt);
-            }
-
-            GoOn((ErrorCode?)group?.ErrorCode);
-        });
     }
 
     private void GoOn(ErrorCode? error)

@@ -1,6 +1,5 @@
 using Barnabas.Coordination;
 using Barnabas.Kernel;
-using Barnabas.Metadata;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -9,13 +8,14 @@ namespace Barnabas.Simulation.Tests;
 /// until its session must have expired; never may two members at the same time (I-39).
 /// </summary>
 internal sealed class PartitionOwners(
-    string group, SimulatedWorld world, SimulatedCluster cluster, Findings findings)
+    string group, TimeSpan timeout, SimulatedWorld world, SimulatedCluster cluster, Findings findings)
 {
-    public static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(6);
-
     private readonly Dictionary<TopicIdPartition, (string Member, MonotonicTime Until)> _owners = [];
 
     public string Group => group;
+
+    /// <summary>The coordinator removes a member that was silent for this time.</summary>
+    public TimeSpan Timeout => timeout;
 
     public OffsetLedger Offsets { get; } = new(group, world, findings);
 
@@ -30,7 +30,7 @@ internal sealed class PartitionOwners(
     public void Confirm(string member, TopicIdPartition partition, int coordinator, MonotonicTime sentAt)
     {
         // A former coordinator that is cut off from the cluster keeps confirming its members, as in Apache Kafka.
-        MonotonicTime until = sentAt + SessionTimeout;
+        MonotonicTime until = sentAt + timeout;
         if (until <= world.Now || coordinator != CurrentCoordinator())
         {
             return;
@@ -54,19 +54,6 @@ internal sealed class PartitionOwners(
         }
     }
 
-    private int CurrentCoordinator()
-    {
-        PartitionImage? newest = null;
-        foreach (SimulatedBroker node in cluster.Nodes.Where(static node => node.Node.IsRunning))
-        {
-            if (node.Image.Topics.All.FirstOrDefault(static topic => topic.Name == "__consumer_offsets") is { } topic
-                && topic.TryGetPartition(GroupPartition.Of(group, topic.PartitionLimit), out PartitionImage? partition)
-                && (newest is null || partition.LeaderEpoch.Value > newest.LeaderEpoch.Value))
-            {
-                newest = partition;
-            }
-        }
-
-        return newest?.Leader.Value ?? -1;
-    }
+    private int CurrentCoordinator() => cluster.Newest(
+        "__consumer_offsets", GroupPartition.Of(group, SimulatedBroker.OffsetsPartitions))?.Leader.Value ?? -1;
 }

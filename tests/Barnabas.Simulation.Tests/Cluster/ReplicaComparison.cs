@@ -6,11 +6,12 @@ namespace Barnabas.Simulation.Tests;
 
 /// <summary>
 /// Compares the files of all replicas of each partition after the nodes have ended: the same offset must contain the
-/// same batch (I-01), and without compaction the replicas must have the same offsets.
+/// same batch (I-01), and without compaction the replicas must have the same offsets from the last deletion on.
 /// </summary>
 internal static class ReplicaComparison
 {
-    public static void Run(SimulatedCluster cluster, MetadataImage image, Findings findings)
+    public static void Run(
+        SimulatedCluster cluster, MetadataImage image, Func<string, int, long> deletedUpTo, Findings findings)
     {
         foreach (TopicImage topic in image.Topics.All)
         {
@@ -18,18 +19,20 @@ internal static class ReplicaComparison
             {
                 if (topic.TryGetPartition(number, out PartitionImage? partition))
                 {
-                    Compare(cluster, $"{topic.Name}-{number}", partition, findings);
+                    long start = deletedUpTo(topic.Name, number);
+                    Compare(cluster, $"{topic.Name}-{number}", partition, start, findings);
                 }
             }
         }
     }
 
-    private static void Compare(SimulatedCluster cluster, string name, PartitionImage partition, Findings findings)
+    private static void Compare(
+        SimulatedCluster cluster, string name, PartitionImage partition, long start, Findings findings)
     {
         Dictionary<long, uint>? first = null;
         foreach (BrokerId id in partition.Replicas)
         {
-            Dictionary<long, uint> batches = Batches(cluster.Nodes[id.Value - 1], name);
+            Dictionary<long, uint> batches = Batches(cluster.Nodes[id.Value - 1], name, start);
             first ??= batches;
             bool isCompacted = name.StartsWith("__", StringComparison.Ordinal)
                 || name.StartsWith($"{TableKeeper.Topic}-", StringComparison.Ordinal);
@@ -45,8 +48,8 @@ internal static class ReplicaComparison
         }
     }
 
-    /// <summary>The CRC of each batch, which covers everything except offset and epoch.</summary>
-    private static Dictionary<long, uint> Batches(SimulatedBroker node, string name)
+    /// <summary>The CRC of each batch from an offset on, which covers everything except offset and epoch.</summary>
+    private static Dictionary<long, uint> Batches(SimulatedBroker node, string name, long start)
     {
         SimulatedDisk disk = node.Node.Disk;
         Dictionary<long, uint> found = [];
@@ -59,7 +62,10 @@ internal static class ReplicaComparison
             RecordBatchIterator batches = new(LogFilesCheck.Read(disk, $"{directory}/{segment}"));
             while (batches.MoveNext())
             {
-                found[batches.Current.BaseOffset.Value] = batches.Current.Crc;
+                if (batches.Current.LastOffset.Value >= start)
+                {
+                    found[batches.Current.BaseOffset.Value] = batches.Current.Crc;
+                }
             }
         }
 

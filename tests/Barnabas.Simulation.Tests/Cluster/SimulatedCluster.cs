@@ -11,6 +11,9 @@ internal sealed class SimulatedCluster
     /// <summary>The time for the cluster to recover after all faults were repaired.</summary>
     public static readonly TimeSpan RecoversWithin = TimeSpan.FromSeconds(90);
 
+    /// <summary>The session timeout of consumer groups (KIP-848).</summary>
+    public static readonly TimeSpan ConsumerSession = TimeSpan.FromSeconds(6);
+
     // Checking after each event would cost more than the events.
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
@@ -30,8 +33,9 @@ internal sealed class SimulatedCluster
             transaction.state.log.num.partitions=2
             replica.lag.time.max.ms=3000
             log.cleaner.backoff.ms=1000
-            group.consumer.min.session.timeout.ms={PartitionOwners.SessionTimeout.TotalMilliseconds}
-            group.consumer.session.timeout.ms={PartitionOwners.SessionTimeout.TotalMilliseconds}
+            log.retention.check.interval.ms=1000
+            group.consumer.min.session.timeout.ms={ConsumerSession.TotalMilliseconds}
+            group.consumer.session.timeout.ms={ConsumerSession.TotalMilliseconds}
             group.consumer.min.heartbeat.interval.ms=500
             group.consumer.heartbeat.interval.ms=500
             log.flush.interval.messages={(plan.FlushesFirst ? 1 : long.MaxValue)}
@@ -61,6 +65,23 @@ internal sealed class SimulatedCluster
     /// </summary>
     public bool IsWhole() => Nodes.TrueForAll(node =>
         node.Node.IsRunning && node.IsReady && (!node.IsBroker || IsWhole(node.Image)));
+
+    /// <summary>The newest state that a running node knows; null without such a topic.</summary>
+    public PartitionImage? Newest(string topic, int partition)
+    {
+        PartitionImage? newest = null;
+        foreach (SimulatedBroker node in Nodes.Where(static node => node.Node.IsRunning))
+        {
+            if (node.Image.Topics.TryGet(topic, out TopicImage? known)
+                && known.TryGetPartition(partition, out PartitionImage? one)
+                && (newest is null || one.PartitionEpoch > newest.PartitionEpoch))
+            {
+                newest = one;
+            }
+        }
+
+        return newest;
+    }
 
     /// <summary>Runs until the condition holds; a timeout is a finding.</summary>
     public bool Settle(Func<bool> condition, string what)
@@ -108,6 +129,7 @@ internal sealed class SimulatedCluster
                 Id = id,
                 Quorum = quorum,
                 InitialControllers = initial,
+                Release = plan.Release,
                 Roles = id <= plan.Combined ? ProcessRoles.Broker | ProcessRoles.Controller
                     : id <= voters ? ProcessRoles.Controller
                     : ProcessRoles.Broker,

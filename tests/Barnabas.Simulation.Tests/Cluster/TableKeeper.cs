@@ -18,22 +18,28 @@ internal sealed class TableKeeper
     /// <summary>Longer than a run.</summary>
     public const int LongRetentionMs = 86_400_000;
 
+    /// <summary>The shortest <c>retention.ms</c> of a topic that is compacted and deleted.</summary>
+    public const int ExpiresAfterMs = 8000;
+
     private const int Keys = 6;
     private const int ChangesMax = 4;
 
     private readonly ClusterClient _client;
+    private readonly bool _expires;
     private readonly TimeProvider _time;
     private readonly SimulatedRandom _random;
     private readonly Findings _findings;
     private readonly TransactionSession _session;
     private readonly RecordBatchBuilder _builder = new(SimulatedBroker.Codecs, 4096);
     private readonly Dictionary<long, (long Key, long Value)> _committed = [];
-    private readonly Dictionary<long, long> _table = [];
+    private readonly Dictionary<long, (long Value, long Offset, DateTimeOffset From)> _table = [];
     private long _made;
 
-    public TableKeeper(ClusterClient client, TimeProvider time, SimulatedRandom random, Findings findings)
+    public TableKeeper(
+        ClusterClient client, bool expires, TimeProvider time, SimulatedRandom random, Findings findings)
     {
         _client = client;
+        _expires = expires;
         _time = time;
         _random = random;
         _findings = findings;
@@ -67,10 +73,15 @@ internal sealed class TableKeeper
 
         for (long key = 0; key < Keys; key++)
         {
-            long expected = _table.GetValueOrDefault(key, CommittedRecords.Deleted);
+            (long expected, long offset, DateTimeOffset from) =
+                _table.GetValueOrDefault(key, (CommittedRecords.Deleted, -1, default));
             long read = found.GetValueOrDefault(key, CommittedRecords.Deleted);
+            bool hasExpired = _expires
+                && reader.HasMissed(offset)
+                && _time.GetUtcNow() - from >= TimeSpan.FromMilliseconds(ExpiresAfterMs);
             _findings.Require(
-                read == expected, $"{reader.Name}: key {key} is {expected}, and was read as {read} (I-26, I-27)");
+                read == expected || hasExpired,
+                $"{reader.Name}: key {key} is {expected}, and was read as {read} (I-26, I-27)");
         }
     }
 
@@ -88,23 +99,34 @@ internal sealed class TableKeeper
             changes.Add((_random.Next(Keys), _random.OneIn(4) ? CommittedRecords.Deleted : ++_made));
         }
 
-        _session.Write(Topic, 0, changes.Count, template => ToBatch(template, changes), first =>
+        DateTimeOffset now = _time.GetUtcNow();
+        List<TransactionBatch> batches = [];
+        foreach ((long Key, long Value)[] part in changes.Chunk(1 + _random.Next(ChangesMax)))
         {
-            bool commits = !_random.OneIn(4);
-            _session.End(commits, mayGiveUp: false, () =>
-            {
-                for (int i = 0; commits && i < changes.Count; i++)
-                {
-                    _committed.Add(first + i, changes[i]);
-                    _table[changes[i].Key] = changes[i].Value;
-                }
+            batches.Add(new TransactionBatch(0, part.Length, template => ToBatch(template, part)));
+        }
 
-                _client.Later(0, 300, Change);
-            });
+        _session.Write(Topic, batches, () => End(changes, batches, now));
+    }
+
+    private void End(List<(long Key, long Value)> changes, List<TransactionBatch> batches, DateTimeOffset from)
+    {
+        bool commits = !_random.OneIn(4);
+        _session.End(commits, mayGiveUp: false, () =>
+        {
+            IEnumerable<long> offsets = batches.SelectMany(static batch =>
+                Enumerable.Range(0, batch.Count).Select(number => batch.Offset!.Value + number));
+            foreach ((long offset, (long Key, long Value) change) in commits ? offsets.Zip(changes) : [])
+            {
+                _committed.Add(offset, change);
+                _table[change.Key] = (change.Value, offset, from);
+            }
+
+            _client.Later(0, 300, Change);
         });
     }
 
-    private byte[] ToBatch(RecordBatchTemplate template, List<(long Key, long Value)> changes)
+    private byte[] ToBatch(RecordBatchTemplate template, (long Key, long Value)[] changes)
     {
         _builder.Reset(template);
         foreach ((long key, long value) in changes)

@@ -41,43 +41,109 @@ internal sealed class TransactionSession(
             });
     }
 
-    /// <summary>Writes a batch to a partition of the only topic of this session.</summary>
+    /// <summary>
+    /// Writes batches to partitions of the only topic of this session. The requests of all are in flight together, as
+    /// far as they are not acknowledged.
+    /// </summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="partition">Its partition.</param>
-    /// <param name="count">The number of records.</param>
-    /// <param name="toBatch">Builds the batch; called for each attempt.</param>
-    /// <param name="then">Gets the offset of the first record.</param>
-    public void Write(
-        string topic, int partition, int count, Func<RecordBatchTemplate, byte[]> toBatch, Action<long> then)
+    /// <param name="batches">The batches, those of each partition in order.</param>
+    /// <param name="then">All batches are acknowledged.</param>
+    public void Write(string topic, IReadOnlyList<TransactionBatch> batches, Action then)
     {
-        void Again() => Write(topic, partition, count, toBatch, then);
-        if (client.Leader(topic, partition) is not { } leader)
+        Number(batches);
+        Send(topic, batches, then);
+    }
+
+    /// <summary>
+    /// Writes batches without waiting for the responses, as clients do that abort a transaction without delay. None of
+    /// them may become part of the next transaction.
+    /// </summary>
+    public void Abandon(string topic, IReadOnlyList<TransactionBatch> batches)
+    {
+        Number(batches);
+        foreach (TransactionBatch batch in batches)
+        {
+            if (client.Leader(topic, batch.Partition) is { } leader)
+            {
+                Send(leader, topic, batch, static () => { });
+            }
+        }
+    }
+
+    private void Number(IReadOnlyList<TransactionBatch> batches)
+    {
+        foreach (TransactionBatch batch in batches)
+        {
+            batch.Sequence = _sequences.GetValueOrDefault(batch.Partition);
+            _sequences[batch.Partition] = batch.Sequence + batch.Count;
+        }
+    }
+
+    private void Send(string topic, IReadOnlyList<TransactionBatch> batches, Action then)
+    {
+        void Again() => Send(topic, batches, then);
+        TransactionBatch[] open = [.. batches.Where(static batch => batch.Offset is null)];
+        SimulatedClient?[] leaders = [.. open.Select(batch => client.Leader(topic, batch.Partition))];
+        if (leaders.Contains(null))
         {
             client.Later(20, 50, Again);
             return;
         }
 
-        int sequence = _sequences.GetValueOrDefault(partition);
-        RecordBatchTemplate template =
-            new() { Producer = Producer, BaseSequence = sequence, IsTransactional = true };
+        int unanswered = open.Length;
+        for (int i = 0; i < open.Length; i++)
+        {
+            Send(leaders[i]!, topic, open[i], () =>
+            {
+                if (--unanswered == 0)
+                {
+                    TransactionBatch? refused = Array.Find(open, batch => IsRefused(batch, open))
+                        ?? Array.Find(open, static batch => batch.Offset is null);
+                    GoOn(refused is null ? ErrorCode.None : refused.Error, Again, then);
+                }
+            });
+        }
+
+        if (open.Length == 0)
+        {
+            then();
+        }
+    }
+
+    private void Send(SimulatedClient leader, string topic, TransactionBatch batch, Action then)
+    {
         ProduceRequest request = new()
         {
             TransactionalId = id,
             Acks = -1,
             TimeoutMs = 2000,
             TopicData =
-                [new() { Name = topic, PartitionData = [new() { Index = partition, Records = toBatch(template) }] }],
+            [
+                new()
+                {
+                    Name = topic,
+                    PartitionData = [new() { Index = batch.Partition, Records = batch.ToBytes(Producer) }],
+                },
+            ],
         };
         client.Ask<ProduceResponse>(leader, request, 12, answer =>
         {
             ProduceResponse.PartitionProduceResponse? result = answer?.Responses[0].PartitionResponses[0];
-            GoOn(result?.ErrorCode, Again, () =>
-            {
-                _sequences[partition] = sequence + count;
-                then(result!.BaseOffset);
-            });
+            batch.Error = (ErrorCode?)result?.ErrorCode;
+            batch.Offset = batch.Error == ErrorCode.None ? result!.BaseOffset : null;
+            then();
         });
     }
+
+    /// <summary>
+    /// True if the batch need not be sent again. Behind a batch that was not appended, the sequence is wrong only until
+    /// that is repeated.
+    /// </summary>
+    private static bool IsRefused(TransactionBatch batch, TransactionBatch[] all) =>
+        batch.Error is { } error and not ErrorCode.None
+        && !error.IsRetriable()
+        && (error != ErrorCode.OutOfOrderSequenceNumber || !Array.Exists(all, earlier =>
+            earlier.Partition == batch.Partition && earlier.Sequence < batch.Sequence && earlier.Offset is null));
 
     /// <param name="commits">False aborts.</param>
     /// <param name="mayGiveUp">
@@ -128,7 +194,7 @@ internal sealed class TransactionSession(
         if (client.Coordinator(type, id) is { } coordinator)
         {
             client.Ask<TResponse>(coordinator, request, version, answer =>
-                GoOn(answer is null ? null : errorOf(answer), again, () => then(answer!), mayGiveUp));
+                GoOn(answer is null ? null : (ErrorCode)errorOf(answer), again, () => then(answer!), mayGiveUp));
         }
         else
         {
@@ -146,9 +212,9 @@ internal sealed class TransactionSession(
     /// <param name="again">Repeats the request.</param>
     /// <param name="then">The next step after success.</param>
     /// <param name="mayGiveUp">True if the instance may end without a response.</param>
-    private void GoOn(short? error, Action again, Action then, bool mayGiveUp = true)
+    private void GoOn(ErrorCode? error, Action again, Action then, bool mayGiveUp = true)
     {
-        switch ((ErrorCode?)error)
+        switch (error)
         {
             case ErrorCode.None:
                 then();

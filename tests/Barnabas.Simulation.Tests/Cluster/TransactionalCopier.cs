@@ -20,7 +20,8 @@ internal sealed class TransactionalCopier(
     public const string Target = "copies";
     public const int TargetPartitions = 2;
 
-    private const int RecordsMax = 4;
+    /// <summary>Brokers remember the last five batches of a producer.</summary>
+    private const int RecordsMax = 5;
 
     private readonly string _id = $"copier-{number}";
     private readonly RecordBatchBuilder _builder = new(SimulatedBroker.Codecs, 4096);
@@ -65,31 +66,35 @@ internal sealed class TransactionalCopier(
 
         int count = Math.Min(1 + random.Next(RecordsMax), source.Seen.Count - first);
         List<(long Offset, long Value)> records = source.Seen.GetRange(first, count);
-        Write(records, 0);
+        List<TransactionBatch> batches = ToBatches(records.Select(static record => record.Value));
+        long position = records[^1].Offset + 1;
+        if (!random.OneIn(8))
+        {
+            Session.Write(Target, batches, () => CommitOffset(position));
+            return;
+        }
+
+        int waits = random.Next(batches.Count + 1);
+        Session.Write(Target, batches[..waits], () =>
+        {
+            Session.Abandon(Target, batches[waits..]);
+            End(position, commits: false);
+        });
     }
 
-    /// <summary>Writes the records of each partition, one partition after the other.</summary>
-    private void Write(List<(long Offset, long Value)> records, int partition)
+    private List<TransactionBatch> ToBatches(IEnumerable<long> values)
     {
-        if (partition == TargetPartitions)
+        List<TransactionBatch> batches = [];
+        foreach (IGrouping<int, long> place in values.GroupBy(PlaceOf))
         {
-            CommitOffset(records[^1].Offset + 1);
-            return;
+            foreach (long[] part in place.Chunk(1 + random.Next(RecordsMax)))
+            {
+                batches.Add(new TransactionBatch(
+                    place.Key, part.Length, template => Values.ToBatch(_builder, template, part, time)));
+            }
         }
 
-        long[] values = [.. records.Select(static record => record.Value).Where(value => PlaceOf(value) == partition)];
-        if (values.Length == 0)
-        {
-            Write(records, partition + 1);
-            return;
-        }
-
-        Session.Write(
-            Target,
-            partition,
-            values.Length,
-            template => Values.ToBatch(_builder, template, values, time),
-            _ => Write(records, partition + 1));
+        return batches;
     }
 
     private void CommitOffset(long position)

@@ -23,4 +23,16 @@ internal static class Values
 
         return builder.Build().ToArray();
     }
+
+    public static string FirstDifference<T>(IReadOnlyList<T> expected, IReadOnlyList<T> found)
+    {
+        int same = 0;
+        while (same < expected.Count && same < found.Count && Equals(expected[same], found[same]))
+        {
+            same++;
+        }
+
+        return $"{expected.Count} records should be there and {found.Count} are; the first difference is number "
+            + $"{same}, {expected.ElementAtOrDefault(same)} and {found.ElementAtOrDefault(same)}";
+    }
 }

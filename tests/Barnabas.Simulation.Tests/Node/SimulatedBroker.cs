@@ -15,6 +15,9 @@ internal sealed class SimulatedBroker
     public const string ClusterId = "MkU3OEVBNTcwNTJENDM2Qk";
     public const int Port = 9092;
 
+    /// <summary>Those of <c>__consumer_offsets</c>.</summary>
+    public const int OffsetsPartitions = 2;
+
     /// <summary>Thread-safe, and without state that is shared between runs.</summary>
     public static readonly CompressionCodecs Codecs = NativeCodecs.Create();
 
@@ -65,6 +68,9 @@ internal sealed class SimulatedBroker
 
     public IPEndPoint Address => new(Node.Address, Port);
 
+    /// <summary>How often its process was started.</summary>
+    public int Starts { get; private set; }
+
     public bool IsReady { get; private set; }
 
     /// <summary>Why the node has ended by itself; null while it runs.</summary>
@@ -90,6 +96,7 @@ internal sealed class SimulatedBroker
     /// <param name="before">An action on the machine before the start.</param>
     public void Start(Action<NodeSeams>? before = null)
     {
+        Starts++;
         NodeSeams seams = Node.Start();
         before?.Invoke(seams);
         IsReady = false;
@@ -132,7 +139,7 @@ internal sealed class SimulatedBroker
             listeners={string.Join(',', listeners)}
             {(IsBroker ? $"advertised.listeners={listeners[0]}" : "")}
             log.dirs={string.Join(',', Directories)}
-            offsets.topic.num.partitions=2
+            offsets.topic.num.partitions={OffsetsPartitions}
             offsets.topic.replication.factor=1
             group.initial.rebalance.delay.ms=200
             group.min.session.timeout.ms=1000

@@ -1,0 +1,141 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// Changes the settings of topics and brokers and the levels of features while the cluster is in use. At the end every
+/// node must know the last ones.
+/// </summary>
+internal sealed class ClusterSettings
+{
+    private const sbyte Upgrade = 1;
+    private const sbyte SafeDowngrade = 2;
+
+    private static readonly ConfigResource Produced = ConfigResource.Topic("t");
+
+    private readonly ClusterClient _client;
+    private readonly SimulatedCluster _cluster;
+    private readonly SimulatedRandom _random;
+    private readonly List<(ConfigResource Resource, string Name, string[] Values)> _configs;
+    private readonly List<(string Name, short[] Levels)> _features;
+    private readonly SortedDictionary<ConfigResource, SortedDictionary<string, string>> _wanted = [];
+    private readonly SortedDictionary<string, short> _wantedLevels = new(StringComparer.Ordinal);
+
+    public ClusterSettings(ClusterClient client, SimulatedCluster cluster, ClusterPlan plan, SimulatedRandom random)
+    {
+        _client = client;
+        _cluster = cluster;
+        _random = random;
+        _configs =
+        [
+            // Not fewer than planned, which would allow the loss of records; see ClusterFaults.
+            (Produced, "min.insync.replicas", [$"{plan.MinInSync}", $"{plan.Replicas}"]),
+            (Produced, "internal.segment.bytes", ["300", "1000000"]),
+            (Produced, "leader.replication.throttled.replicas", ["", "*"]),
+            (Produced, "follower.replication.throttled.replicas", ["", "*"]),
+            (ConfigResource.AllBrokers, "leader.replication.throttled.rate", ["10000", "1000000"]),
+            (ConfigResource.AllBrokers, "follower.replication.throttled.rate", ["10000", "1000000"]),
+        ];
+        if (plan.TableExpires)
+        {
+            string[] times = [$"{TableKeeper.ExpiresAfterMs}", $"{2 * TableKeeper.ExpiresAfterMs}"];
+            _configs.Add((ConfigResource.Topic(TableKeeper.Topic), "retention.ms", times));
+        }
+
+        _features = [("transaction.version", [1, 2]), ("share.version", [0, 1, 2]), ("streams.version", [0, 1])];
+        if (plan.Release is not null)
+        {
+            _features.Add((MetadataVersion.FeatureName, [MetadataVersion.LatestProduction.Level]));
+        }
+        else if (plan.FlushesFirst)
+        {
+            // Without eligible leader replicas, a power failure of the last replica in sync loses records (KIP-966).
+            _features.Add((Feature.EligibleLeaderReplicasName, [0, 1]));
+        }
+    }
+
+    /// <summary>True if all running nodes know the last settings.</summary>
+    public bool AreKnown => _cluster.Nodes.Where(static node => node.Node.IsRunning).All(node =>
+        _wanted.All(resource => resource.Value.All(one =>
+            node.Image.ConfigsOf(resource.Key).GetValueOrDefault(one.Key) == one.Value))
+        && _wantedLevels.All(one => LevelOf(node.Image, one.Key) == one.Value));
+
+    public void ChangeConfigs()
+    {
+        for (int i = 1 + _random.Next(3); i > 0; i--)
+        {
+            (ConfigResource resource, string name, string[] values) = _configs[_random.Next(_configs.Count)];
+            if (!_wanted.TryGetValue(resource, out SortedDictionary<string, string>? wanted))
+            {
+                _wanted[resource] = wanted = new SortedDictionary<string, string>(StringComparer.Ordinal);
+            }
+
+            wanted[name] = values[_random.Next(values.Length)];
+        }
+
+        Send();
+    }
+
+    public void ChangeFeature()
+    {
+        (string name, short[] levels) = _features[_random.Next(_features.Count)];
+        _wantedLevels[name] = levels[_random.Next(levels.Length)];
+        Send();
+    }
+
+    /// <summary>Repeats the last changes until they are known, because a request may have been lost.</summary>
+    public void Insist()
+    {
+        if (!AreKnown)
+        {
+            Send();
+            _client.Later(500, 1000, Insist);
+        }
+    }
+
+    private static short LevelOf(MetadataImage image, string feature) => feature == MetadataVersion.FeatureName
+        ? image.Version?.Level ?? 0
+        : image.Features.GetValueOrDefault(feature);
+
+    private void Send()
+    {
+        if (_wanted.Count > 0)
+        {
+            IncrementalAlterConfigsRequest configs = new()
+            {
+                Resources = [.. _wanted.Select(static one => new IncrementalAlterConfigsRequest.AlterConfigsResource
+                {
+                    ResourceType = (sbyte)one.Key.Type,
+                    ResourceName = one.Key.Name,
+                    Configs = [.. one.Value.Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
+                    {
+                        Name = config.Key,
+                        Value = config.Value,
+                    })],
+                })],
+            };
+            _client.Ask<IncrementalAlterConfigsResponse>(_client.Any, configs, 1, static _ => { });
+        }
+
+        MetadataImage image = _cluster.Nodes.Select(static node => node.Image).MaxBy(static one => one.Offset)!;
+        foreach ((string name, short level) in _wantedLevels.Where(one => LevelOf(image, one.Key) != one.Value))
+        {
+            UpdateFeaturesRequest feature = new()
+            {
+                TimeoutMs = 5000,
+                FeatureUpdates =
+                [
+                    new()
+                    {
+                        Feature = name,
+                        MaxVersionLevel = level,
+                        UpgradeType = level > LevelOf(image, name) ? Upgrade : SafeDowngrade,
+                    },
+                ],
+            };
+            _client.Ask<UpdateFeaturesResponse>(_client.Any, feature, 1, static _ => { });
+        }
+    }
+}
