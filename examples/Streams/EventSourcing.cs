@@ -12,21 +12,23 @@ internal static class EventSourcing
     public static async Task RunAsync(Cluster cluster, CancellationToken stop)
     {
         string events = await cluster.CreateTopicAsync("account-events");
+        string[] happened =
+        [
+            "ada opened 0", "ada deposited 120", "bob opened 0", "ada withdrew 20", "bob deposited 75",
+            "ada deposited 5", "bob withdrew 80",
+        ];
         await using (KafkaProducer<string, string> producer = cluster.Producer<string, string>())
         {
-            string[] happened =
-            [
-                "ada opened 0", "ada deposited 120", "bob opened 0", "ada withdrew 20", "bob deposited 75",
-                "ada deposited 5", "bob withdrew 80",
-            ];
             foreach (string[] words in happened.Select(static one => one.Split(' ')))
             {
                 await producer.EnqueueAsync(events, words[0], $"{words[1]} {words[2]}", stop);
             }
         }
 
+        int applied = 0;
         StreamsBuilder builder = new();
         builder.Stream<string, string>(events)
+            .Peek((_, _) => Interlocked.Increment(ref applied))
             .GroupByKey()
             .Aggregate(() => 0L, (_, happened, balance) => Apply(balance, happened), "balances");
 
@@ -36,9 +38,13 @@ internal static class EventSourcing
             KafkaStreams streams = cluster.Streams("accounts", builder);
             Task running = streams.RunAsync(done.Token);
             IReadOnlyList<string> balances = [];
-            while (balances.Count < 2 && !running.IsCompleted)
+            bool isComplete = false;
+            while ((!isComplete || balances.Count < 2) && !running.IsCompleted)
             {
                 await Task.Delay(100, stop);
+
+                // The store is read between two events.
+                isComplete = Volatile.Read(ref applied) >= happened.Length;
                 balances = [.. (await streams
                     .QueryAsync<IReadOnlyKeyValueStore<string, ValueAndTimestamp<long>>, string[]>(
                         "balances",

@@ -11,19 +11,9 @@ internal sealed partial class ClientLog(ILoggerFactory factory, string category)
     /// <summary>The category of the log: for a hosted consumer the type of its handler.</summary>
     public string Category => category;
 
-    public void Ignored(IReadOnlyList<string> properties)
-    {
-        if (properties.Count > 0)
-        {
-            LogIgnored(_logger, string.Join(", ", properties));
-        }
-    }
-
-    public void ConnectionFailed(ConnectionFailure failure) =>
-        LogConnection(_logger, failure.Address, failure.Error.Message);
-
-    public void DeliveryFailed(DeliveryFailure failure) =>
-        LogDelivery(_logger, failure.RecordCount, failure.Partition, failure.Error);
+    /// <summary>Returns the options of a client whose events are also logged.</summary>
+    public TOptions Listen<TOptions>(TOptions options)
+        where TOptions : ClientOptions => options with { EventRaised = Write + options.EventRaised };
 
     public void Assigned(IReadOnlyCollection<TopicPartition> partitions) =>
         LogAssigned(_logger, string.Join(", ", partitions));
@@ -55,17 +45,14 @@ internal sealed partial class ClientLog(ILoggerFactory factory, string category)
     public void Released(TopicPartition partition, Offset offset, int delivery, Exception error) =>
         LogReleased(_logger, partition, offset, delivery, error);
 
-    public void AcknowledgementFailed(AcknowledgementFailure failure) =>
-        LogAcknowledgement(_logger, failure.Offsets.Count, failure.Partition, failure.Error);
+    private void Write(ClientEvent raised) => LogEvent(
+        _logger,
+        (LogLevel)raised.Level,
+        raised.Message,
+        raised.Level == ClientEventLevel.Error ? raised.Error : null);
 
-    [LoggerMessage(LogLevel.Warning, "These properties have no effect: {Properties}")]
-    private static partial void LogIgnored(ILogger logger, string properties);
-
-    [LoggerMessage(LogLevel.Warning, "Connecting to {Broker} failed: {Reason}")]
-    private static partial void LogConnection(ILogger logger, BrokerAddress broker, string reason);
-
-    [LoggerMessage(LogLevel.Error, "{Count} record(s) for {Partition} were not delivered")]
-    private static partial void LogDelivery(ILogger logger, int count, TopicPartition partition, Exception error);
+    [LoggerMessage("{Event}")]
+    private static partial void LogEvent(ILogger logger, LogLevel level, string @event, Exception? error);
 
     [LoggerMessage(LogLevel.Information, "Partitions assigned: {Partitions}")]
     private static partial void LogAssigned(ILogger logger, string partitions);
@@ -81,10 +68,6 @@ internal sealed partial class ClientLog(ILoggerFactory factory, string category)
         "The handler failed for {Partition} at offset {Offset}, delivery {Delivery}; the record is released")]
     private static partial void LogReleased(
         ILogger logger, TopicPartition partition, Offset offset, int delivery, Exception error);
-
-    [LoggerMessage(LogLevel.Warning, "{Count} record(s) of {Partition} were not acknowledged and may be redelivered")]
-    private static partial void LogAcknowledgement(
-        ILogger logger, int count, TopicPartition partition, Exception error);
 
     [LoggerMessage(LogLevel.Warning, "The record {Partition} at offset {Offset} failed, attempt {Attempts}: {Reason}")]
     private static partial void LogFailed(

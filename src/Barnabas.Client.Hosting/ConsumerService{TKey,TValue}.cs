@@ -27,17 +27,17 @@ internal sealed class ConsumerService<TKey, TValue>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        log.Ignored(options.IgnoredProperties);
+        ConsumerOptions logged = log.Listen(options);
         KafkaConsumer<TKey, TValue> consumer = new(
-            options with
+            logged with
             {
-                ConnectionFailed = options.ConnectionFailed ?? log.ConnectionFailed,
-                // For a handler it means the same: a record counts as processed when its handler returns.
+                // A handler cannot commit or store offsets itself: a record counts as processed when it returns.
+                EnableAutoCommit = true,
                 EnableAutoOffsetStore = true,
             },
             deserializers.Keys,
             deserializers.Values);
-        RecordFailures failures = new(recordFailed, options, log);
+        RecordFailures failures = new(recordFailed, logged, log);
         await using (failures.ConfigureAwait(false))
         await using (consumer.ConfigureAwait(false))
         {

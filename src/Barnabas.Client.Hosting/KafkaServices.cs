@@ -52,16 +52,8 @@ public static class KafkaServices
         services.AddKeyedSingleton(serviceKey, (provider, _) =>
         {
             ClientLog log = new(provider.GetRequiredService<ILoggerFactory>(), "Barnabas.Client.Producer");
-            ProducerOptions chosen = options(provider);
-            log.Ignored(chosen.IgnoredProperties);
             return new KafkaProducer<TKey, TValue>(
-                chosen with
-                {
-                    ConnectionFailed = chosen.ConnectionFailed ?? log.ConnectionFailed,
-                    DeliveryFailed = chosen.DeliveryFailed ?? log.DeliveryFailed,
-                },
-                keys?.Invoke(provider),
-                values?.Invoke(provider));
+                log.Listen(options(provider)), keys?.Invoke(provider), values?.Invoke(provider));
         });
         return services.AddKeyedSingleton<IKafkaProducer<TKey, TValue>>(
             serviceKey, static (provider, key) => provider.GetRequiredKeyedService<KafkaProducer<TKey, TValue>>(key));
@@ -91,12 +83,8 @@ public static class KafkaServices
         services.AddKeyedSingleton(serviceKey, (provider, _) =>
         {
             ClientLog log = new(provider.GetRequiredService<ILoggerFactory>(), "Barnabas.Client.Consumer");
-            ConsumerOptions chosen = options(provider);
-            log.Ignored(chosen.IgnoredProperties);
             return new KafkaConsumer<TKey, TValue>(
-                chosen with { ConnectionFailed = chosen.ConnectionFailed ?? log.ConnectionFailed },
-                keys?.Invoke(provider),
-                values?.Invoke(provider));
+                log.Listen(options(provider)), keys?.Invoke(provider), values?.Invoke(provider));
         });
         return services.AddKeyedSingleton<IKafkaConsumer<TKey, TValue>>(
             serviceKey, static (provider, key) => provider.GetRequiredKeyedService<KafkaConsumer<TKey, TValue>>(key));

@@ -23,7 +23,7 @@ internal sealed class RecordFailures(
     // What was skipped or written to another topic may come again, because an earlier record of its partition fails.
     // With the timestamp, because a new topic may have the name of a deleted one.
     private readonly ConcurrentDictionary<(TopicPartition, Offset, long TimestampMs), bool> _settled = new();
-    private readonly Lazy<KafkaProducer> _deadLetters = new(() => new KafkaProducer(DeadLetterOptions(options, log)));
+    private readonly Lazy<KafkaProducer> _deadLetters = new(() => new KafkaProducer(DeadLetterOptions(options)));
     private int _attemptsMax;
 
     /// <summary>Call this after a record was handled.</summary>
@@ -110,12 +110,13 @@ internal sealed class RecordFailures(
     }
 
     // A record that was compressed fits into the other topic only if it is compressed there, too.
-    private static ProducerOptions DeadLetterOptions(ConsumerOptions options, ClientLog log)
+    private static ProducerOptions DeadLetterOptions(ConsumerOptions options)
     {
         ProducerOptions standard = new(options);
         return standard with
         {
-            ConnectionFailed = options.ConnectionFailed ?? log.ConnectionFailed,
+            // They are reported by the consumer.
+            IgnoredProperties = [],
             Compression = options.Codecs.Find(CompressionType.Zstd) is null
                 ? CompressionType.None
                 : CompressionType.Zstd,
@@ -131,8 +132,8 @@ internal sealed class RecordFailures(
     // With the time of this failure: with that of the record, the topic's retention might delete it at once.
     private static ProducerRecord DeadLetter(string topic, in ConsumeResult record, Exception error) => new(topic)
     {
-        Key = record.Key,
-        Value = record.Value,
+        Key = new(record.Key),
+        Value = new(record.Value),
         Headers =
         [
             .. record.Headers,

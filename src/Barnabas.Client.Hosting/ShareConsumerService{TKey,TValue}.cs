@@ -25,15 +25,8 @@ internal sealed class ShareConsumerService<TKey, TValue>(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        log.Ignored(options.IgnoredProperties);
-        KafkaShareConsumer<TKey, TValue> consumer = new(
-            options with
-            {
-                ConnectionFailed = options.ConnectionFailed ?? log.ConnectionFailed,
-                AcknowledgementFailed = options.AcknowledgementFailed ?? log.AcknowledgementFailed,
-            },
-            deserializers.Keys,
-            deserializers.Values);
+        KafkaShareConsumer<TKey, TValue> consumer =
+            new(log.Listen(options), deserializers.Keys, deserializers.Values);
         await using (consumer.ConfigureAwait(false))
         {
             consumer.Subscribe(topics);

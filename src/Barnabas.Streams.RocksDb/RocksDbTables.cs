@@ -50,6 +50,9 @@ internal sealed class RocksDbTables(Database database, Action closed) : IStoredT
                 iterator.GetKeySpan()[TableBytes..].ToArray(), iterator.GetValueSpan().ToArray());
             _ = backward ? iterator.Prev() : iterator.Next();
         }
+
+        // An iterator also ends at a block that cannot be read. Throws in that case.
+        Native.Instance.rocksdb_iter_get_error(iterator.Handle);
     }
 
     public void Write(IReadOnlyCollection<StoredChange> changes)

@@ -72,7 +72,7 @@ public sealed class FailedRecordTests : IAsyncLifetime
         TopicPartition failed = new("failed", 0);
         IReadOnlyDictionary<TopicPartition, ListedOffset> ends = await reader.ListOffsetsAsync(
             new Dictionary<TopicPartition, OffsetSpec> { [failed] = OffsetSpec.Latest });
-        Assert.Equal(1, ends[failed].Offset.Value);
+        Assert.Equal(1, ends[failed].Offset?.Value);
     }
 
     [Fact]

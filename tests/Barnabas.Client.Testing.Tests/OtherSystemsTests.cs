@@ -37,7 +37,7 @@ public sealed class OtherSystemsTests
             await Task.Delay(20, limit.Token);
         }
 
-        Assert.Empty(kafka.Problems);
+        Assert.True(kafka.Problems.Count == 0, string.Join('\n', kafka.Problems));
     }
 
     private static async Task FillAsync(KafkaProducer<string, byte[]> producer, int first)

@@ -70,6 +70,27 @@ public sealed class ProcessorTests
         Assert.Equal(["out"], driver.ProducedTopics);
     }
 
+    [Theory]
+    [InlineData(0, 25)]
+    [InlineData(0, -1005)]
+    [InlineData(20, 5)]
+    public void Punctuations_can_be_anchored_to_a_time(int nowMs, int startMs)
+    {
+        List<long> times = [];
+        Topology topology = new Topology()
+            .AddSource<string, string>("source", "in")
+            .AddProcessor("clock", () => new Clock(DateTimeOffset.FromUnixTimeMilliseconds(startMs), times), "source");
+        using TopologyTestDriver driver = new(
+            topology, new TopologyTestOptions { StartTime = DateTimeOffset.FromUnixTimeMilliseconds(nowMs) });
+        while (driver.NowMs < 50)
+        {
+            driver.AdvanceWallClockTime(TimeSpan.FromMilliseconds(1));
+        }
+
+        Assert.Equal([25, 35, 45], times.Where(static time => time >= 25));
+        Assert.All(times, static time => Assert.Equal(5, time % 10));
+    }
+
     /// <summary>Tells which value a row had before.</summary>
     private sealed class Renaming : ValueTransformer<string, string, string>
     {
@@ -97,6 +118,16 @@ public sealed class ProcessorTests
             lengths.TryGet(record.Key, out int length);
             lengths.Put(record.Key, length + record.Value.Length);
             Context.Forward(record.WithValue(length + record.Value.Length));
+        }
+    }
+
+    private sealed class Clock(DateTimeOffset start, List<long> times) : Processor<string, string, string, string>
+    {
+        public override void Initialize(IProcessorContext<string, string> context) =>
+            context.Schedule(start, TimeSpan.FromMilliseconds(10), PunctuationType.WallClockTime, times.Add);
+
+        public override void Process(in Record<string, string> record)
+        {
         }
     }
 

@@ -37,7 +37,8 @@ public sealed class RestoringTests
             StateStore rebuilt = second.Stores.Single(other => other.Name == store.Name);
             while (first.TryRead(store.ChangelogTopic, out OutputRecord record))
             {
-                rebuilt.Restore(record.Key!, record.Value, record.TimestampMs, record.Headers);
+                rebuilt.Restore(
+                    record.Key!.Value.ToArray(), record.Value?.ToArray(), record.TimestampMs, record.Headers);
             }
 
             string[] expected = [.. ScriptRunner.RowsOf(store) ?? []];

@@ -9,6 +9,7 @@ public sealed class StreamTaskTests
 {
     private readonly List<OutputRecord> _output = [];
     private readonly List<ErrorContext> _errors = [];
+    private readonly List<DroppedRecord> _dropped = [];
     private long _offset;
 
     [Fact]
@@ -23,6 +24,20 @@ public sealed class StreamTaskTests
         Assert.False(task.Process(0));
         Assert.Equal("dead", Assert.Single(_output).Topic);
         Assert.True(task.NeedsCommit);
+    }
+
+    [Fact]
+    public void The_dead_letter_of_a_record_without_a_key_has_none()
+    {
+        StreamsBuilder builder = new();
+        builder.Stream<string, int>("in").To("out");
+        StreamTask task = Start(builder, new CacheBudget(0));
+
+        task.Add(Record("key", "not four bytes") with { Key = null });
+
+        OutputRecord letter = Assert.Single(_output);
+        Assert.Null(letter.Key);
+        Assert.Equal("not four bytes"u8.ToArray(), letter.Value?.ToArray());
     }
 
     [Fact]
@@ -117,11 +132,38 @@ public sealed class StreamTaskTests
         Assert.Equal(5, subscription.ChoosePartition?.Invoke(8));
     }
 
+    [Fact]
+    public void Dropped_records_are_reported_with_a_reason()
+    {
+        StreamsBuilder builder = new();
+        builder.Stream<string, int>("in").GroupByKey()
+            .WindowedBy(TimeWindows.OfSizeWithNoGrace(TimeSpan.FromMilliseconds(10))).Count("counts");
+        StreamTask task = Start(builder, new CacheBudget(0));
+        task.Add(Record("key", "good") with { TimestampMs = 100 });
+        task.Add(Record("key", "late"));
+        task.Add(Record("key", "good") with { Key = null });
+        task.Add(Record("key", "good") with { Value = null });
+        task.Add(Record("key", "not four bytes"));
+        while (task.Process(0))
+        {
+            // All records are buffered.
+        }
+
+        Assert.Equal(
+            [(1, DropReason.Late), (2, DropReason.NoKey), (4, DropReason.Unreadable), (3, DropReason.NoValue)],
+            _dropped.Select(static dropped => (dropped.Context.Offset, dropped.Reason)));
+        Assert.Equal(4, task.TakeDropped().Sum(static reason => reason.Value));
+        Assert.Empty(task.TakeDropped());
+    }
+
     private StreamTask Start(StreamsBuilder builder, CacheBudget cache)
     {
         Topology topology = builder.Build();
-        TaskBuilder tasks = new(topology, "test", Continue, "dead", DslStoreFormat.Default);
-        TaskContext context = new(new TaskId(0, 0), _output.Add, cache);
+        TaskBuilder tasks = new(topology, "test", Continue, DeadLetter.AllTo("dead"), DslStoreFormat.Default);
+        TaskContext context = new(new TaskId(0, 0), (in record) => _output.Add(record.Kept()), cache)
+        {
+            Dropped = _dropped.Add,
+        };
         StreamTask task = new(
             tasks.Build(topology.Nodes, context, static _ => new MemoryBytes()), new Dictionary<string, StateStore>());
         task.AddPartition(

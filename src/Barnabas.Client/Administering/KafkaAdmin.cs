@@ -14,7 +14,7 @@ namespace Barnabas.Client;
 /// <see cref="KafkaException"/>; <see cref="ErrorCode.UnsupportedVersion"/> means that the broker is too old.
 /// Cancellation stops the wait, not what the cluster has begun.
 /// </remarks>
-public sealed partial class KafkaAdmin : IAsyncDisposable, IDisposable
+public sealed partial class KafkaAdmin : IKafkaAdmin
 {
     private readonly AdminOptions _options;
     private readonly BrokerConnections _connections;
@@ -33,7 +33,7 @@ public sealed partial class KafkaAdmin : IAsyncDisposable, IDisposable
     public KafkaAdmin(AdminOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
+        options.Begin();
         _options = options;
         _connections = new BrokerConnections(options);
         _metadata = new ClusterMetadata(options, _connections, mayCreateTopics: false);

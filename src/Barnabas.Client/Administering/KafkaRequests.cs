@@ -20,7 +20,7 @@ internal sealed class KafkaRequests : IAsyncDisposable
     /// <summary>Connects with the first request.</summary>
     public KafkaRequests(AdminOptions options)
     {
-        options.Validate();
+        options.Begin();
         _connections = new BrokerConnections(options);
         _metadata = new ClusterMetadata(options, _connections, mayCreateTopics: false);
         _calls = new AdminCalls(options, _connections, _metadata);

@@ -70,6 +70,7 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
         }
 
         _closing.Dispose();
+        await options.FinishEventsAsync().ConfigureAwait(false);
     }
 
     private Task<KafkaConnection> OpenOnce(int broker, ConnectionPurpose purpose, BrokerAddress address)
@@ -117,7 +118,15 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
         }
         catch (KafkaException error)
         {
-            options.ConnectionFailed?.Invoke(new ConnectionFailure(address, error));
+            if (options.ConnectionFailed is { } failed)
+            {
+                failed(new ConnectionFailure(address, error));
+            }
+            else
+            {
+                options.Raise(ClientEvent.ConnectionFailed(address, error));
+            }
+
             throw;
         }
     }

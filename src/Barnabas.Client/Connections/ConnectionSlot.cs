@@ -11,7 +11,8 @@ internal sealed class ConnectionSlot(BrokerAddress address, Task<KafkaConnection
 
     /// <summary>
     /// The number of consecutive failures that the next attempt starts with: one more than before if this attempt
-    /// failed, one if the connection was open and has been lost.
+    /// failed, one if the connection was open and has been lost, none if it was retired.
     /// </summary>
-    public int FailuresBefore => Opening.IsCompletedSuccessfully ? 1 : Math.Min(failures + 1, 30);
+    public int FailuresBefore =>
+        !Opening.IsCompletedSuccessfully ? Math.Min(failures + 1, 30) : Opening.Result.IsRetired ? 0 : 1;
 }

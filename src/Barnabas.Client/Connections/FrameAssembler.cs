@@ -32,6 +32,9 @@ internal sealed class FrameAssembler(int frameBytesMax, ResponseBuffers buffers)
     private int _frameLength;
     private int _frameFilled;
 
+    /// <summary>The number of bytes that will certainly come: the rest of a large frame, or one.</summary>
+    public int Missing => _frame is null ? 1 : _frameLength - _frameFilled;
+
     /// <summary>The memory to receive into next; never empty.</summary>
     public Memory<byte> Space()
     {

@@ -23,6 +23,9 @@ internal sealed class KafkaConnection : IAsyncDisposable
     /// </summary>
     private const int InFlightMax = 64;
 
+    /// <summary>How often overdue requests and the end of the connection are looked for, at least.</summary>
+    private static readonly TimeSpan CheckIntervalMax = TimeSpan.FromSeconds(10);
+
     private readonly ClientOptions _options;
     private readonly Stream _stream;
     private readonly string _name;
@@ -33,11 +36,15 @@ internal sealed class KafkaConnection : IAsyncDisposable
     private readonly RequestMetrics _metrics;
 
     private MonotonicTime _retiresAt = MonotonicTime.Never;
+    private MonotonicTime _lastUse;
+    private int _usesBefore;
     private int _nextCorrelation;
     private KafkaException? _closedBy;
     private BrokerVersions? _versions;
     private Task _reading = Task.CompletedTask;
     private ITimer? _timeoutTimer;
+    // True while the application would like to know that the connection is lost.
+    private volatile bool _reportsLoss;
 
     private KafkaConnection(Stream stream, BrokerAddress address, ClientOptions options)
     {
@@ -49,10 +56,15 @@ internal sealed class KafkaConnection : IAsyncDisposable
     }
 
     /// <summary>
-    /// True if new requests can be sent. Also false shortly before the SASL session expires (KIP-368): a new connection
-    /// then takes over, and this one closes when its pending requests have been answered.
+    /// True if new requests can be sent. If the connection <see cref="IsRetired"/>, a new one takes over, and this one
+    /// closes when its pending requests have been answered.
     /// </summary>
-    public bool IsOpen => Volatile.Read(ref _closedBy) is null && _options.Time.Monotonic < _retiresAt;
+    public bool IsOpen => Volatile.Read(ref _closedBy) is null && !IsRetired;
+
+    /// <summary>
+    /// True shortly before the SASL session expires (KIP-368), and after <see cref="ClientOptions.ConnectionIdleMax"/>.
+    /// </summary>
+    public bool IsRetired => _options.Time.Monotonic >= _retiresAt;
 
     public BrokerVersions Versions => _versions ?? throw new InvalidOperationException("The connection is not open.");
 
@@ -91,9 +103,10 @@ internal sealed class KafkaConnection : IAsyncDisposable
             if (options.Sasl is { } sasl)
             {
                 connection.ScheduleReauthentication(
-                    await SaslLogin.RunAsync(connection, sasl, limit.Token).ConfigureAwait(false));
+                    await SaslLogin.RunAsync(connection, address.Host, sasl, limit.Token).ConfigureAwait(false));
             }
 
+            connection._reportsLoss = true;
             return connection;
         }
         catch (Exception error)
@@ -157,6 +170,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _reportsLoss = false;
         Close(new KafkaException(ErrorCode.NetworkException, $"the connection to {_name} was closed by this client"));
         await _reading.ConfigureAwait(false);
     }
@@ -193,11 +207,14 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
     private void Start()
     {
-        _reading = ReadLoopAsync();
-        TimeSpan period =
-            TimeSpan.FromTicks(Math.Max(TimeSpan.TicksPerMillisecond, _options.RequestTimeout.Ticks / 10));
+        _lastUse = _options.Time.Monotonic;
+        TimeSpan period = TimeSpan.FromTicks(Math.Clamp(
+            _options.RequestTimeout.Ticks / 10, TimeSpan.TicksPerMillisecond, CheckIntervalMax.Ticks));
         _timeoutTimer = _options.Time.CreateTimer(
             static state => ((KafkaConnection)state!).CloseIfOverdue(), this, period, period);
+
+        // Closes the connection, and ends the timer, if the other side has closed it already.
+        _reading = ReadLoopAsync();
     }
 
     private async Task NegotiateAsync(BrokerIdentity? expected, CancellationToken cancellation)
@@ -317,6 +334,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         {
             while (true)
             {
+                (_stream as TcpStream)?.Expect(frames.Missing);
                 int count = await _stream.ReadAsync(frames.Space()).ConfigureAwait(false);
                 if (count == 0)
                 {
@@ -402,6 +420,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         lock (_gate)
         {
             isRetired = _pending.Count == 0 && now >= _retiresAt;
+            RetireIfIdle(now);
             foreach (PendingRequest pending in _pending)
             {
                 if (pending.Deadline <= now)
@@ -414,11 +433,26 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
         if (isRetired)
         {
-            Close(new KafkaException(ErrorCode.NetworkException, $"the SASL session with {_name} has expired"));
+            _reportsLoss = false;
+            Close(new KafkaException(ErrorCode.NetworkException, $"the connection to {_name} has been replaced"));
         }
         else if (overdue is not null)
         {
             Close(new KafkaException(ErrorCode.RequestTimedOut, $"{_name} did not answer {overdue.Api.Name} in time"));
+        }
+    }
+
+    // The connection closes with the next check, so that no request is lost that is just being sent.
+    private void RetireIfIdle(MonotonicTime now)
+    {
+        if (_pending.Count > 0 || _nextCorrelation != _usesBefore)
+        {
+            _usesBefore = _nextCorrelation;
+            _lastUse = now;
+        }
+        else if (now - _lastUse >= _options.ConnectionIdleMax && now < _retiresAt)
+        {
+            _retiresAt = now;
         }
     }
 
@@ -444,6 +478,11 @@ internal sealed class KafkaConnection : IAsyncDisposable
         {
             request.Fail(reason);
             _slots.Release();
+        }
+
+        if (_reportsLoss)
+        {
+            _options.Raise(ClientEvent.ConnectionLost(_name, unanswered.Count, reason));
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Xml;
+using Barnabas.Kernel;
 
 namespace Barnabas.Client;
 
@@ -8,7 +9,13 @@ namespace Barnabas.Client;
 /// </summary>
 public sealed record ConsumerOptions : ClientOptions
 {
+    private const string AssignorsKey = "partition.assignment.strategy";
+    private const string SessionKey = "session.timeout.ms";
+    private const string HeartbeatKey = "heartbeat.interval.ms";
+
     private readonly int? _fetchBytesMax;
+    // An option that was set and has no effect with the protocol "consumer"; null if there is none.
+    private readonly string? _classicOnly;
 
     /// <summary>
     /// <c>group.id</c>; null for a consumer that assigns its partitions itself and commits no offsets.
@@ -44,8 +51,12 @@ public sealed record ConsumerOptions : ClientOptions
     /// <c>partition.assignment.strategy</c>, in order of preference; default range, then cooperative-sticky. All
     /// members of a group must support a common assignor. Only for <see cref="GroupProtocol.Classic"/>.
     /// </summary>
-    public IReadOnlyList<IGroupAssignor> Assignors { get; init; } =
-        [new RangeAssignor(), new CooperativeStickyAssignor()];
+    public IReadOnlyList<IGroupAssignor> Assignors
+    {
+        get;
+        init => (field, _classicOnly) = (value, _classicOnly ?? AssignorsKey);
+    }
+    = [new RangeAssignor(), new CooperativeStickyAssignor()];
 
     /// <summary>True for the cooperative protocol, which requires that all assignors are cooperative.</summary>
     internal bool IsCooperative => Assignors.All(static assignor => assignor.IsCooperative);
@@ -60,6 +71,11 @@ public sealed record ConsumerOptions : ClientOptions
     /// <c>auto.offset.reset=by_duration:PT24H</c>. Must not be negative.
     /// </summary>
     public TimeSpan AutoOffsetResetAge { get; init; }
+
+    /// <summary>
+    /// Returns the reset policy of a topic, instead of <see cref="AutoOffsetReset"/>; null if all have the same.
+    /// </summary>
+    internal Func<string, AutoOffsetReset>? AutoOffsetResetOf { get; init; }
 
     /// <summary>
     /// <c>enable.auto.commit</c>, default true: polls periodically commit the offsets of the records that earlier polls
@@ -79,15 +95,25 @@ public sealed record ConsumerOptions : ClientOptions
 
     /// <summary>
     /// <c>session.timeout.ms</c>, default 45 s: how long the coordinator waits for a heartbeat before it removes the
-    /// member.
+    /// member. Only for <see cref="GroupProtocol.Classic"/>; otherwise the brokers decide.
     /// </summary>
-    public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(45);
+    public TimeSpan SessionTimeout
+    {
+        get;
+        init => (field, _classicOnly) = (value, _classicOnly ?? SessionKey);
+    }
+    = TimeSpan.FromSeconds(45);
 
     /// <summary>
     /// <c>heartbeat.interval.ms</c>, default 3 s. Must be less than <see cref="SessionTimeout"/>; at most a third is
-    /// recommended.
+    /// recommended. Only for <see cref="GroupProtocol.Classic"/>; otherwise the brokers decide.
     /// </summary>
-    public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(3);
+    public TimeSpan HeartbeatInterval
+    {
+        get;
+        init => (field, _classicOnly) = (value, _classicOnly ?? HeartbeatKey);
+    }
+    = TimeSpan.FromSeconds(3);
 
     /// <summary>
     /// <c>max.poll.interval.ms</c>, default 5 min: the maximum time between two polls. A member that exceeds it leaves
@@ -195,7 +221,6 @@ public sealed record ConsumerOptions : ClientOptions
                 ("classic", GroupProtocol.Classic), ("consumer", GroupProtocol.Consumer)),
             RemoteAssignor = reader.Text("group.remote.assignor"),
             Rack = reader.Text("client.rack") is { Length: > 0 } rack ? rack : null,
-            Assignors = AssignorsOf(reader.List("partition.assignment.strategy")),
             AutoOffsetReset = resetAge is not null
                 ? AutoOffsetReset.ByDuration
                 : reader.OneOf("auto.offset.reset", AutoOffsetReset.Latest,
@@ -205,8 +230,6 @@ public sealed record ConsumerOptions : ClientOptions
             EnableAutoCommit = reader.Flag("enable.auto.commit", group is not null),
             EnableAutoOffsetStore = reader.Flag("enable.auto.offset.store", true),
             AutoCommitInterval = reader.Milliseconds("auto.commit.interval.ms", TimeSpan.FromSeconds(5)),
-            SessionTimeout = reader.Milliseconds("session.timeout.ms", TimeSpan.FromSeconds(45), 1),
-            HeartbeatInterval = reader.Milliseconds("heartbeat.interval.ms", TimeSpan.FromSeconds(3), 1),
             PollIntervalMax = reader.Milliseconds("max.poll.interval.ms", TimeSpan.FromMinutes(5), 1),
             PollRecordsMax = reader.Integer("max.poll.records", 500, 1),
             FetchBytesMin = reader.Integer("fetch.min.bytes", 1, 0),
@@ -219,18 +242,21 @@ public sealed record ConsumerOptions : ClientOptions
             CallTimeout = reader.Milliseconds("default.api.timeout.ms", TimeSpan.FromMinutes(1)),
             CheckCrcs = reader.Flag("check.crcs", true),
         };
-        options = options with { IgnoredProperties = reader.Complete() };
+        options = WithClassicOptions(options, reader) with { IgnoredProperties = reader.Complete() };
         options.Validate();
         return options;
     }
+
+    internal AutoOffsetReset ResetOf(TopicPartition partition) =>
+        AutoOffsetResetOf?.Invoke(partition.Topic) ?? AutoOffsetReset;
 
     /// <summary>Checks the range of each option and the rules between options.</summary>
     internal override void Validate()
     {
         base.Validate();
         RequireRange("auto.commit.interval.ms", AutoCommitInterval);
-        RequireRange("session.timeout.ms", SessionTimeout, 1);
-        RequireRange("heartbeat.interval.ms", HeartbeatInterval, 1);
+        RequireRange(SessionKey, SessionTimeout, 1);
+        RequireRange(HeartbeatKey, HeartbeatInterval, 1);
         RequireRange("max.poll.interval.ms", PollIntervalMax, 1);
         RequireRange("max.poll.records", PollRecordsMax, 1);
         RequireRange("fetch.min.bytes", FetchBytesMin, 0);
@@ -240,7 +266,13 @@ public sealed record ConsumerOptions : ClientOptions
         RequireRange("default.api.timeout.ms", CallTimeout);
         if (HeartbeatInterval >= SessionTimeout)
         {
-            throw new ClientOptionException("heartbeat.interval.ms", null, "must be less than session.timeout.ms");
+            throw new ClientOptionException(HeartbeatKey, null, "must be less than session.timeout.ms");
+        }
+
+        if (GroupProtocol == GroupProtocol.Consumer && _classicOnly is { } key)
+        {
+            string instead = key == AssignorsKey ? "group.remote.assignor" : $"the group config consumer.{key}";
+            throw new ClientOptionException(key, null, $"cannot be set with group.protocol=consumer; use {instead}");
         }
 
         if (AutoOffsetResetAge < TimeSpan.Zero)
@@ -250,8 +282,26 @@ public sealed record ConsumerOptions : ClientOptions
 
         if (Assignors.Count == 0)
         {
-            throw new ClientOptionException("partition.assignment.strategy", null, "must not be empty");
+            throw new ClientOptionException(AssignorsKey, null, "must not be empty");
         }
+    }
+
+    // Only those that are given: the others must not count as set.
+    private static ConsumerOptions WithClassicOptions(ConsumerOptions options, OptionReader reader)
+    {
+        if (reader.List(AssignorsKey) is { Count: > 0 } assignors)
+        {
+            options = options with { Assignors = AssignorsOf(assignors) };
+        }
+
+        if (reader.Text(SessionKey) is not null)
+        {
+            options = options with { SessionTimeout = reader.Milliseconds(SessionKey, default, 1) };
+        }
+
+        return reader.Text(HeartbeatKey) is null
+            ? options
+            : options with { HeartbeatInterval = reader.Milliseconds(HeartbeatKey, default, 1) };
     }
 
     private static TimeSpan? ResetAgeOf(string? reset)
@@ -286,11 +336,11 @@ public sealed record ConsumerOptions : ClientOptions
                 "roundrobin" or "RoundRobinAssignor" => new RoundRobinAssignor(),
                 "sticky" or "StickyAssignor" => new StickyAssignor(),
                 "cooperative-sticky" or "CooperativeStickyAssignor" => new CooperativeStickyAssignor(),
-                _ => throw new ClientOptionException("partition.assignment.strategy", name,
+                _ => throw new ClientOptionException(AssignorsKey, name,
                     "must be RangeAssignor, RoundRobinAssignor, StickyAssignor or CooperativeStickyAssignor"),
             });
         }
 
-        return assignors.Count > 0 ? assignors : [new RangeAssignor(), new CooperativeStickyAssignor()];
+        return assignors;
     }
 }

@@ -12,10 +12,8 @@ internal sealed class ConsumerPartitions(Lock gate, Fetcher fetcher)
                 ? order
                 : left.Partition.CompareTo(right.Partition)));
 
-    /// <summary>
-    /// Handles records concurrently with polls; null if records count as processed when the next poll begins.
-    /// </summary>
-    public IRecordHandling? Handling { get; set; }
+    /// <inheritdoc cref="Fetcher.Handling"/>
+    public IRecordHandling? Handling => fetcher.Handling;
 
     /// <summary>False if only those records count as processed whose offsets the application stores.</summary>
     public bool StoresPositions { get; init; } = true;
@@ -63,6 +61,23 @@ internal sealed class ConsumerPartitions(Lock gate, Fetcher fetcher)
                 : throw new InvalidOperationException($"{partition} is not assigned to this consumer.");
         }
     }
+
+    /// <summary>Sets <see cref="Handling"/>, which then says which records are processed.</summary>
+    /// <exception cref="InvalidOperationException">Another one has not ended.</exception>
+    public void BeginHandling(IRecordHandling handling)
+    {
+        lock (gate)
+        {
+            if (Handling is not null)
+            {
+                throw new InvalidOperationException("ForEachAsync is running. A consumer allows one call at a time.");
+            }
+
+            fetcher.Handling = handling;
+        }
+    }
+
+    public void EndHandling() => fetcher.Handling = null;
 
     /// <summary>Takes fetched records.</summary>
     /// <param name="results">Receives them.</param>
@@ -197,6 +212,22 @@ internal sealed class ConsumerPartitions(Lock gate, Fetcher fetcher)
             }
         });
         return positions;
+    }
+
+    /// <summary>
+    /// The offset to commit for a record that the application has processed: that of the next one or, while records are
+    /// handled concurrently, of an earlier one that is not processed. Null for nothing, after a seek.
+    /// </summary>
+    /// <exception cref="KafkaException">The partition was lost.</exception>
+    public CommittedOffset? Commit(TopicPartition partition, Offset processed, LeaderEpoch epoch)
+    {
+        long next = processed.Value + 1;
+        return (Handling is { } handling ? handling.Commit(partition, processed.Value) : next) is { } committed
+            ? new CommittedOffset(new Offset(committed))
+            {
+                LeaderEpoch = committed == next ? epoch : LeaderEpoch.None,
+            }
+            : null;
     }
 
     private void SetFinal(IReadOnlyCollection<TopicPartition> revoked, bool isFinal)

@@ -27,7 +27,8 @@ internal sealed class ConsumerSession : IAsyncDisposable
     private readonly OffsetQuery _offsetQuery;
     private readonly GroupSubscription? _group;
     private readonly ConsumerMetrics _metrics;
-    // The records of the last poll, which are not processed yet.
+    // The records of the last poll, which are not processed yet. Those that are handled concurrently know that by
+    // themselves.
     private List<ConsumeResult> _polled = NoRecords;
     // The same for NextAsync, which returns single records and reuses this list.
     private readonly List<ConsumeResult> _next = [];
@@ -44,7 +45,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
     public ConsumerSession(ConsumerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
+        options.Begin();
         Options = options;
         _wake = new WakeSignal(options.Time);
         _connections = new BrokerConnections(options);
@@ -57,6 +58,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
             _group = new GroupSubscription(options, _connections, Metadata, Partitions, _gate, Wake, Fail);
         }
 
+        Closing = _closing.Token;
         _positions = new PositionFinder(options, Partitions, _group?.Offsets, Metadata, _offsetQuery, Fail, Wake);
         _metrics = new ConsumerMetrics(options, Partitions);
     }
@@ -66,6 +68,9 @@ internal sealed class ConsumerSession : IAsyncDisposable
     public ClusterMetadata Metadata { get; }
 
     public ConsumerPartitions Partitions { get; }
+
+    /// <summary>Cancelled when closing begins.</summary>
+    public CancellationToken Closing { get; }
 
     public bool HasGroup => _group is not null;
 
@@ -84,7 +89,16 @@ internal sealed class ConsumerSession : IAsyncDisposable
         List<TopicPartition> wanted = [.. partitions];
         _group?.End();
         Metadata.Track(wanted.Select(static partition => partition.Topic), only: true);
-        Partitions.Set(wanted);
+        lock (_gate)
+        {
+            foreach (TopicPartition dropped in Partitions.All().Except(wanted).Except(_group?.Ended ?? []))
+            {
+                // If it is assigned again, its position is a new one.
+                Partitions.Handling?.Restart(dropped);
+            }
+
+            Partitions.Set(wanted);
+        }
     }
 
     public void Subscribe(Subscription subscription)
@@ -121,7 +135,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
                 {
                     // Prefetch the next records while the application processes these.
                     _fetcher.Send();
-                    _polled = results;
+                    _polled = handling is null ? results : NoRecords;
                     _lastCount = results.Count;
                     ClientMetrics.Polled(results, Options.GroupId);
                     ClientMetrics.Finished("poll", Options.GroupId, Options.Time.Monotonic - began);

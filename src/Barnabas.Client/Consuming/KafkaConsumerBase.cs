@@ -43,15 +43,15 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     public void Assign(IEnumerable<TopicPartition> partitions) => Session.Assign(partitions);
 
     /// <summary>
-    /// Subscribes to a topic as a member of the group. Replaces the previous subscription. Partitions are assigned
-    /// during the next polls.
+    /// Subscribes to a topic as a member of the group. Replaces the previous subscription or assignment. Partitions are
+    /// assigned during the next polls.
     /// </summary>
     /// <exception cref="InvalidOperationException">The options name no group.</exception>
     public void Subscribe(string topic) => Subscribe([topic]);
 
     /// <summary>
-    /// Subscribes to topics as a member of the group. Replaces the previous subscription. Partitions are assigned
-    /// during the next polls.
+    /// Subscribes to topics as a member of the group. Replaces the previous subscription or assignment. Partitions are
+    /// assigned during the next polls.
     /// </summary>
     /// <param name="topics">The names of the topics; if empty, the next poll leaves the group.</param>
     /// <param name="listener">Called when the assignment changes; null for none.</param>
@@ -83,9 +83,16 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     /// Sets the position of a partition. Records fetched before are discarded; those that are being handled
     /// concurrently count as processed.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// The offset is negative. For the beginning and the end there are <see cref="SeekToBeginning"/> and
+    /// <see cref="SeekToEnd"/>.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The partition is not assigned.</exception>
-    public void Seek(TopicPartition partition, Offset offset) =>
+    public void Seek(TopicPartition partition, Offset offset)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset.Value, nameof(offset));
         Session.Move(partition, state => state.MoveTo(offset.Value));
+    }
 
     /// <summary>Sets the position of a partition to its first available offset, which the next poll looks up.</summary>
     public void SeekToBeginning(TopicPartition partition) =>
@@ -99,22 +106,33 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     /// Sets the position of each assigned partition to its first record with this timestamp or a later one, or to the
     /// end if there is none.
     /// </summary>
-    public async Task SeekAsync(DateTimeOffset time, CancellationToken cancellation = default)
+    /// <exception cref="InvalidOperationException">No partition is assigned.</exception>
+    public Task SeekAsync(DateTimeOffset time, CancellationToken cancellation = default) =>
+        Assignment is { Count: > 0 } partitions
+            ? SeekAsync(partitions, time, cancellation)
+            : throw new InvalidOperationException(
+                "No partition is assigned to this consumer yet. Those of a group are assigned during polls: seek in "
+                + $"{nameof(IRebalanceListener)}.{nameof(IRebalanceListener.OnAssignedAsync)}.");
+
+    /// <summary>
+    /// Like the overload for all assigned partitions. With the new partitions that
+    /// <see cref="IRebalanceListener.OnAssignedAsync"/> receives, it leaves the others where they are.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">One of the partitions is not assigned.</exception>
+    public async Task SeekAsync(
+        IEnumerable<TopicPartition> partitions, DateTimeOffset time, CancellationToken cancellation = default)
     {
-        IReadOnlyCollection<TopicPartition> partitions = Assignment;
-        IReadOnlyDictionary<TopicPartition, ListedOffset> found = await ListOffsetsAsync(
-            partitions.ToDictionary(static partition => partition, _ => OffsetSpec.At(time)), cancellation)
+        List<TopicPartition> wanted = [.. partitions];
+        // Look up the ends first, so that records appended between the two lookups are not skipped.
+        IReadOnlyDictionary<TopicPartition, ListedOffset> ends = await ListOffsetsAsync(
+            wanted.ToDictionary(static partition => partition, static _ => OffsetSpec.Latest), cancellation)
             .ConfigureAwait(false);
-        foreach ((TopicPartition partition, ListedOffset listed) in found)
+        IReadOnlyDictionary<TopicPartition, ListedOffset> found = await ListOffsetsAsync(
+            wanted.ToDictionary(static partition => partition, _ => OffsetSpec.At(time)), cancellation)
+            .ConfigureAwait(false);
+        foreach (TopicPartition partition in wanted)
         {
-            if (listed.Offset == Offset.None)
-            {
-                SeekToEnd(partition);
-            }
-            else
-            {
-                Seek(partition, listed.Offset);
-            }
+            Seek(partition, (found[partition].Offset ?? ends[partition].Offset)!.Value);
         }
     }
 
@@ -140,6 +158,16 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     /// </summary>
     public Offset? EndOffset(TopicPartition partition) => Session.Partitions.With<Offset?>(
         partition, static state => state.HighWatermark >= 0 ? new Offset(state.HighWatermark) : null);
+
+    /// <summary>
+    /// The end of what this consumer can read of a partition, as of the last fetch; null before the first. With
+    /// <see cref="IsolationLevel.ReadCommitted"/>, open transactions are after it.
+    /// </summary>
+    internal Offset? ReadableEnd(TopicPartition partition) =>
+        Session.Options.IsolationLevel == IsolationLevel.ReadUncommitted
+            ? EndOffset(partition)
+            : Session.Partitions.With<Offset?>(
+                partition, static state => state.LastStableOffset >= 0 ? new Offset(state.LastStableOffset) : null);
 
     /// <summary>Looks up offsets of partitions, assigned or not: the first, the last, or by timestamp.</summary>
     /// <exception cref="KafkaException">
@@ -205,14 +233,16 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
         return Session.CommitAsync(offsets, cancellation);
     }
 
-    private protected Task CommitAsync(
-        TopicPartition partition, Offset finished, LeaderEpoch epoch, CancellationToken cancellation) =>
-        CommitAsync(
-            new Dictionary<TopicPartition, CommittedOffset>
-            {
-                [partition] = new CommittedOffset(finished + 1) { LeaderEpoch = epoch },
-            },
-            cancellation);
+    private protected async Task CommitAsync(
+        TopicPartition partition, Offset processed, LeaderEpoch epoch, CancellationToken cancellation)
+    {
+        if (Session.Partitions.Commit(partition, processed, epoch) is { } next)
+        {
+            await CommitAsync(
+                new Dictionary<TopicPartition, CommittedOffset> { [partition] = next }, cancellation)
+                .ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Returns the committed offsets of the group; partitions without one are omitted.</summary>
     /// <exception cref="InvalidOperationException">The options name no group.</exception>

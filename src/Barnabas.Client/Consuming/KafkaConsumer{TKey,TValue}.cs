@@ -95,7 +95,9 @@ public sealed class KafkaConsumer<TKey, TValue> : KafkaConsumerBase, IKafkaConsu
     }
 
     /// <summary>
-    /// Commits the offset after this record, which marks it and all earlier records of its partition as processed.
+    /// Commits the offset after this record, which marks it and all earlier records of its partition as processed. In a
+    /// handler of <c>ForEachAsync</c> it marks only this one: while an earlier record is being handled, nothing after
+    /// that one is committed.
     /// </summary>
     /// <exception cref="KafkaException">
     /// The commit was rejected, for example because of a rebalance. Continue polling; the records are redelivered.

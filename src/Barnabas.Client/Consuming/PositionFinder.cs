@@ -46,7 +46,7 @@ internal sealed class PositionFinder(
                 return;
             }
 
-            Lost lost = new(state, state.Resets, state.Reset ?? options.AutoOffsetReset);
+            Lost lost = new(state, state.Resets, state.Reset ?? options.ResetOf(state.Partition));
             state.IsSought = true;
             if (state.Reset is null && group is not null)
             {
@@ -111,14 +111,14 @@ internal sealed class PositionFinder(
                 {
                     state.MoveTo(found.Offset.Value, found.LeaderEpoch);
                 }
-                else if (options.AutoOffsetReset == AutoOffsetReset.None)
+                else if (options.ResetOf(state.Partition) == AutoOffsetReset.None)
                 {
                     BackOff(state);
                     refused = state.Partition;
                 }
                 else
                 {
-                    state.Reset = options.AutoOffsetReset;
+                    state.Reset = options.ResetOf(state.Partition);
                 }
             });
             if (refused is { } partition)
@@ -139,7 +139,17 @@ internal sealed class PositionFinder(
         {
             Dictionary<TopicPartition, ListedOffset> listed = await ListAsync(
                 lost.ToDictionary(static one => one.Partition, SpecOf), cancellation).ConfigureAwait(false);
-            End(lost, state => state.MoveTo(listed[state.Partition].Offset.Value));
+            End(lost, state =>
+            {
+                long position = listed[state.Partition].Offset!.Value.Value;
+                if (state.OutOfRange is { } offset)
+                {
+                    options.Raise(
+                        ClientEvent.OffsetReset(state.Partition, $"offset {offset} is not in the log", position));
+                }
+
+                state.MoveTo(position);
+            });
         }
         catch (KafkaException error)
         {
@@ -190,7 +200,7 @@ internal sealed class PositionFinder(
             await TryListAsync(resets, cancellation).ConfigureAwait(false);
         foreach ((TopicPartition partition, ListedOffset end) in last)
         {
-            listed[partition] = listed[partition].Offset == Offset.None ? end : listed[partition];
+            listed[partition] = listed[partition].Offset is null ? end : listed[partition];
         }
 
         return listed;

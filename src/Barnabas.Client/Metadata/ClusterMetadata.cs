@@ -12,6 +12,9 @@ namespace Barnabas.Client;
 /// </summary>
 internal sealed class ClusterMetadata : IAsyncDisposable
 {
+    // After so many refreshes, which take more than a second, a missing topic is not just being created.
+    private const int RefreshesUntilMissing = 5;
+
     private readonly ClientOptions _options;
     private readonly BrokerConnections _connections;
     private readonly bool _mayCreateTopics;
@@ -275,6 +278,11 @@ internal sealed class ClusterMetadata : IAsyncDisposable
                 // Pause even after a success: while a topic is being created or a leader elected, metadata is requested
                 // repeatedly, which must not happen in a tight loop.
                 incomplete = IsIncomplete() ? incomplete + 1 : 0;
+                if (incomplete >= RefreshesUntilMissing)
+                {
+                    ReportMissingTopics();
+                }
+
                 refused = RefusalOfTopic() is null ? 0 : refused + 1;
                 int attempts = Math.Max(Math.Max(1, refused), Math.Max(failures, incomplete));
                 TimeSpan pause = _backoff.Wait(attempts, _options.Entropy);
@@ -302,6 +310,21 @@ internal sealed class ClusterMetadata : IAsyncDisposable
             return _topics.Keys.Any(name => cluster.Topics.TryGetValue(name, out TopicInfo? topic)
                 ? topic.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.LeaderNotAvailable
                 : !_allTopics);
+        }
+    }
+
+    private void ReportMissingTopics()
+    {
+        ClusterSnapshot cluster = Current;
+        lock (_gate)
+        {
+            foreach (string name in _read)
+            {
+                if (cluster.Topics.GetValueOrDefault(name) is { Error: ErrorCode.UnknownTopicOrPartition })
+                {
+                    _options.Raise(ClientEvent.TopicMissing(name));
+                }
+            }
         }
     }
 

@@ -175,7 +175,9 @@ internal sealed class OffsetQuery(ClientOptions options, BrokerConnections conne
 
                 lookup.Failed.Remove(name);
                 lookup.Found[name] = new ListedOffset(
-                    new Offset(partition.Offset), partition.Timestamp, new LeaderEpoch(partition.LeaderEpoch));
+                    partition.Offset < 0 ? null : new Offset(partition.Offset),
+                    partition.Timestamp,
+                    new LeaderEpoch(partition.LeaderEpoch));
             }
         }
     }

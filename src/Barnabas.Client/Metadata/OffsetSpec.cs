@@ -1,5 +1,3 @@
-using Barnabas.Kernel;
-
 namespace Barnabas.Client;
 
 /// <summary>Selects the offset that ListOffsets returns for a partition.</summary>
@@ -18,7 +16,7 @@ public readonly record struct OffsetSpec
     public static OffsetSpec Earliest => new(-2, 0);
 
     /// <summary>
-    /// The offset of the record with the highest timestamp (KIP-734); <see cref="Offset.None"/> for an empty log.
+    /// The offset of the record with the highest timestamp (KIP-734); null for an empty log.
     /// </summary>
     public static OffsetSpec MaxTimestamp => new(-3, 7);
 
@@ -28,13 +26,13 @@ public readonly record struct OffsetSpec
     public static OffsetSpec EarliestLocal => new(-4, 8);
 
     /// <summary>
-    /// The offset of the last record in tiered storage (KIP-1005); <see cref="Offset.None"/> if there is none.
+    /// The offset of the last record in tiered storage (KIP-1005); null if there is none.
     /// </summary>
     public static OffsetSpec LatestTiered => new(-5, 9);
 
     /// <summary>
-    /// The offset of the first record that has not been copied to tiered storage yet (KIP-1023);
-    /// <see cref="Offset.None"/> if there is none.
+    /// The offset of the first record that has not been copied to tiered storage yet (KIP-1023); null
+    /// if there is none.
     /// </summary>
     public static OffsetSpec EarliestPendingUpload => new(-6, 11);
 
@@ -44,7 +42,7 @@ public readonly record struct OffsetSpec
     internal short LowestVersion { get; }
 
     /// <summary>
-    /// The offset of the first record with this timestamp or a later one; <see cref="Offset.None"/> if there is none.
+    /// The offset of the first record with this timestamp or a later one; null if there is none.
     /// </summary>
     public static OffsetSpec At(DateTimeOffset time) => At(time.ToUnixTimeMilliseconds());
 

@@ -13,6 +13,8 @@ public record ClientOptions
     // What a response contains besides records, as in librdkafka.
     private const int FetchOverhead = 512;
 
+    private readonly ClientEvents? _events;
+
     /// <summary>
     /// <c>bootstrap.servers</c>: one or more <c>host:port</c>. Used only to discover the cluster; after that the client
     /// connects to the addresses that the brokers advertise.
@@ -61,6 +63,12 @@ public record ClientOptions
     public TimeSpan ConnectionSetupTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
+    /// <c>connections.max.idle.ms</c>, default 9 min, just below the limit of brokers: a connection without requests is
+    /// closed after this time and opened again when it is needed. Null for never.
+    /// </summary>
+    public TimeSpan? ConnectionIdleMax { get; init; } = TimeSpan.FromMinutes(9);
+
+    /// <summary>
     /// <c>metadata.max.age.ms</c>, default 5 min: metadata is refreshed after this time even without errors.
     /// </summary>
     public TimeSpan MetadataAgeMax { get; init; } = TimeSpan.FromMinutes(5);
@@ -96,8 +104,20 @@ public record ClientOptions
     public CompressionCodecs Codecs { get; init; } = ManagedCodecs.Create();
 
     /// <summary>
+    /// Called with what the client notices in the background and would be worth logging: lost connections, topics that
+    /// do not exist, offsets that are out of range. Called on the thread pool, with one event at a time; what repeats
+    /// is reported once a minute. Closing a client waits for it up to a second. Exceptions that it throws go to
+    /// <see cref="TaskScheduler.UnobservedTaskException"/>.
+    /// </summary>
+    public Action<ClientEvent>? EventRaised
+    {
+        get => _events?.Callback;
+        init => _events = value is null ? null : new ClientEvents(value);
+    }
+
+    /// <summary>
     /// Called after each failed attempt to connect, before the next one. May be called from any thread; must be short
-    /// and must not throw.
+    /// and must not throw. Null to report them to <see cref="EventRaised"/>.
     /// </summary>
     public Action<ConnectionFailure>? ConnectionFailed { get; init; }
 
@@ -135,7 +155,23 @@ public record ClientOptions
     /// <summary>True if brokers of another cluster are refused.</summary>
     internal bool ChecksCluster => CheckCluster && Rebootstrap;
 
-    /// <summary>Validates the options; called when a client is created.</summary>
+    /// <summary>Tells the application of an event. May be called under a lock.</summary>
+    internal void Raise(ClientEvent raised) => _events?.Raise(raised, Time.Monotonic);
+
+    /// <summary>Call when a client is closed: waits for the callbacks of its events, but not long.</summary>
+    internal Task FinishEventsAsync() => _events?.FinishAsync(Time) ?? Task.CompletedTask;
+
+    /// <summary>Call when a client is created: validates the options and reports properties without effect.</summary>
+    internal void Begin()
+    {
+        Validate();
+        if (IgnoredProperties.Count > 0)
+        {
+            Raise(ClientEvent.PropertiesIgnored(IgnoredProperties));
+        }
+    }
+
+    /// <summary>Validates the options.</summary>
     internal virtual void Validate()
     {
         if (BootstrapServers is not { Count: > 0 })
@@ -151,6 +187,10 @@ public record ClientOptions
         RequireRange("reconnect.backoff.max.ms", ReconnectBackoffMax);
         RequireRange("socket.connection.setup.timeout.ms", ConnectionSetupTimeout);
         RequireRange("metadata.max.age.ms", MetadataAgeMax);
+        if (ConnectionIdleMax is { } idle)
+        {
+            RequireRange("connections.max.idle.ms", idle, 1);
+        }
     }
 
     /// <summary>
@@ -199,6 +239,8 @@ public record ClientOptions
         (bool usesTls, bool usesSasl) = reader.OneOf("security.protocol", (false, false),
             ("PLAINTEXT", (false, false)), ("SSL", (true, false)),
             ("SASL_PLAINTEXT", (false, true)), ("SASL_SSL", (true, true)));
+        // -1 means never in Java, 0 in librdkafka.
+        TimeSpan idleMax = reader.Milliseconds("connections.max.idle.ms", TimeSpan.FromMinutes(9), min: -1);
         ClientOptions options = new()
         {
             BootstrapServers = reader.Text(serversKey) ?? "",
@@ -212,6 +254,7 @@ public record ClientOptions
             ReconnectBackoffMax = reader.Milliseconds("reconnect.backoff.max.ms", TimeSpan.FromSeconds(1)),
             ConnectionSetupTimeout =
                 reader.Milliseconds("socket.connection.setup.timeout.ms", TimeSpan.FromSeconds(10)),
+            ConnectionIdleMax = idleMax > TimeSpan.Zero ? idleMax : null,
             MetadataAgeMax = reader.Milliseconds("metadata.max.age.ms", TimeSpan.FromMinutes(5)),
             Rebootstrap = reader.OneOf("metadata.recovery.strategy", true, ("rebootstrap", true), ("none", false)),
             CheckCluster = reader.Flag("metadata.cluster.check.enable", true),

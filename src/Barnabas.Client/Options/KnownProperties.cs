@@ -37,14 +37,16 @@ internal static class KnownProperties
     /// <summary>The <c>ssl.*</c> and <c>sasl.*</c> properties that this client reads.</summary>
     public static FrozenSet<string> SecurityNames { get; } = new[]
     {
-        "sasl.jaas.config", "sasl.mechanism", "sasl.mechanisms", "sasl.oauthbearer.client.credentials.client.id",
-        "sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.client.id",
-        "sasl.oauthbearer.client.secret", "sasl.oauthbearer.extensions", "sasl.oauthbearer.scope",
-        "sasl.oauthbearer.token.endpoint.url", "sasl.password", "sasl.username", "ssl.ca.location", "ssl.ca.pem",
-        "ssl.certificate.location", "ssl.certificate.pem", "ssl.endpoint.identification.algorithm", "ssl.key.location",
-        "ssl.key.password", "ssl.key.pem", "ssl.keystore.certificate.chain", "ssl.keystore.key",
-        "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.type", "ssl.truststore.certificates",
-        "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.type",
+        "sasl.jaas.config", "sasl.kerberos.keytab", "sasl.kerberos.service.name", "sasl.mechanism", "sasl.mechanisms",
+        "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.credentials.client.secret",
+        "sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.extensions",
+        "sasl.oauthbearer.scope", "sasl.oauthbearer.token.endpoint.url", "sasl.password", "sasl.username",
+        "ssl.ca.certificate.stores", "ssl.ca.location", "ssl.ca.pem", "ssl.certificate.location", "ssl.certificate.pem",
+        "ssl.cipher.suites", "ssl.crl.location", "ssl.curves.list", "ssl.enabled.protocols",
+        "ssl.endpoint.identification.algorithm", "ssl.key.location", "ssl.key.password", "ssl.key.pem",
+        "ssl.keystore.certificate.chain", "ssl.keystore.key", "ssl.keystore.location", "ssl.keystore.password",
+        "ssl.keystore.type", "ssl.sigalgs.list", "ssl.truststore.certificates", "ssl.truststore.location",
+        "ssl.truststore.password", "ssl.truststore.type",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>True for <see cref="Names"/> and for all <c>ssl.*</c> and <c>sasl.*</c> properties.</summary>

@@ -130,8 +130,7 @@ internal sealed class OptionReader
 
             if (!KnownProperties.IsKnown(key) && !LibrdkafkaProperties.IsKnown(key))
             {
-                throw new ClientOptionException(
-                    key, _properties[key], $"unknown property{Suggestion(key)}");
+                throw Unknown(key, _properties[key], Similar(key, KnownProperties.Names));
             }
 
             ignored.Add(key);
@@ -141,12 +140,23 @@ internal sealed class OptionReader
         return ignored;
     }
 
-    // Suggests the known name with the smallest edit distance, if that is small enough.
-    private static string Suggestion(string key)
+    /// <summary>Whether a property is known, perhaps by an old name.</summary>
+    public static bool IsKnown(string key) => KnownProperties.IsKnown(key) || LibrdkafkaProperties.IsKnown(key)
+        || PropertyAliases.Names.Contains(key);
+
+    /// <summary>The error for an unknown property.</summary>
+    /// <param name="key">The name.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="similar">The name that was probably meant; null for none.</param>
+    public static ClientOptionException Unknown(string key, string value, string? similar) => new(
+        key, value, similar is null ? "unknown property" : $"unknown property; did you mean {similar}?");
+
+    /// <summary>The name with the smallest edit distance, if that is small enough.</summary>
+    public static string? Similar(string key, IEnumerable<string> names)
     {
         string? best = null;
         int fewest = Math.Min(4, key.Length / 3);
-        foreach (string known in KnownProperties.Names)
+        foreach (string known in names)
         {
             int edits = EditDistance(key, known);
             if (edits < fewest)
@@ -155,7 +165,7 @@ internal sealed class OptionReader
             }
         }
 
-        return best is null ? "" : $"; did you mean {best}?";
+        return best;
     }
 
     private static int EditDistance(string left, string right)

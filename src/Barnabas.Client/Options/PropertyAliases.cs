@@ -45,6 +45,7 @@ internal static class PropertyAliases
         ["partitioner"] = new("partitioner.class", Value: Partitioner),
         ["queue.buffering.max.kbytes"] = new("buffer.memory", Value: Kilobytes),
         ["socket.send.buffer.bytes"] = new("send.buffer.bytes"),
+        ["socket.keepalive.enable"] = new("socket.keepalive.enable", Harmless: "true"),
         ["auto.offset.reset"] = new("auto.offset.reset", Value: Reset),
         ["enable.partition.eof"] = Unsupported("compare Position with EndOffset of the consumer", unless: "false"),
         ["offset.store.method"] = Unsupported("offsets are always stored by the brokers", unless: "broker"),

@@ -1,11 +1,14 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Client;
 
 /// <summary>
-/// What most applications need of a <see cref="KafkaProducer{TKey, TValue}"/>, so that their unit tests can replace it.
+/// The members of <see cref="KafkaProducer{TKey, TValue}"/>, so that unit tests can replace it and wrappers can add to
+/// it.
 /// </summary>
 /// <typeparam name="TKey">The key type.</typeparam>
 /// <typeparam name="TValue">The value type.</typeparam>
-public interface IKafkaProducer<TKey, TValue>
+public interface IKafkaProducer<TKey, TValue> : IAsyncDisposable, IDisposable
 {
     /// <inheritdoc cref="KafkaProducer{TKey, TValue}.ProduceAsync(string, TKey, TValue, CancellationToken)"/>
     Task<RecordMetadata> ProduceAsync(
@@ -39,4 +42,33 @@ public interface IKafkaProducer<TKey, TValue>
 
     /// <inheritdoc cref="KafkaProducerBase.FlushAsync"/>
     Task FlushAsync(CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.TopicAsync"/>
+    ValueTask<TopicInfo> TopicAsync(string topic, CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.InitTransactionsAsync"/>
+    Task InitTransactionsAsync(CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.BeginTransaction"/>
+    void BeginTransaction();
+
+    /// <summary>
+    /// Adds consumer group offsets to the transaction. They are committed if and only if the transaction is.
+    /// </summary>
+    Task SendOffsetsToTransactionAsync(
+        IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
+        ConsumerGroupMetadata group,
+        CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.CommitTransactionAsync"/>
+    Task CommitTransactionAsync(CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.AbortTransactionAsync"/>
+    Task AbortTransactionAsync(CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.RunTransactionAsync"/>
+    Task RunTransactionAsync(Func<CancellationToken, Task> body, CancellationToken cancellation = default);
+
+    /// <inheritdoc cref="KafkaProducerBase.CloseAsync"/>
+    Task CloseAsync(CancellationToken cancellation = default);
 }

@@ -106,8 +106,8 @@ public sealed class KafkaProducer : KafkaProducerBase
         bool promise,
         Action<DeliveryReport>? delivered = null) => new(
         Timestamp(record.TimestampMs),
-        record.Key is { } key ? key.Span : OptionalBytes.Null,
-        record.Value is { } value ? value.Span : OptionalBytes.Null,
+        record.Key.Optional,
+        record.Value.Optional,
         headers,
         headerBytes,
         promise,

@@ -169,7 +169,7 @@ public sealed class KafkaProducer<TKey, TValue> : KafkaProducerBase, IKafkaProdu
         in ProducerRecord<TKey, TValue> record, bool isTombstone, int? transaction, CancellationToken cancellation)
     {
         using SerializedRecord bytes = _serializer.Serialize(record, isTombstone);
-        Records.RecordHeader[] headers = Encode(record.Headers, out int headerBytes);
+        Records.RecordHeader[] headers = Encode(bytes.Headers, out int headerBytes);
         PendingRecord pending = new(
             Timestamp(record.TimestampMs), bytes.Key, bytes.Value, headers, headerBytes, promise: true,
             transaction: transaction);
@@ -184,7 +184,7 @@ public sealed class KafkaProducer<TKey, TValue> : KafkaProducerBase, IKafkaProdu
         CancellationToken cancellation)
     {
         using SerializedRecord bytes = _serializer.Serialize(record, isTombstone);
-        Records.RecordHeader[] headers = Encode(record.Headers, out int headerBytes);
+        Records.RecordHeader[] headers = Encode(bytes.Headers, out int headerBytes);
         PendingRecord pending = new(
             Timestamp(record.TimestampMs), bytes.Key, bytes.Value, headers, headerBytes, promise: false, delivered,
             transaction);

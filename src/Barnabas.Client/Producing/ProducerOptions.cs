@@ -120,9 +120,14 @@ public sealed record ProducerOptions : ClientOptions
 
     /// <summary>
     /// Called for records that were enqueued without a callback and could not be delivered. Must be short, because it
-    /// delays the sender. Exceptions that it throws go to <see cref="TaskScheduler.UnobservedTaskException"/>.
+    /// delays the sender. Exceptions that it throws go to <see cref="TaskScheduler.UnobservedTaskException"/>. Null to
+    /// report them to <see cref="ClientOptions.EventRaised"/>.
     /// </summary>
     public Action<DeliveryFailure>? DeliveryFailed { get; init; }
+
+    /// <summary>What to call for such records; null if the application does not want to know.</summary>
+    internal Action<DeliveryFailure>? ReportFailure => DeliveryFailed
+        ?? (EventRaised is null ? null : failure => Raise(ClientEvent.DeliveryFailed(failure)));
 
     /// <summary>Creates options with Kafka's defaults.</summary>
     public ProducerOptions()

@@ -12,10 +12,10 @@ public readonly record struct ProducerRecord(string Topic)
     public int? Partition { get; init; }
 
     /// <summary>The key; null for none, which differs from an empty key.</summary>
-    public ReadOnlyMemory<byte>? Key { get; init; }
+    public RecordBytes Key { get; init; }
 
     /// <summary>The value; null for a tombstone, which deletes the key in a compacted topic.</summary>
-    public ReadOnlyMemory<byte>? Value { get; init; }
+    public RecordBytes Value { get; init; }
 
     /// <summary>The headers in order; null for none.</summary>
     public IReadOnlyList<RecordHeader>? Headers { get; init; }

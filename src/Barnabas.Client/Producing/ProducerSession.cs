@@ -29,7 +29,7 @@ internal sealed class ProducerSession : IAsyncDisposable
     public ProducerSession(ProducerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
+        options.Begin();
         Options = options;
         _missing = new MissingPartitions(options.Time);
         _connections = new BrokerConnections(options);

@@ -27,6 +27,8 @@ internal sealed class RecordAccumulator
     private KafkaException? _failure;
     private long _nextNumber;
     private int _drainFrom;
+    // When the sender drains again at the latest: it need not be woken for a batch that is due later.
+    private MonotonicTime _drainsAgain = MonotonicTime.Never;
 
     /// <param name="options">The producer options.</param>
     /// <param name="transaction">The transaction state; null unless the producer is transactional.</param>
@@ -115,8 +117,8 @@ internal sealed class RecordAccumulator
         ReservedBytes += reservation;
         batch.Outstanding = _outstanding.AddLast(batch);
         queue.Add(batch);
-        CloseIfFull(queue, batch);
-        wake |= queue.Count == 1;
+        bool isFull = CloseIfFull(queue, batch);
+        wake |= queue.Count == 1 && (isFull || SendImmediately || now + _options.Linger < _drainsAgain);
         return true;
     }
 
@@ -171,6 +173,13 @@ internal sealed class RecordAccumulator
             _inFlight[command.BrokerId] = _inFlight.GetValueOrDefault(command.BrokerId) + 1;
         }
 
+        if (commands.Count > 0 && _options.Linger > TimeSpan.Zero)
+        {
+            // More records will probably come. Looking once for all partitions is cheaper than being woken by each.
+            next = Earlier(next, now + _options.Linger);
+        }
+
+        _drainsAgain = next;
         // An expired batch may have left a gap in the sequences.
         hasMore |= !IsEmpty && _sequences is { MayBumpEpoch: true };
         return new DrainResult(commands, next, leaderMissing, hasMore);
@@ -442,7 +451,7 @@ internal sealed class RecordAccumulator
     {
         ClientMetrics.Delivered(batch.TopicPartition.Topic, batch.RecordCount, TimeSpan.Zero, error.ErrorCode);
         int unobserved = batch.Fail(error, Reports);
-        if (unobserved > 0 && _options.DeliveryFailed is { } failed)
+        if (unobserved > 0 && _options.ReportFailure is { } failed)
         {
             // Among the reports, so that a flush does not complete before the application knows of the failure.
             DeliveryFailure failure = new(batch.TopicPartition, unobserved, error);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -51,9 +52,11 @@ internal sealed class ClientCredentialsToken(Uri endpoint, string id, string sec
             response.EnsureSuccessStatusCode();
             using JsonDocument json = JsonDocument.Parse(body);
             string? token = json.RootElement.GetProperty("access_token").GetString();
-            TimeSpan lifetime = json.RootElement.TryGetProperty("expires_in", out JsonElement seconds)
-                ? TimeSpan.FromSeconds(seconds.GetInt32())
-                : DefaultLifetime;
+            // Some servers send the number as a string.
+            TimeSpan lifetime = json.RootElement.TryGetProperty("expires_in", out JsonElement expires)
+                && int.TryParse(expires.ToString(), CultureInfo.InvariantCulture, out int seconds)
+                    ? TimeSpan.FromSeconds(seconds)
+                    : DefaultLifetime;
             return (token ?? throw new JsonException("access_token is null"), lifetime);
         }
         catch (Exception error)

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Barnabas.Client;
 
 /// <summary>
@@ -6,9 +8,9 @@ namespace Barnabas.Client;
 /// </summary>
 public sealed class SaslCredentials
 {
-    private readonly Func<ISaslExchange> _begin;
+    private readonly Func<string, ISaslExchange> _begin;
 
-    private SaslCredentials(string mechanism, Func<ISaslExchange> begin)
+    private SaslCredentials(string mechanism, Func<string, ISaslExchange> begin)
     {
         Mechanism = mechanism;
         _begin = begin;
@@ -19,18 +21,18 @@ public sealed class SaslCredentials
 
     /// <summary>PLAIN: sends user name and password in clear text. Use it only with TLS.</summary>
     public static SaslCredentials Plain(string user, string password) =>
-        new("PLAIN", () => new PlainExchange(user, password));
+        new("PLAIN", _ => new PlainExchange(user, password));
 
     /// <summary>SCRAM: proves knowledge of the password without sending it (RFC 5802).</summary>
     /// <param name="user">The user name, or the id of a delegation token.</param>
     /// <param name="password">The password, or the HMAC of a delegation token in base64.</param>
     /// <param name="isToken">True if the credentials are those of a delegation token.</param>
     public static SaslCredentials ScramSha256(string user, string password, bool isToken = false) =>
-        new("SCRAM-SHA-256", () => new ScramExchange(ScramMechanism.Sha256, user, password, isToken));
+        new("SCRAM-SHA-256", _ => new ScramExchange(ScramMechanism.Sha256, user, password, isToken));
 
     /// <inheritdoc cref="ScramSha256"/>
     public static SaslCredentials ScramSha512(string user, string password, bool isToken = false) =>
-        new("SCRAM-SHA-512", () => new ScramExchange(ScramMechanism.Sha512, user, password, isToken));
+        new("SCRAM-SHA-512", _ => new ScramExchange(ScramMechanism.Sha512, user, password, isToken));
 
     /// <summary>OAUTHBEARER: sends a token of an identity provider (KIP-255). Use it only with TLS.</summary>
     /// <param name="token">
@@ -58,8 +60,20 @@ public sealed class SaslCredentials
             }
         }
 
-        return new("OAUTHBEARER", () => new OAuthBearerExchange(token, copy));
+        return new("OAUTHBEARER", _ => new OAuthBearerExchange(token, copy));
     }
 
-    internal ISaslExchange Begin() => _begin();
+    /// <summary>
+    /// GSSAPI: authenticates with Kerberos, through the library of the operating system. On Linux it takes the ticket
+    /// of <c>kinit</c>, or gets one with the keytab that the environment variable <c>KRB5_CLIENT_KTNAME</c> names.
+    /// </summary>
+    /// <param name="service">
+    /// <c>sasl.kerberos.service.name</c>: the first part of the brokers' principals, such as <c>kafka/host@REALM</c>.
+    /// </param>
+    /// <param name="credential">User and password; null for those of the environment.</param>
+    public static SaslCredentials Kerberos(string service = "kafka", NetworkCredential? credential = null) =>
+        new("GSSAPI", host => new KerberosExchange(service, host, credential));
+
+    /// <param name="host">The name of the broker's host.</param>
+    internal ISaslExchange Begin(string host) => _begin(host);
 }

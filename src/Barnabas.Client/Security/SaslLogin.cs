@@ -16,7 +16,7 @@ internal static class SaslLogin
     /// <see cref="ErrorCode.SaslAuthenticationFailed"/> or <see cref="ErrorCode.UnsupportedSaslMechanism"/>.
     /// </exception>
     public static async Task<TimeSpan?> RunAsync(
-        KafkaConnection connection, SaslCredentials credentials, CancellationToken cancellation)
+        KafkaConnection connection, string host, SaslCredentials credentials, CancellationToken cancellation)
     {
         SaslHandshakeResponse handshake = await connection.SendAsync<SaslHandshakeResponse>(
             new SaslHandshakeRequest { Mechanism = credentials.Mechanism }, cancellation: cancellation)
@@ -28,7 +28,8 @@ internal static class SaslLogin
                 $"the broker supports {string.Join(", ", handshake.Mechanisms)}, but not {credentials.Mechanism}");
         }
 
-        ISaslExchange exchange = credentials.Begin();
+        ISaslExchange exchange = credentials.Begin(host);
+        using IDisposable? owned = exchange as IDisposable;
         byte[]? message = await exchange.BeginAsync(cancellation).ConfigureAwait(false);
         for (int round = 0; round < RoundsMax && message is not null; round++)
         {

@@ -23,10 +23,15 @@ internal static partial class SaslProperties
             return OAuth(reader, jaas);
         }
 
+        if (mechanism is "GSSAPI")
+        {
+            return Kerberos(reader, jaas);
+        }
+
         if (mechanism is not ("PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512"))
         {
             throw new ClientOptionException(
-                "sasl.mechanism", mechanism, "must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
+                "sasl.mechanism", mechanism, "must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI");
         }
 
         if (user is null || password is null)
@@ -42,6 +47,24 @@ internal static partial class SaslProperties
             _ => SaslCredentials.ScramSha512(user, password, isToken),
         };
     }
+
+    private static SaslCredentials Kerberos(OptionReader reader, string? jaas)
+    {
+        // Only the Kerberos library can read it, and it looks nowhere else.
+        string? keytab = reader.Text("sasl.kerberos.keytab") ?? Option(jaas, "keyTab");
+        if (keytab is not null && PathOf(keytab) != PathOf(Environment.GetEnvironmentVariable("KRB5_CLIENT_KTNAME")))
+        {
+            throw new ClientOptionException(
+                "sasl.kerberos.keytab", keytab, "must be named by the environment variable KRB5_CLIENT_KTNAME");
+        }
+
+        return SaslCredentials.Kerberos(
+            reader.Text("sasl.kerberos.service.name") ?? Option(jaas, "serviceName") ?? "kafka");
+    }
+
+    // The Kerberos library permits a type before the path.
+    private static string? PathOf(string? keytab) =>
+        keytab?.StartsWith("FILE:", StringComparison.Ordinal) == true ? keytab["FILE:".Length..] : keytab;
 
     private static SaslCredentials OAuth(OptionReader reader, string? jaas)
     {

@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Client;
@@ -25,31 +26,59 @@ public sealed record TlsOptions
     /// </summary>
     public bool CheckHostName { get; init; } = true;
 
+    /// <summary>
+    /// Called last for each connection, to change what the other options do not cover: revocation lists, TLS versions,
+    /// a check of the certificate by the application. Null to change nothing. Must be thread-safe.
+    /// </summary>
+    public Action<SslClientAuthenticationOptions>? Configure { get; init; }
+
+    /// <summary><c>ssl.enabled.protocols</c>; None lets the operating system choose.</summary>
+    internal SslProtocols Protocols { get; init; }
+
+    /// <summary><c>ssl.cipher.suites</c>; null for those of the operating system.</summary>
+    internal IReadOnlyList<TlsCipherSuite>? CipherSuites { get; init; }
+
     internal SslClientAuthenticationOptions ForHost(string host)
     {
         SslClientAuthenticationOptions options = new()
         {
             TargetHost = host,
+            EnabledSslProtocols = Protocols,
             // Offline: only the given certificates are sent, and none is downloaded.
             ClientCertificateContext = ClientCertificate is null
                 ? null
                 : SslStreamCertificateContext.Create(ClientCertificate, ClientCertificateChain, offline: true),
         };
+        X509ChainPolicy? policy = null;
         if (TrustedAuthorities is not null)
         {
-            options.CertificateChainPolicy = new X509ChainPolicy
+            // Private certificate authorities rarely publish revocation lists.
+            options.CertificateRevocationCheckMode = X509RevocationMode.NoCheck;
+            policy = new X509ChainPolicy
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
-                // Private certificate authorities rarely publish revocation lists.
                 RevocationMode = X509RevocationMode.NoCheck,
             };
-            options.CertificateChainPolicy.CustomTrustStore.AddRange(TrustedAuthorities);
+            policy.CustomTrustStore.AddRange(TrustedAuthorities);
+            options.CertificateChainPolicy = policy;
         }
 
         if (!CheckHostName)
         {
             options.RemoteCertificateValidationCallback = static (_, _, _, errors) =>
                 (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+        }
+
+        if (CipherSuites is not null && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
+        {
+            options.CipherSuitesPolicy = new CipherSuitesPolicy(CipherSuites);
+        }
+
+        Configure?.Invoke(options);
+        if (policy is not null && options.CertificateRevocationCheckMode != X509RevocationMode.NoCheck)
+        {
+            // Beside a policy, .NET does not read this option.
+            policy.RevocationMode = options.CertificateRevocationCheckMode;
         }
 
         return options;

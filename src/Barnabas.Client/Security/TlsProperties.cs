@@ -1,3 +1,6 @@
+using System.Collections.Frozen;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -9,13 +12,42 @@ namespace Barnabas.Client;
 /// </summary>
 internal static class TlsProperties
 {
+    private const string SuitesKey = "ssl.cipher.suites";
+    private const string ProtocolsKey = "ssl.enabled.protocols";
+
+    /// <summary>
+    /// Properties that restrict whom or what the client trusts, with advice. To ignore them would be dangerous.
+    /// </summary>
+    private static readonly FrozenDictionary<string, string> Refused = new Dictionary<string, string>
+    {
+        ["ssl.crl.location"] = "is not supported; set CertificateRevocationCheckMode in TlsOptions.Configure",
+        ["ssl.curves.list"] = "is not supported; configure the TLS library of the operating system",
+        ["ssl.sigalgs.list"] = "is not supported; configure the TLS library of the operating system",
+        ["ssl.engine.factory.class"] = "is not supported; use TlsOptions.Configure",
+    }.ToFrozenDictionary(StringComparer.Ordinal);
+
     public static TlsOptions Read(OptionReader reader)
     {
-        string? verify = reader.Text("enable.ssl.certificate.verification");
-        if (verify is "false")
+        if (!reader.Flag("enable.ssl.certificate.verification", true))
         {
             throw new ClientOptionException(
-                "enable.ssl.certificate.verification", verify, "cannot be disabled; set ssl.ca.location to the CA");
+                "enable.ssl.certificate.verification", "false", "cannot be disabled; set ssl.ca.location to the CA");
+        }
+
+        foreach ((string key, string advice) in Refused)
+        {
+            if (reader.Text(key) is { Length: > 0 } value)
+            {
+                throw new ClientOptionException(key, value, advice);
+            }
+        }
+
+        // librdkafka's default, which is what Windows trusts.
+        if (reader.Text("ssl.ca.certificate.stores", "Root") is var stores
+            && !stores.Equals("Root", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new ClientOptionException(
+                "ssl.ca.certificate.stores", stores, "must be Root; or set TlsOptions.TrustedAuthorities");
         }
 
         (X509Certificate2? certificate, X509Certificate2Collection chain) = Certificate(reader);
@@ -25,7 +57,50 @@ internal static class TlsProperties
             ClientCertificate = certificate,
             ClientCertificateChain = chain.Count > 0 ? chain : null,
             CheckHostName = reader.Text("ssl.endpoint.identification.algorithm", "https") is not ("" or "none"),
+            Protocols = Protocols(reader),
+            CipherSuites = CipherSuites(reader),
         };
+    }
+
+    private static SslProtocols Protocols(OptionReader reader)
+    {
+        IReadOnlyList<string> names = reader.List(ProtocolsKey);
+        SslProtocols protocols = SslProtocols.None;
+        foreach (string name in names)
+        {
+            protocols |= name switch
+            {
+                "TLSv1.2" => SslProtocols.Tls12,
+                "TLSv1.3" => SslProtocols.Tls13,
+                // Old files list them beside the others. They are not used any more.
+                "TLSv1" or "TLSv1.1" => SslProtocols.None,
+                _ => throw new ClientOptionException(ProtocolsKey, name, "must be TLSv1.2 or TLSv1.3"),
+            };
+        }
+
+        return protocols != SslProtocols.None || names.Count == 0
+            ? protocols
+            : throw new ClientOptionException(ProtocolsKey, names[0], "must contain TLSv1.2 or TLSv1.3");
+    }
+
+    private static List<TlsCipherSuite>? CipherSuites(OptionReader reader)
+    {
+        List<TlsCipherSuite> suites = [];
+        foreach (string name in reader.List(SuitesKey))
+        {
+            // Otherwise a number would pass, too.
+            suites.Add(char.IsAsciiLetter(name[0]) && Enum.TryParse(name, out TlsCipherSuite suite)
+                ? suite
+                : throw new ClientOptionException(
+                    SuitesKey, name, "must be a name of the TLS standard, such as TLS_AES_256_GCM_SHA384"));
+        }
+
+        if (suites.Count > 0 && OperatingSystem.IsWindows())
+        {
+            throw new ClientOptionException(SuitesKey, null, "is a setting of the system on Windows (Group Policy)");
+        }
+
+        return suites.Count > 0 ? suites : null;
     }
 
     private static X509Certificate2Collection? Authorities(OptionReader reader)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Barnabas.Records;
 
 namespace Barnabas.Client;
@@ -34,15 +33,15 @@ internal sealed class RecordSerializer<TKey, TValue>(ISerializer<TKey>? keys, IS
 
     public SerializedRecord Serialize(in ProducerRecord<TKey, TValue> record, bool isTombstone)
     {
-        ArrayBufferWriter<byte> buffer = _buffers.Rent();
+        SerializationBuffer buffer = _buffers.Rent();
         bool hasKey = record.Key is not (null or Null);
         bool hasValue = !isTombstone && typeof(TValue) != typeof(Null);
         if (hasKey)
         {
-            _keys.Serialize(record.Key!, buffer, Context(record, isKey: true));
+            _keys.Serialize(record.Key!, buffer.Bytes, Context(record, isKey: true, buffer));
         }
 
-        int keyBytes = buffer.WrittenCount;
+        int keyBytes = buffer.Bytes.WrittenCount;
         if (hasValue)
         {
             if (record.Value is null)
@@ -50,19 +49,25 @@ internal sealed class RecordSerializer<TKey, TValue>(ISerializer<TKey>? keys, IS
                 throw new ArgumentException("The value must not be null. To delete a key, produce a Tombstone.");
             }
 
-            _values.Serialize(record.Value, buffer, Context(record, isKey: false));
+            _values.Serialize(record.Value, buffer.Bytes, Context(record, isKey: false, buffer));
         }
 
-        ReadOnlySpan<byte> written = buffer.WrittenSpan;
+        ReadOnlySpan<byte> written = buffer.Bytes.WrittenSpan;
         return new SerializedRecord(
             _buffers,
             buffer,
             hasKey ? written[..keyBytes] : OptionalBytes.Null,
-            hasValue ? written[keyBytes..] : OptionalBytes.Null);
+            hasValue ? written[keyBytes..] : OptionalBytes.Null,
+            buffer.With(record.Headers));
     }
 
     private static SerializationContext Context(in ProducerRecord<TKey, TValue> record, bool isKey) =>
         new(record.Topic, isKey, record.Headers ?? []);
+
+    // The value's serializer also sees the headers that the key's has added.
+    private static SerializationContext Context(
+        in ProducerRecord<TKey, TValue> record, bool isKey, SerializationBuffer buffer) =>
+        new(record.Topic, isKey, buffer.With(record.Headers) ?? []) { AddedHeaders = buffer.Headers };
 
     private static bool IsReady<T>(
         ISerializer<T> serializer, T? value, in ProducerRecord<TKey, TValue> record, bool isKey) =>

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace Barnabas.Client;
 
 /// <summary>
@@ -13,16 +11,16 @@ internal sealed class SerializationBuffers
     // A buffer that has grown beyond this for a large record is not kept.
     private const int KeptBytesMax = 128 * 1024;
 
-    private ArrayBufferWriter<byte>? _kept;
+    private SerializationBuffer? _kept;
 
-    public ArrayBufferWriter<byte> Rent() =>
-        Interlocked.Exchange(ref _kept, null) ?? new ArrayBufferWriter<byte>(FirstBytes);
+    public SerializationBuffer Rent() =>
+        Interlocked.Exchange(ref _kept, null) ?? new SerializationBuffer(FirstBytes);
 
-    public void Return(ArrayBufferWriter<byte> buffer)
+    public void Return(SerializationBuffer buffer)
     {
-        if (buffer.Capacity <= KeptBytesMax)
+        if (buffer.Bytes.Capacity <= KeptBytesMax)
         {
-            buffer.ResetWrittenCount();
+            buffer.Clear();
             Volatile.Write(ref _kept, buffer);
         }
     }

@@ -17,7 +17,7 @@ internal sealed class ForeignRowSender<TKey, TForeignKey, TForeign>(
     {
         if (!record.HasKey || record.Value.IsOldVersion)
         {
-            Drop();
+            Drop(record.HasKey ? DropReason.Late : DropReason.NoKey);
             return;
         }
 

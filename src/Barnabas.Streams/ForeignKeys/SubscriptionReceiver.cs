@@ -19,7 +19,7 @@ internal sealed class SubscriptionReceiver<TKey, TForeignKey>(
         Subscription<TKey> subscription = record.Value;
         if (!record.HasKey && subscription.Instruction != SubscriptionInstruction.RespondAlways)
         {
-            Drop();
+            Drop(DropReason.NoKey);
             return;
         }
 

@@ -27,7 +27,7 @@ internal sealed class SubscriptionSender<TKey, TValue, TForeignKey>(
         Change<TValue> change = record.Value;
         if (change.IsOldVersion)
         {
-            Drop();
+            Drop(DropReason.Late);
             return;
         }
 
@@ -54,7 +54,7 @@ internal sealed class SubscriptionSender<TKey, TValue, TForeignKey>(
         {
             if (change.New.HasValue)
             {
-                Drop();
+                Drop(DropReason.NoKey);
             }
 
             if (before.HasValue)

@@ -31,5 +31,8 @@ internal sealed class FixedKeyOperator<TKey, TValue, TValueOut>(FixedKeyProcesso
     public IDisposable Schedule(TimeSpan interval, PunctuationType type, Action<long> action) =>
         Context.Schedule(interval, type, action);
 
+    public IDisposable Schedule(DateTimeOffset start, TimeSpan interval, PunctuationType type, Action<long> action) =>
+        Context.Schedule(start, interval, type, action);
+
     public void RequestCommit() => Context.RequestCommit();
 }

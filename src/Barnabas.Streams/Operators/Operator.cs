@@ -9,5 +9,5 @@ internal abstract class Operator<TKeyIn, TValueIn, TKeyOut, TValueOut>
     protected void Forward(in Record<TKeyOut, TValueOut> record) => Context.Forward(record);
 
     /// <summary>Counts a dropped record.</summary>
-    protected void Drop() => Operating.Task.Drop();
+    protected void Drop(DropReason reason) => Operating.Task.Drop(reason);
 }

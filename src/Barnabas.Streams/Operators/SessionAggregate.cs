@@ -40,7 +40,7 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
             _results = new WindowResults<TKey, TAggregate>(context, store, strategy, sendsOldValues);
             store.OnFlush = _results.OnFlush(change =>
             {
-                Windowed<TKey> key = store.ReadKey(change.Key);
+                Windowed<TKey> key = store.ReadKey(change.Key, change.Context.Headers);
                 return (key, store.ReadValue(change.Before), store.ReadValue(change.After), key.Window.EndMs);
             });
         }
@@ -49,7 +49,7 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
         {
             if (!record.HasKey || !record.MaybeValue.CanBePassed)
             {
-                Drop();
+                Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
                 return;
             }
 
@@ -89,7 +89,7 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
 
             if (session.EndMs < closeTime)
             {
-                Drop();
+                Drop(DropReason.Late);
                 return;
             }
 

@@ -17,7 +17,7 @@ internal sealed class SlidingAggregator<TKey, TValue, TAggregate>(
     {
         if (!record.HasKey || !record.HasValue)
         {
-            Drop();
+            Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
             return;
         }
 
@@ -29,7 +29,7 @@ internal sealed class SlidingAggregator<TKey, TValue, TAggregate>(
 
         if (record.TimestampMs + _size < _closeTime)
         {
-            Drop();
+            Drop(DropReason.Late);
             return;
         }
 
@@ -170,7 +170,7 @@ internal sealed class SlidingAggregator<TKey, TValue, TAggregate>(
         Window window = new(start, start + _size);
         if (window.EndMs < _closeTime)
         {
-            Drop();
+            Drop(DropReason.Late);
             return;
         }
 

@@ -35,7 +35,7 @@ internal sealed class StreamAggregate<TKey, TValue, TAggregate>(
         {
             if (!record.HasKey || !record.HasValue)
             {
-                Drop();
+                Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
                 return;
             }
 

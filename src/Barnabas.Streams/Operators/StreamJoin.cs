@@ -35,7 +35,7 @@ internal sealed class StreamJoin<TKey, TThis, TOther, TLeft, TRight, TResult>(
 
         if (!record.HasKey || !record.HasValue)
         {
-            Drop();
+            Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
             return;
         }
 

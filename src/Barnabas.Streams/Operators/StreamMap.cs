@@ -8,7 +8,7 @@ internal sealed class StreamMap<TKey, TValue, TKeyOut, TValueOut>(
     {
         if (!record.MaybeValue.CanBePassed)
         {
-            Drop();
+            Drop(DropReason.NoValue);
             return;
         }
 

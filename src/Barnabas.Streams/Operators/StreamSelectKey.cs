@@ -11,7 +11,7 @@ internal sealed class StreamSelectKey<TKey, TValue, TKeyOut>(Func<Maybe<TKey>, T
         }
         else
         {
-            Drop();
+            Drop(DropReason.NoValue);
         }
     }
 }

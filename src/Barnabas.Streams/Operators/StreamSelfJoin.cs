@@ -22,7 +22,7 @@ internal sealed class StreamSelfJoin<TKey, TValue, TResult>(
     {
         if (!record.HasKey || !record.HasValue)
         {
-            Drop();
+            Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
             return;
         }
 

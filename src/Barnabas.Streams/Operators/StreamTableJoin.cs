@@ -1,5 +1,3 @@
-using Barnabas.Client;
-
 namespace Barnabas.Streams;
 
 /// <summary>
@@ -32,14 +30,14 @@ internal sealed class StreamTableJoin<TKey, TValue, TRowKey, TRow, TResult>(
     {
         if (!record.HasValue)
         {
-            Drop();
+            Drop(DropReason.NoValue);
             return;
         }
 
         Maybe<TRowKey> key = keySelector(record.MaybeKey, record.Value);
         if (!key.HasValue && !isLeft)
         {
-            Drop();
+            Drop(DropReason.NoKey);
             return;
         }
 
@@ -56,10 +54,10 @@ internal sealed class StreamTableJoin<TKey, TValue, TRowKey, TRow, TResult>(
     private void JoinWaiting(JoinBuffer<TKey, TValue> buffer, TaskContext task)
     {
         RecordContext current = task.Current;
-        ConsumeResult? source = task.Source;
+        PartitionQueue? input = task.Input;
 
         // An error is not the fault of the record that has just arrived.
-        task.Source = null;
+        task.Input = null;
         try
         {
             while (buffer.TryTake(out Record<TKey, TValue> waited, out RecordContext context))
@@ -71,7 +69,7 @@ internal sealed class StreamTableJoin<TKey, TValue, TRowKey, TRow, TResult>(
         finally
         {
             task.Current = current;
-            task.Source = source;
+            task.Input = input;
         }
     }
 

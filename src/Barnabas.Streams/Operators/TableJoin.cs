@@ -49,7 +49,7 @@ internal sealed class TableJoin<TKey, TThis, TOther, TResult>(
             Change<TThis> change = record.Value;
             if (change.IsOldVersion)
             {
-                Drop();
+                Drop(DropReason.Late);
                 return;
             }
 

@@ -12,7 +12,7 @@ internal sealed class TableRegroup<TKey, TValue, TKeyOut, TValueOut>(
     {
         if (record.Value.IsOldVersion)
         {
-            Drop();
+            Drop(DropReason.Late);
             return;
         }
 

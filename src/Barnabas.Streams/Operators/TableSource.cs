@@ -56,7 +56,7 @@ internal sealed class TableSource<TKey, TValue>(StoreBuilder store, bool isQuery
         {
             if (!record.HasKey)
             {
-                Drop();
+                Drop(DropReason.NoKey);
                 return;
             }
 

@@ -29,7 +29,7 @@ internal sealed class WindowAggregate<TKey, TValue, TAggregate>(
         {
             if (!record.HasKey || !record.MaybeValue.CanBePassed)
             {
-                Drop();
+                Drop(record.HasKey ? DropReason.NoValue : DropReason.NoKey);
                 return;
             }
 
@@ -49,7 +49,7 @@ internal sealed class WindowAggregate<TKey, TValue, TAggregate>(
                 }
                 else
                 {
-                    Drop();
+                    Drop(DropReason.Late);
                 }
 
                 start = windows.NextStartMs(start.Value, record.TimestampMs);

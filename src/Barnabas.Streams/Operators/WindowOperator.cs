@@ -24,7 +24,7 @@ internal abstract class WindowOperator<TKey, TValue, TAggregate>(
         {
             Maybe<ValueAndTimestamp<TAggregate>> after = store.ReadValue(change.After);
             return (
-                store.ReadKey(change.Key),
+                store.ReadKey(change.Key, change.Context.Headers),
                 Stamped.ValueOf(store.ReadValue(change.Before)),
                 Stamped.ValueOf(after),
                 after.HasValue ? after.Value.TimestampMs : null);

@@ -1,3 +1,5 @@
+using Barnabas.Client;
+
 namespace Barnabas.Streams;
 
 /// <summary>A node with child nodes, to which it forwards records.</summary>
@@ -25,14 +27,14 @@ internal abstract class ForwardingNode<TKey, TValue>(string name, TaskContext ta
 
     public void Forward(in Record<TKey, TValue> record)
     {
-        RecordContext before = task.Current;
+        (long timestampMs, IReadOnlyList<RecordHeader> headers) = (task.TimestampMs, task.Headers);
         foreach (IRecordInput<TKey, TValue> child in _children)
         {
-            Enter(record, before);
+            task.Forwards(record.TimestampMs, record.Headers);
             child.Process(record);
         }
 
-        task.Current = before;
+        task.Forwards(timestampMs, headers);
     }
 
     public void Forward(in Record<TKey, TValue> record, string childName)
@@ -43,12 +45,9 @@ internal abstract class ForwardingNode<TKey, TValue>(string name, TaskContext ta
             throw new StreamsException($"Node {Name} has no child node {childName}.");
         }
 
-        RecordContext before = task.Current;
-        Enter(record, before);
+        (long timestampMs, IReadOnlyList<RecordHeader> headers) = (task.TimestampMs, task.Headers);
+        task.Forwards(record.TimestampMs, record.Headers);
         _children[index].Process(record);
-        task.Current = before;
+        task.Forwards(timestampMs, headers);
     }
-
-    private void Enter(in Record<TKey, TValue> record, in RecordContext before) =>
-        task.Current = before with { TimestampMs = record.TimestampMs, Headers = record.Headers };
 }

@@ -41,6 +41,13 @@ public interface IProcessingContext
     /// <param name="interval">At least one millisecond.</param>
     IDisposable Schedule(TimeSpan interval, PunctuationType type, Action<long> action);
 
+    /// <summary>
+    /// Schedules a punctuation at fixed times: <paramref name="start"/> and whole intervals after it, for example each
+    /// full hour. Those that are already over are skipped.
+    /// </summary>
+    /// <inheritdoc cref="Schedule(TimeSpan, PunctuationType, Action{long})"/>
+    IDisposable Schedule(DateTimeOffset start, TimeSpan interval, PunctuationType type, Action<long> action);
+
     /// <summary>Requests a commit as soon as possible instead of after the commit interval.</summary>
     void RequestCommit();
 }

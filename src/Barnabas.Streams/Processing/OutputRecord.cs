@@ -3,7 +3,8 @@ using Barnabas.Client;
 namespace Barnabas.Streams;
 
 /// <summary>A record that a task writes to the topic of a sink, a repartition topic or a changelog.</summary>
-internal readonly record struct OutputRecord(string Topic, byte[]? Key, byte[]? Value, long TimestampMs)
+internal readonly record struct OutputRecord(
+    string Topic, ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, long TimestampMs)
 {
     public IReadOnlyList<RecordHeader> Headers { get; init; } = [];
 
@@ -29,6 +30,13 @@ internal readonly record struct OutputRecord(string Topic, byte[]? Key, byte[]? 
     /// </summary>
     public bool OutlivesTask { get; init; }
 
-    /// <summary>The name of the sink that writes the record; null for a changelog.</summary>
-    public string? Sender { get; init; }
+    /// <summary>The sink that writes the record; null for a changelog.</summary>
+    public RecordSender? Sender { get; init; }
+
+    /// <summary>Returns a copy with a key and value of its own, which can be kept.</summary>
+    public OutputRecord Kept() => this with
+    {
+        Key = Key?.ToArray().AsMemoryOrNull(),
+        Value = Value?.ToArray().AsMemoryOrNull(),
+    };
 }

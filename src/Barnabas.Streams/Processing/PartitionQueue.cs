@@ -20,6 +20,9 @@ internal abstract class PartitionQueue(TopicPartition partition)
     /// <summary>The offset to commit; null before the first record.</summary>
     public abstract Offset? NextOffset { get; }
 
+    /// <summary>The record that is being processed, as consumed.</summary>
+    public abstract ConsumeResult Processed { get; }
+
     public abstract void Add(in ConsumeResult record);
 
     /// <summary>Removes the first record and processes it through the topology.</summary>

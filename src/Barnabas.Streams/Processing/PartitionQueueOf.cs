@@ -15,20 +15,24 @@ internal sealed class PartitionQueue<TKey, TValue>(
     ErrorHandlers errors)
     : PartitionQueue(partition)
 {
-    private readonly Queue<ConsumeResult> _waiting = new();
+    private readonly RecordRing _records = new();
+
+    /// <summary>The first of <see cref="_records"/>, deserialized.</summary>
     private Record<TKey, TValue> _head;
-    private ConsumeResult _headSource;
-    private bool _hasHead;
+
+    private ConsumeResult _processed;
     private Offset? _afterLast;
 
-    public override int Count => _waiting.Count + (_hasHead ? 1 : 0);
+    public override int Count => _records.Count;
 
-    public override Offset? NextOffset => _hasHead ? _headSource.Offset : _afterLast;
+    public override Offset? NextOffset => Count > 0 ? _records.First.Offset : _afterLast;
+
+    public override ConsumeResult Processed => _processed;
 
     public override void Add(in ConsumeResult record)
     {
-        _waiting.Enqueue(record);
-        if (!_hasHead)
+        _records.Add(record);
+        if (Count == 1)
         {
             ReadHead();
         }
@@ -37,25 +41,24 @@ internal sealed class PartitionQueue<TKey, TValue>(
     public override void ProcessHead()
     {
         Record<TKey, TValue> record = _head;
-        ConsumeResult from = _headSource;
         PartitionTimeMs = Math.Max(PartitionTimeMs, record.TimestampMs);
-        _hasHead = false;
-        _afterLast = from.Offset + 1;
+        _processed = _records.First;
+        RemoveFirst();
         ReadHead();
         task.StreamTimeMs = Math.Max(task.StreamTimeMs, record.TimestampMs);
-        task.Source = from;
+        task.Input = this;
         task.Current = new RecordContext(
-            Partition.Topic, Partition.Partition, from.Offset.Value, record.TimestampMs, record.Headers);
+            Partition.Topic, Partition.Partition, _processed.Offset.Value, record.TimestampMs, record.Headers);
         if (ClientTraces.IsOn)
         {
-            ProcessTraced(record, from);
+            ProcessTraced(record, _processed);
         }
         else
         {
             source.Process(record);
         }
 
-        task.Source = null;
+        task.Input = null;
     }
 
     /// <summary>
@@ -83,20 +86,30 @@ internal sealed class PartitionQueue<TKey, TValue>(
     /// <summary>Deserializes the next valid record, skipping invalid ones.</summary>
     private void ReadHead()
     {
-        while (!_hasHead && _waiting.TryDequeue(out ConsumeResult next))
+        bool isRead = false;
+        while (Count > 0 && !isRead)
         {
-            _hasHead = TryRead(next, out _head);
-            if (_hasHead)
+            try
             {
-                _headSource = next;
-                HeadTimestampMs = _head.TimestampMs;
+                isRead = TryRead(_records.First, out _head);
             }
-            else
+            finally
             {
-                task.Drop();
-                _afterLast = next.Offset + 1;
+                // Also if the error leaves the task: a test driver goes on with the next record.
+                if (!isRead)
+                {
+                    RemoveFirst();
+                }
             }
         }
+
+        HeadTimestampMs = _head.TimestampMs;
+    }
+
+    private void RemoveFirst()
+    {
+        _afterLast = _records.First.Offset + 1;
+        _records.RemoveFirst();
     }
 
     private bool TryRead(in ConsumeResult from, out Record<TKey, TValue> record)
@@ -110,13 +123,23 @@ internal sealed class PartitionQueue<TKey, TValue>(
         }
         catch (Exception failure) when (errors.Skips(ErrorStage.Deserialization, source.Name, from, failure))
         {
+            Drop(from, DropReason.Unreadable);
             return false;
         }
 
         long timestamp = extractor?.Invoke(record, PartitionTimeMs) ?? TimestampOf(from);
         record = record.WithTimestamp(timestamp);
-        return timestamp >= 0;
+        if (timestamp < 0)
+        {
+            Drop(from, DropReason.NoTimestamp);
+            return false;
+        }
+
+        return true;
     }
+
+    private void Drop(in ConsumeResult from, DropReason reason) => task.Drop(reason, new RecordContext(
+        Partition.Topic, Partition.Partition, from.Offset.Value, from.TimestampMs, from.Headers));
 
     private static long TimestampOf(in ConsumeResult from) => from.TimestampMs >= 0
         ? from.TimestampMs

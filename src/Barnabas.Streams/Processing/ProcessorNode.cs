@@ -36,7 +36,7 @@ internal sealed class ProcessorNode<TKeyIn, TValueIn, TKeyOut, TValueOut>(
         }
         catch (Exception failure) when (errors.Skips(ErrorStage.Processing, Name, Task.Source, failure))
         {
-            Task.Drop();
+            Task.Drop(DropReason.Failed);
         }
     }
 
@@ -54,26 +54,42 @@ internal sealed class ProcessorNode<TKeyIn, TValueIn, TKeyOut, TValueOut>(
 
     public IDisposable Schedule(TimeSpan interval, PunctuationType type, Action<long> action)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(interval, TimeSpan.FromMilliseconds(1));
-        long intervalMs = (long)interval.TotalMilliseconds;
-        Punctuation punctuation = new(
-            type == PunctuationType.StreamTime ? 0 : Task.WallClockMs + intervalMs,
-            intervalMs,
-            nowMs =>
-            {
-                Task.Current = new RecordContext(null, -1, -1, nowMs, []);
-                try
-                {
-                    action(nowMs);
-                }
-                catch (Exception failure) when (errors.Skips(ErrorStage.Processing, Name, null, failure))
-                {
-                    // The punctuation stays scheduled.
-                }
-            });
+        Punctuation punctuation = CreatePunctuation(
+            type == PunctuationType.StreamTime ? 0 : Task.WallClockMs + (long)interval.TotalMilliseconds,
+            interval, action);
+        Task.Punctuations.Add(type, punctuation);
+        return punctuation;
+    }
+
+    public IDisposable Schedule(DateTimeOffset start, TimeSpan interval, PunctuationType type, Action<long> action)
+    {
+        Punctuation punctuation = CreatePunctuation(start.ToUnixTimeMilliseconds(), interval, action);
+        long now = type == PunctuationType.StreamTime ? Task.StreamTimeMs : Task.WallClockMs;
+        if (punctuation.DueMs < now)
+        {
+            punctuation.Advance(now);
+        }
+
         Task.Punctuations.Add(type, punctuation);
         return punctuation;
     }
 
     public void RequestCommit() => Task.CommitRequested = true;
+
+    private Punctuation CreatePunctuation(long dueMs, TimeSpan interval, Action<long> action)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(interval, TimeSpan.FromMilliseconds(1));
+        return new Punctuation(dueMs, (long)interval.TotalMilliseconds, nowMs =>
+        {
+            Task.Current = new RecordContext(null, -1, -1, nowMs, []);
+            try
+            {
+                action(nowMs);
+            }
+            catch (Exception failure) when (errors.Skips(ErrorStage.Processing, Name, null, failure))
+            {
+                // The punctuation stays scheduled.
+            }
+        });
+    }
 }

@@ -16,31 +16,33 @@ internal sealed class SinkNode<TKey, TValue>(
     private readonly Dictionary<string, (BytesOf<TKey> Keys, BytesOf<TValue> Values)> _byTopic =
         new(StringComparer.Ordinal);
 
+    private readonly RecordSender _sender = new(name);
+
     public override void AddChild(Node child) =>
         throw new TopologyException($"Sink {Name} cannot be the parent of {child.Name}.");
 
     public void Process(in Record<TKey, TValue> record)
     {
         string topic;
-        byte[]? key;
-        byte[]? value;
+        ReadOnlyMemory<byte>? key;
+        ReadOnlyMemory<byte>? value;
         try
         {
             topic = topicOf(record, task.Current);
             (BytesOf<TKey> keys, BytesOf<TValue> values) = BytesFor(topic);
-            key = keys.Write(record.MaybeKey, record.Headers);
-            value = values.Write(record.MaybeValue, record.Headers);
+            key = keys.Borrow(record.MaybeKey, record.Headers);
+            value = values.Borrow(record.MaybeValue, record.Headers);
         }
         catch (Exception failure) when (errors.Skips(ErrorStage.Serialization, Name, task.Source, failure))
         {
-            task.Drop();
+            task.Drop(DropReason.Failed);
             return;
         }
 
         OutputRecord output = new(topic, key, value, record.TimestampMs)
         {
             Headers = record.Headers,
-            Sender = Name,
+            Sender = task.KeepsSources ? new RecordSender(Name, task.Current, task.Source) : _sender,
         };
         task.Send(partitioner is null ? output : WithChoice(output, partitioner, record));
     }

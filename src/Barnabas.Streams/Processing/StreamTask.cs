@@ -16,7 +16,6 @@ internal sealed class StreamTask
     private readonly Dictionary<TopicPartition, PartitionQueue> _queues = [];
     private readonly QueuesByTime _waiting = new();
     private PartitionQueue? _filled;
-    private long _reportedDropped;
 
     public StreamTask(TaskNodes nodes, IReadOnlyDictionary<string, StateStore> globalStores)
     {
@@ -40,13 +39,8 @@ internal sealed class StreamTask
 
     public long DroppedRecords => _context.DroppedRecords;
 
-    /// <summary>The number of records dropped since the last call.</summary>
-    public long TakeDropped()
-    {
-        long dropped = _context.DroppedRecords - _reportedDropped;
-        _reportedDropped += dropped;
-        return dropped;
-    }
+    /// <inheritdoc cref="TaskContext.TakeDropped"/>
+    public KeyValuePair<DropReason, long>[] TakeDropped() => _context.TakeDropped();
 
     /// <summary>Whether anything was processed or dropped since the last commit.</summary>
     public bool NeedsCommit { get; private set; }
@@ -159,10 +153,30 @@ internal sealed class StreamTask
     }
 
     /// <summary>Called after a successful commit.</summary>
-    public void Committed()
+    /// <param name="isComplete">False if the offsets of some partitions were left out.</param>
+    public void Committed(bool isComplete = true)
     {
-        NeedsCommit = false;
+        NeedsCommit = !isComplete;
         _context.CommitRequested = false;
+    }
+
+    /// <summary>
+    /// Whether an exception that has left the task comes from code of the application, such as a processor. This
+    /// includes cancellations: nothing cancels a task, but the timeouts of some clients are reported as such.
+    /// </summary>
+    public static bool IsOfApplication(Exception error) => error is not StreamsException;
+
+    /// <summary>
+    /// The exception with which the worker fails because of an error in code of the application. It names the record.
+    /// An error of one of the application's own Kafka clients must not leave as it is: the worker would take it for an
+    /// error of its own, and restart the tasks again and again.
+    /// </summary>
+    public StreamsException FailureOf(Exception error)
+    {
+        ErrorContext? context = ReferenceEquals(_context.Fatal?.Exception, error) ? _context.Fatal : null;
+        string node = context is null ? "" : $" in {context.NodeName}";
+        string record = context?.Source is { } source ? $" at offset {source.Offset} of {source.Partition}" : "";
+        return new StreamsException($"Task {Id} failed{node}{record}: {error.Message}", error);
     }
 
     /// <summary>Closes all processors and stores, even if one throws, and then rethrows the first error.</summary>

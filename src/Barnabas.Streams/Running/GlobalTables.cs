@@ -20,6 +20,7 @@ internal sealed class GlobalTables : IAsyncDisposable
     private readonly HashSet<string> _inMemory;
     private readonly ConcurrentDictionary<string, SharedBytes> _bytes = new(StringComparer.Ordinal);
     private KafkaConsumer? _consumer;
+    private volatile bool _isRestored;
 
     public GlobalTables(Topology topology, StreamsOptions options, TaskFolders folders)
     {
@@ -47,11 +48,17 @@ internal sealed class GlobalTables : IAsyncDisposable
         }
     }
 
+    /// <summary>Number of records that remain to be read until the stores are restored.</summary>
+    public long RecordsToRestore { get; private set; }
+
     /// <summary>The content of a global store, shared by all tasks.</summary>
     public IOrderedBytes Open(string name) => _bytes.GetOrAdd(name, Share);
 
-    /// <summary>A view of a global store for one reader; null if there is no global store with this name.</summary>
-    public StateStore? View(string name) => _topology.GlobalStores.ContainsKey(name)
+    /// <summary>
+    /// A view of a global store for one reader; null if there is no global store with this name, or if it is not
+    /// restored yet.
+    /// </summary>
+    public StateStore? View(string name) => _isRestored && _topology.GlobalStores.ContainsKey(name)
         ? NewBuilder().BuildGlobalStores(NewContext(), Open)[name]
         : null;
 
@@ -86,12 +93,9 @@ internal sealed class GlobalTables : IAsyncDisposable
             ResumeFromDisk(_consumer, topic, ids[topic.Key], ends);
         }
 
-        while (ends.Any(end => end.Value.Offset.Value > (_consumer.Position(end.Key)?.Value ?? 0)))
-        {
-            await AdvanceAsync(_consumer, _task, cancellation).ConfigureAwait(false);
-        }
-
+        await RestoreAsync(_consumer, _task, ends, cancellation).ConfigureAwait(false);
         _storage?.HasCaughtUp = true;
+        _isRestored = true;
     }
 
     /// <summary>Applies new records of the topics until cancelled.</summary>
@@ -126,6 +130,35 @@ internal sealed class GlobalTables : IAsyncDisposable
         }
     }
 
+    private async Task RestoreAsync(
+        KafkaConsumer consumer,
+        StreamTask task,
+        IReadOnlyDictionary<TopicPartition, ListedOffset> ends,
+        CancellationToken cancellation)
+    {
+        List<StoreProgress> open = [.. ends.Select(end => new StoreProgress(
+            _byTopic[end.Key.Topic].Builder.Name, TaskId.Global, end.Key,
+            PositionOf(end.Key), end.Value.Offset?.Value ?? 0, PositionOf(end.Key)))];
+        List<StoreProgress> changed = open;
+        while (true)
+        {
+            RecordsToRestore = open.Sum(static log => Math.Max(0, log.EndOffset!.Value - log.Offset));
+            changed.ForEach(log => _options.RestoreProgress?.Invoke(log));
+            open.RemoveAll(static log => log.IsComplete);
+            if (open.Count == 0)
+            {
+                return;
+            }
+
+            await AdvanceAsync(consumer, task, cancellation).ConfigureAwait(false);
+            List<StoreProgress> before = open;
+            open = [.. before.Select(log => log with { Offset = PositionOf(log.Changelog) })];
+            changed = [.. open.Except(before)];
+        }
+
+        long PositionOf(TopicPartition partition) => consumer.Position(partition)?.Value ?? 0;
+    }
+
     private void CloseStores()
     {
         foreach (SharedBytes bytes in _bytes.Values)
@@ -136,10 +169,26 @@ internal sealed class GlobalTables : IAsyncDisposable
         _folders.Close(TaskId.Global, _storage);
     }
 
-    private static TaskContext NewContext() => new(TaskId.Global, static _ => { }, new CacheBudget(0));
+    private TaskContext NewContext() =>
+        new(TaskId.Global, static (in _) => { }, new CacheBudget(0)) { Dropped = _options.RecordDropped };
 
     private TaskBuilder NewBuilder() => new(
-        _topology, _options.ApplicationId, _options.ErrorHandler, _options.DeadLetterTopic, _options.DslStoreFormat);
+        _topology, _options.ApplicationId, _options.ErrorHandler is null ? null : Handle, _options.DeadLetters,
+        _options.DslStoreFormat);
+
+    /// <summary>
+    /// Passes an error to the application with a copy of the record, whose memory the consumer uses again.
+    /// </summary>
+    private ErrorResponse Handle(ErrorContext error) => _options.ErrorHandler!(error.Source is not { } source
+        ? error
+        : error with
+        {
+            Source = source with
+            {
+                Key = source.Key?.ToArray().AsMemoryOrNull(),
+                Value = source.Value?.ToArray().AsMemoryOrNull(),
+            },
+        });
 
     private SharedBytes Share(string name) => _storage is null || _inMemory.Contains(name)
         ? new SharedBytes(new MemoryBytes(), new Lock())
@@ -161,7 +210,7 @@ internal sealed class GlobalTables : IAsyncDisposable
     {
         Dictionary<TopicPartition, long> stored = topic
             .ToDictionary(static partition => partition, partition => _storage!.OffsetOf(partition) ?? 0);
-        if (_storage!.TopicIdOf(topic.Key) != id || stored.Any(entry => entry.Value > ends[entry.Key].Offset.Value))
+        if (_storage!.TopicIdOf(topic.Key) != id || stored.Any(entry => entry.Value > ends[entry.Key].Offset?.Value))
         {
             _storage.Clear(_byTopic[topic.Key].Builder.Name);
             _storage.SetTopicId(topic.Key, id);

@@ -50,16 +50,24 @@ public sealed class KafkaStreams
     public StreamsState State { get; private set; }
 
     /// <summary>
-    /// Number of changelog records that remain to be read until all stores are restored, as far as is known; 0 if
-    /// nothing is being restored.
+    /// Number of records that remain to be read until all stores are restored, also global ones, as far as is known; 0
+    /// if nothing is being restored.
     /// </summary>
-    public long RecordsToRestore => Workers.Sum(static worker => worker.RecordsToRestore);
+    public long RecordsToRestore =>
+        Workers.Sum(static worker => worker.RecordsToRestore) + (_global?.RecordsToRestore ?? 0);
 
     /// <summary>
     /// Number of input records available to the tasks of this instance and not yet processed. Updated about once per
     /// second.
     /// </summary>
     public long Lag => LagBySubtopology.Values.Sum();
+
+    /// <summary>
+    /// The tasks of this instance, with the lags of their stores. Updated about once per second. Those of other
+    /// instances are in <see cref="Instances"/>.
+    /// </summary>
+    public IReadOnlyList<LocalTask> Tasks =>
+        [.. Workers.SelectMany(static worker => worker.Tasks).OrderBy(static task => task.Id)];
 
     /// <summary>The address at which this instance answers others; null for none.</summary>
     internal HostInfo? Address => _options.ApplicationServer is { } server ? HostInfo.Parse(server) : null;
@@ -79,7 +87,9 @@ public sealed class KafkaStreams
     /// then completes without an exception.
     /// </param>
     /// <exception cref="InvalidOperationException">The instance was started before.</exception>
-    /// <exception cref="StreamsException">A source topic is missing, or a processor failed.</exception>
+    /// <exception cref="StreamsException">
+    /// A source topic is missing, or a processor failed; the inner exception is then that of the processor.
+    /// </exception>
     /// <exception cref="KafkaException">The cluster returned an error that cannot be retried.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -128,40 +138,72 @@ public sealed class KafkaStreams
     /// <typeparam name="TResult">The type of the result.</typeparam>
     /// <param name="query">The name of the store, optionally with a partition and standby tasks.</param>
     /// <param name="question">
-    /// The query. Called once per task, between two records, so it must be short. It must not return anything that
-    /// reads the store later, such as an unfinished enumeration.
+    /// The query. Called for one task after the other, between two records, so it must be short. It must not return
+    /// anything that reads the store later, such as an unfinished enumeration.
     /// </param>
     /// <param name="cancellation">Cancels the wait for the results.</param>
     /// <returns>
     /// The results by partition. Empty if no task with this store runs here; a global store gives one result, for
     /// partition -1.
     /// </returns>
-    /// <exception cref="StreamsException">The store is not a <typeparamref name="TStore"/>.</exception>
+    /// <exception cref="StreamsException">
+    /// The topology has no store with this name, or it is not a <typeparamref name="TStore"/>.
+    /// </exception>
     public async Task<IReadOnlyDictionary<int, TResult>> QueryAsync<TStore, TResult>(
         StoreQuery query, Func<TStore, TResult> question, CancellationToken cancellation = default)
         where TStore : class
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(question);
-        Dictionary<int, TResult> results = [];
-        foreach (StreamWorker worker in Workers)
+        if (!_topology.Stores.ContainsKey(query.Store) && !_topology.GlobalStores.ContainsKey(query.Store))
         {
-            foreach ((int partition, TResult result) in
-                await worker.QueryAsync(query, Read).WaitAsync(cancellation).ConfigureAwait(false))
-            {
-                results[partition] = result;
-            }
+            throw new StreamsException(
+                $"The topology has no store {query.Store}. "
+                + $"Its stores are: {string.Join(", ", _topology.Stores.Keys.Concat(_topology.GlobalStores.Keys))}.");
         }
 
+        Lock asking = new();
         if (_global?.View(query.Store) is { } global)
         {
-            results.Add(-1, Read(global));
+            return new Dictionary<int, TResult> { [-1] = Read(global) };
+        }
+
+        // All are asked before any answer is awaited: a worker that is busy with a record holds up only its own tasks.
+        using var left = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        List<Task<List<(int Partition, TResult Result)>>> answers =
+            [.. Workers.Select(worker => worker.QueryAsync(query, Read, left.Token))];
+        Dictionary<int, TResult> results = [];
+        try
+        {
+            while (answers.Count > 0 && (query.Partition is null || results.Count == 0))
+            {
+                Task<List<(int Partition, TResult Result)>> answer =
+                    await Task.WhenAny(answers).WaitAsync(cancellation).ConfigureAwait(false);
+                answers.Remove(answer);
+                foreach ((int partition, TResult result) in await answer.ConfigureAwait(false))
+                {
+                    results[partition] = result;
+                }
+            }
+        }
+        finally
+        {
+            await left.CancelAsync().ConfigureAwait(false);
         }
 
         return results;
 
-        TResult Read(StateStore found) => question(found as TStore
-            ?? throw new StreamsException($"Store {query.Store} is not a {typeof(TStore)}."));
+        TResult Read(StateStore found)
+        {
+            TStore store = found as TStore
+                ?? throw new StreamsException($"Store {query.Store} is not a {typeof(TStore)}.");
+
+            // Several workers may be between two records at the same time.
+            lock (asking)
+            {
+                return question(store);
+            }
+        }
     }
 
     /// <summary>
@@ -281,8 +323,9 @@ public sealed class KafkaStreams
         GlobalTables global = new(_topology, _options, folders);
         await using (global.ConfigureAwait(false))
         {
-            await global.StartAsync(stop).ConfigureAwait(false);
             _global = global;
+            using InstanceMetrics metrics = new(_options.ApplicationId, this);
+            await global.StartAsync(stop).ConfigureAwait(false);
             _sources = new SourceTopics(_topology, _options.ApplicationId);
             using var stopAll = CancellationTokenSource.CreateLinkedTokenSource(stop);
             using CancellationTokenRegistration stopping = stopAll.Token.Register(() => Change(StreamsState.Stopping));
@@ -299,7 +342,6 @@ public sealed class KafkaStreams
                 SetPaused(_isPaused);
             }
 
-            using InstanceMetrics metrics = new(_options.ApplicationId, this);
             await Task.WhenAll([
                 RunPartAsync(global.RunAsync, stopAll),
                 RunPartAsync(folders.CleanAsync, stopAll),

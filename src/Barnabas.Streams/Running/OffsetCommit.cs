@@ -13,6 +13,15 @@ internal sealed class OffsetCommit(StreamsOptions options)
     private static readonly TimeSpan UsualMax = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// How often in a row the metadata must lack a topic until it counts as deleted, if the application may not ask the
+    /// controller.
+    /// </summary>
+    private const int LooksMax = 10;
+
+    /// <summary>How often in a row the metadata has lacked a topic.</summary>
+    private readonly Dictionary<string, int> _looks = new(StringComparer.Ordinal);
+
+    /// <summary>
     /// Whether topics were missing last time. Their partitions remain assigned until the next rebalance.
     /// </summary>
     private bool _areTopicsMissing;
@@ -20,7 +29,8 @@ internal sealed class OffsetCommit(StreamsOptions options)
     /// <param name="offsets">The offsets to commit.</param>
     /// <param name="commit">Commits offsets. Can be called again after it was cancelled.</param>
     /// <param name="cancellation">Stops waiting.</param>
-    public async Task RunAsync(
+    /// <returns>The committed offsets: all except those of deleted topics.</returns>
+    public async Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> RunAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
         Func<IReadOnlyDictionary<TopicPartition, CommittedOffset>, CancellationToken, Task> commit,
         CancellationToken cancellation)
@@ -39,7 +49,7 @@ internal sealed class OffsetCommit(StreamsOptions options)
                 if (committing.IsCompleted)
                 {
                     await committing.ConfigureAwait(false);
-                    return;
+                    return existing;
                 }
 
                 existing = await ExistingAsync(existing, cancellation).ConfigureAwait(false);
@@ -50,7 +60,7 @@ internal sealed class OffsetCommit(StreamsOptions options)
         }
     }
 
-    /// <summary>The offsets whose topics exist; all of them if the cluster does not answer.</summary>
+    /// <summary>The offsets of all topics except those that are certainly deleted.</summary>
     private async Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> ExistingAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets, CancellationToken cancellation)
     {
@@ -59,18 +69,45 @@ internal sealed class OffsetCommit(StreamsOptions options)
         {
             try
             {
-                HashSet<string> topics = [.. (await admin.DescribeTopicsAsync(
-                    [.. offsets.Keys.Select(static partition => partition.Topic).Distinct()],
-                    cancellation: cancellation).ConfigureAwait(false)).Select(static topic => topic.Name)];
-                Dictionary<TopicPartition, CommittedOffset> existing =
-                    offsets.Where(offset => topics.Contains(offset.Key.Topic)).ToDictionary();
-                _areTopicsMissing = existing.Count < offsets.Count;
-                return existing;
+                HashSet<string> missing = [.. offsets.Keys.Select(static partition => partition.Topic)];
+                foreach (TopicDescription known in await admin.DescribeTopicsAsync(missing, cancellation: cancellation)
+                    .ConfigureAwait(false))
+                {
+                    missing.Remove(known.Name);
+                    _looks.Remove(known.Name);
+                }
+
+                if (missing.Count > 0)
+                {
+                    // The metadata of a broker can be old. Only the controller knows whether a topic exists: then it
+                    // rejects the request to create it. If it does not tell, the topic must be missing for long.
+                    missing = [.. (await admin.CreateTopicsAsync(
+                        [.. missing.Select(static name => new NewTopic(name))], validateOnly: true, cancellation)
+                        .ConfigureAwait(false))
+                        .Where(IsDeleted).Select(static topic => topic.Name)];
+                }
+
+                _areTopicsMissing = missing.Count > 0;
+                return offsets.Where(offset => !missing.Contains(offset.Key.Topic)).ToDictionary();
             }
             catch (KafkaException)
             {
+                // The cluster does not answer.
                 return offsets;
             }
         }
+    }
+
+    /// <param name="creation">What the controller says to the creation of a topic that the metadata lacks.</param>
+    private bool IsDeleted(AdminResult creation)
+    {
+        if (creation.Error == ErrorCode.TopicAlreadyExists || creation.Error.IsRetriable())
+        {
+            // It exists, or the controller could not look.
+            return false;
+        }
+
+        int looks = _looks[creation.Name] = _looks.GetValueOrDefault(creation.Name) + 1;
+        return creation.Error == ErrorCode.None || looks >= LooksMax;
     }
 }

@@ -1,15 +1,33 @@
+using System.Collections.Concurrent;
 using Barnabas.Client;
 using Barnabas.Kernel;
 
 namespace Barnabas.Streams;
 
 /// <summary>
-/// Asks the application whether to go on without output records that were rejected. Thread-safe.
+/// Asks the application whether to go on without output records that were rejected, and collects their dead letters.
+/// Thread-safe.
 /// </summary>
 internal sealed class RejectedRecords(StreamsOptions options)
 {
-    /// <summary>Whether the application wants to be asked about the records of a sink.</summary>
-    public bool Concerns(in OutputRecord record) => options.SendErrorHandler is not null && record.Sender is not null;
+    private readonly bool _isOn = options.ObservesOutput;
+    private readonly Func<RecordContext, string?>? _deadLetterTopicOf = options.DeadLetters;
+    private readonly ConcurrentQueue<OutputRecord> _deadLetters = new();
+
+    /// <summary>Whether errors of this record must be passed to <see cref="Handle"/>: those of sinks.</summary>
+    public bool Concerns(in OutputRecord record) => _isOn && record.Sender is not null;
+
+    /// <summary>Removes and returns the dead letters that are not written yet.</summary>
+    public List<OutputRecord> TakeDeadLetters()
+    {
+        List<OutputRecord> taken = [];
+        while (_deadLetters.TryDequeue(out OutputRecord letter))
+        {
+            taken.Add(letter);
+        }
+
+        return taken;
+    }
 
     /// <summary>
     /// Returns the error with which the worker must continue: null to go on without the record.
@@ -29,7 +47,15 @@ internal sealed class RejectedRecords(StreamsOptions options)
             return new KafkaException(ErrorCode.TransactionAbortable, error.Message, inner: error);
         }
 
-        return options.SendErrorHandler!(new SendError(record.Sender!, sent, error)) == ErrorResponse.Continue
-            && canGoOn ? null : error;
+        (string node, RecordContext context, ConsumeResult? source) = record.Sender!;
+        SendError sendError = new(node, sent, error) { Context = context, Source = source };
+        bool goesOn = options.SendErrorHandler?.Invoke(sendError) == ErrorResponse.Continue && canGoOn;
+        if (_deadLetterTopicOf?.Invoke(context) is { } topic)
+        {
+            // The input is no longer counted as held.
+            _deadLetters.Enqueue(DeadLetter.Of(topic, context, source, error, isFatal: !goesOn).Kept());
+        }
+
+        return goesOn ? null : error;
     }
 }

@@ -69,7 +69,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         _options = options;
         _role = roleFor(settings with { OffsetSums = () => _offsetSums, EndSums = () => _endSums });
         _offsetSums = factory.UnusedOffsetSums();
-        ConsumerOptions consumer = _role.Join(options.ConsumerOptions(number));
+        ConsumerOptions consumer =
+            _role.Join(options.ConsumerOptions(number)) with { AutoOffsetResetOf = factory.ResetOf };
         _consumer = new KafkaConsumer(consumer);
         _roundMax = consumer.PollIntervalMax / 2;
         _output = new TaskOutput(options, transactionalId);
@@ -94,6 +95,9 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     /// <summary>Number of unprocessed input records by subtopology. Updated about once per second.</summary>
     public IReadOnlyDictionary<int, long> Lags { get; private set; } = new Dictionary<int, long>();
 
+    /// <summary>The tasks of this worker. Updated about once per second.</summary>
+    public IReadOnlyList<LocalTask> Tasks { get; private set; } = [];
+
     /// <summary>Sets the number of workers that share the memory limits.</summary>
     public void Share(int workers)
     {
@@ -113,7 +117,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             }
             catch (KafkaException error) when (CanRestart(error))
             {
-                await RestartTasksAsync().ConfigureAwait(false);
+                await RestartTasksAsync(error).ConfigureAwait(false);
             }
         }
 
@@ -135,7 +139,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     /// result is empty.
     /// </summary>
     public Task<List<(int Partition, TResult Result)>> QueryAsync<TResult>(
-        StoreQuery query, Func<StateStore, TResult> read) => _queries.QueryAsync(query, read);
+        StoreQuery query, Func<StateStore, TResult> read, CancellationToken cancellation) =>
+        _queries.QueryAsync(query, read, cancellation);
 
     public ValueTask OnAssignedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
@@ -164,7 +169,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         catch (KafkaException error) when (CanRestart(error))
         {
             // Also the tasks that remain here.
-            await RestartTasksAsync().ConfigureAwait(false);
+            await RestartTasksAsync(error).ConfigureAwait(false);
         }
 
         _added.ExceptWith(partitions);
@@ -174,6 +179,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
 
     public async ValueTask OnLostAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
+        ReportRestart(new KafkaException(
+            ErrorCode.UnknownMemberId, "The group has removed this worker, and may have given its tasks to others."));
         await DiscardTasksAsync().ConfigureAwait(false);
         _added.ExceptWith(partitions);
     }
@@ -253,15 +260,23 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     {
         TopicPartition partition = default;
         StreamTask? task = null;
-        foreach (ConsumeResult record in records)
+        try
         {
-            if (task is null || record.Partition != partition)
+            foreach (ConsumeResult record in records)
             {
-                partition = record.Partition;
-                task = _tasks.TaskOf(partition);
-            }
+                if (task is null || record.Partition != partition)
+                {
+                    partition = record.Partition;
+                    task = _tasks.TaskOf(partition);
+                }
 
-            task.Add(record);
+                task.Add(record);
+            }
+        }
+        catch (Exception error) when (task is not null && StreamTask.IsOfApplication(error))
+        {
+            // The first record of a partition is already deserialized.
+            throw task.FailureOf(error);
         }
     }
 
@@ -288,6 +303,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             _offsetSums = _tasks.OffsetSums();
             _endSums = _tasks.EndSums();
             Lags = _tasks.Lags();
+            Tasks = _tasks.Describe();
         }
     }
 
@@ -303,21 +319,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             _committedMs + (long)_options.CommitEvery.TotalMilliseconds, now + (long)_roundMax.TotalMilliseconds));
         foreach (WorkerTask task in _tasks.RunningAfter(_lastTurn))
         {
-            int records = 0;
-            while (!IsPaused && records < TurnRecordsMax && now < endMs && task.IsReady(now) && task.Task.Process(now))
-            {
-                records++;
-                task.Task.Punctuate(PunctuationType.StreamTime, now);
-                _queries.Run();
-                now = _options.Time.UnixMilliseconds;
-            }
-
+            int records = Process(task, endMs);
             StreamsTelemetry.Processed(_options.ApplicationId, task.Task, records);
-            if (!IsPaused && task.Task.NextPunctuationMs <= now)
-            {
-                task.Task.Punctuate(PunctuationType.WallClockTime, now);
-            }
-
             task.LimitFetching();
             if (_output.Count > 0)
             {
@@ -336,45 +339,72 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         return hasBacklog;
     }
 
+    /// <summary>One turn of a task. Returns the number of processed records.</summary>
+    private int Process(WorkerTask task, long endMs)
+    {
+        int records = 0;
+        long now = _options.Time.UnixMilliseconds;
+        try
+        {
+            while (!IsPaused && records < TurnRecordsMax && now < endMs && task.IsReady(now) && task.Task.Process(now))
+            {
+                records++;
+                task.Task.Punctuate(PunctuationType.StreamTime, now);
+                _queries.Run();
+                now = _options.Time.UnixMilliseconds;
+            }
+
+            if (!IsPaused && task.Task.NextPunctuationMs <= now)
+            {
+                task.Task.Punctuate(PunctuationType.WallClockTime, now);
+            }
+        }
+        catch (Exception error) when (StreamTask.IsOfApplication(error))
+        {
+            throw task.Task.FailureOf(error);
+        }
+
+        return records;
+    }
+
     private async Task CommitAsync()
     {
         Dictionary<TopicPartition, CommittedOffset> offsets = [];
-        List<WorkerTask> committed = [];
+        List<WorkerTask> tasks = [.. _tasks.Running.Where(static task => task.Task.NeedsCommit)];
         long began = _options.Time.GetTimestamp();
-        foreach (WorkerTask task in _tasks.Running.Where(static task => task.Task.NeedsCommit))
+        foreach (WorkerTask task in tasks)
         {
-            task.Task.PrepareCommit();
+            task.PrepareCommit();
             task.AddOffsets(offsets);
-            committed.Add(task);
         }
 
-        if (committed.Count > 0)
+        if (tasks.Count > 0)
         {
-            try
-            {
-                await _queries.RunUntilAsync(_output.CommitAsync(_consumer, offsets, CancellationToken.None))
-                    .ConfigureAwait(false);
-                long now = _options.Time.UnixMilliseconds;
-                committed.ForEach(task => task.Committed(offsets, _output.Logged, now));
-                _purge.Committed(offsets);
-                StreamsTelemetry.Committed(_options.ApplicationId, _options.Time.GetElapsedTime(began));
-            }
-            catch (KafkaException error) when (!_options.IsExactlyOnce
-                && error.ErrorCode is ErrorCode.RebalanceInProgress or ErrorCode.IllegalGeneration)
-            {
-                // This member is about to learn of the next generation, and keeps its tasks until then. The output is
-                // written; the offsets are committed with the next commit.
-            }
+            Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> committing =
+                _output.CommitAsync(_consumer, offsets, CancellationToken.None);
+            await _queries.RunUntilAsync(committing).ConfigureAwait(false);
+            IReadOnlyDictionary<TopicPartition, CommittedOffset> committed = await committing.ConfigureAwait(false);
+            long now = _options.Time.UnixMilliseconds;
+            tasks.ForEach(task => task.Committed(committed, _output.Logged, now));
+            _purge.Committed(committed);
+            StreamsTelemetry.Committed(_options.ApplicationId, _options.Time.GetElapsedTime(began));
         }
 
         _committedMs = _options.Time.UnixMilliseconds;
     }
 
     /// <summary>Discards everything since the last commit and restarts the tasks from the committed offsets.</summary>
-    private async Task RestartTasksAsync()
+    private async Task RestartTasksAsync(KafkaException cause)
     {
+        ReportRestart(cause);
         await DiscardTasksAsync().ConfigureAwait(false);
         await OnAssignedAsync(_consumer.Assignment, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    private void ReportRestart(KafkaException cause)
+    {
+        StreamsTelemetry.Restarted(_options.ApplicationId, cause);
+        _options.TasksRestarted?.Invoke(cause);
     }
 
     private async Task DiscardTasksAsync()

@@ -176,6 +176,12 @@ public sealed record StreamsOptions : ClientOptions
     public Func<ErrorContext, ErrorResponse>? ErrorHandler { get; init; }
 
     /// <summary>
+    /// Called for each record that an operation drops, for example because it has no key or is too late. Must be short
+    /// and must not throw; several workers may call it concurrently.
+    /// </summary>
+    public Action<DroppedRecord>? RecordDropped { get; init; }
+
+    /// <summary>
     /// <c>production.exception.handler</c>: called for each output record that the cluster or the producer rejects, for
     /// example because it is too large; decides whether to go on without it. Null fails the worker. Not called for
     /// changelogs, nor for errors after which the tasks restart, such as an unavailable cluster. With exactly-once, the
@@ -185,24 +191,48 @@ public sealed record StreamsOptions : ClientOptions
     public Func<SendError, ErrorResponse>? SendErrorHandler { get; init; }
 
     /// <summary>
-    /// Called when a worker fails; decides how the application continues. Null, the default, means
-    /// <see cref="FailureResponse.StopInstance"/>. Several workers may call it concurrently.
+    /// Called when a worker restarts its tasks from the last commit because of an error of the cluster: for example, it
+    /// was removed from the group, its producer was fenced, or output could not be written in time. Must be short and
+    /// must not throw; several workers may call it concurrently.
+    /// </summary>
+    public Action<KafkaException>? TasksRestarted { get; init; }
+
+    /// <summary>
+    /// Called when the coordinator could not store offsets, with at-least-once. The results are written; the tasks
+    /// continue, and the offsets are committed with the next commit. Must be short and must not throw; several workers
+    /// may call it concurrently.
+    /// </summary>
+    public Action<KafkaException>? CommitFailed { get; init; }
+
+    /// <summary>
+    /// Called when a worker fails; decides how the application continues. An exception of a processor or a lambda is
+    /// the inner exception of a <see cref="StreamsException"/>, which names the node and the record. Null, the default,
+    /// means <see cref="FailureResponse.StopInstance"/>. Several workers may call it concurrently.
     /// </summary>
     public Func<Exception, FailureResponse>? FailureHandler { get; init; }
 
     /// <summary>
     /// <c>errors.dead.letter.queue.topic.name</c>: name of the dead letter topic. It receives the input records that
-    /// caused errors, with the error in their headers. Null for none.
+    /// caused errors or led to output that the cluster rejects, with the error in their headers. Without key and value
+    /// if the result has waited in a cache. Null for none.
     /// </summary>
     public string? DeadLetterTopic { get; init; }
+
+    /// <summary>
+    /// Chooses the dead letter topic for an input record, for example by its topic, instead of
+    /// <see cref="DeadLetterTopic"/>; returns null for none. Several threads may call it concurrently.
+    /// </summary>
+    public Func<RecordContext, string?>? DeadLetterTopicOf { get; init; }
 
     /// <summary>Called after each change of state. Must be short and must not throw.</summary>
     public Action<StreamsState>? StateChanged { get; init; }
 
     /// <summary>
-    /// Adjusts the options of the consumers that read the input, such as the bytes per fetch. A
-    /// <see cref="ConsumerOptions.GroupInstanceId"/> must be unique for each instance; its workers append their number.
-    /// Null for no change.
+    /// Adjusts the options of the consumers, such as the rack or the bytes per fetch: of those that read the input, and
+    /// of those that read changelogs and the topics of global stores. A <see cref="ConsumerOptions.GroupInstanceId"/>
+    /// must be unique for each instance; its workers append their number. With exactly-once, the
+    /// <see cref="ConsumerOptions.IsolationLevel"/> is always <see cref="IsolationLevel.ReadCommitted"/>. Null for no
+    /// change.
     /// </summary>
     public Func<ConsumerOptions, ConsumerOptions>? Consumer { get; init; }
 
@@ -225,8 +255,9 @@ public sealed record StreamsOptions : ClientOptions
     /// <c>main.consumer.</c> or <c>producer.</c> in front.
     /// </param>
     /// <exception cref="ClientOptionException">
-    /// A name is unknown, a value is invalid, or the property chooses a Java class. The message says what to do
-    /// instead.
+    /// A name is misspelled, a value is invalid, or the property chooses a Java class. The message says what to do
+    /// instead. Names that resemble no known one, such as those of serdes or of the application itself, are in
+    /// <see cref="ClientOptions.IgnoredProperties"/>.
     /// </exception>
     public static new StreamsOptions From(IReadOnlyDictionary<string, string> properties) =>
         StreamsProperties.Read(properties);
@@ -236,11 +267,13 @@ public sealed record StreamsOptions : ClientOptions
 
     internal bool IsExactlyOnce => Guarantee == ProcessingGuarantee.ExactlyOnce;
 
+    /// <summary>Whether anything follows from output records that the cluster rejects, except that they fail.</summary>
+    internal bool ObservesOutput => SendErrorHandler is not null || DeadLetters is not null;
+
+    internal Func<RecordContext, string?>? DeadLetters => DeadLetterTopicOf ?? DeadLetter.AllTo(DeadLetterTopic);
+
     internal TimeSpan CommitEvery => CommitInterval
         ?? (IsExactlyOnce ? TimeSpan.FromMilliseconds(100) : TimeSpan.FromSeconds(30));
-
-    internal IsolationLevel Isolation =>
-        IsExactlyOnce ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
 
     /// <summary>Options of the consumer with which a worker joins the group and reads its input.</summary>
     /// <param name="worker">The number of the worker in the instance, from 1.</param>
@@ -261,7 +294,7 @@ public sealed record StreamsOptions : ClientOptions
             GroupId = ApplicationId,
             EnableAutoCommit = false,
             AllowAutoCreateTopics = false,
-            IsolationLevel = Isolation,
+            IsolationLevel = IsExactlyOnce ? IsolationLevel.ReadCommitted : options.IsolationLevel,
 
             // Tasks take the records into their queues. A new list for each poll would be a large object.
             ReusePolledList = true,
@@ -270,17 +303,25 @@ public sealed record StreamsOptions : ClientOptions
     }
 
     /// <summary>Options of a consumer that reads changelogs or the topics of global stores.</summary>
-    internal ConsumerOptions StoreConsumerOptions() => new(this)
+    internal ConsumerOptions StoreConsumerOptions()
     {
-        AutoOffsetReset = AutoOffsetReset.Earliest,
-        EnableAutoCommit = false,
-        AllowAutoCreateTopics = false,
-        IsolationLevel = Isolation,
-        PollRecordsMax = 10_000,
+        ConsumerOptions options = new(this);
+        options = Clients?.ApplyToStores(options) ?? options;
+        options = Consumer?.Invoke(options) ?? options;
+        return options with
+        {
+            GroupId = null,
+            GroupInstanceId = null,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            EnableAutoCommit = false,
+            AllowAutoCreateTopics = false,
+            IsolationLevel = IsExactlyOnce ? IsolationLevel.ReadCommitted : options.IsolationLevel,
+            PollRecordsMax = 10_000,
 
-        // Stores copy what they keep.
-        ReuseRecordMemory = true,
-    };
+            // Stores copy what they keep.
+            ReuseRecordMemory = true,
+        };
+    }
 
     internal ProducerOptions ProducerOptions(string? transactionalId, Action<DeliveryFailure> failed)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using Barnabas.Client;
 
 namespace Barnabas.Streams;
 
@@ -27,6 +28,12 @@ public static class StreamsTelemetry
     private static readonly Histogram<double> CommitDuration = Meter.CreateHistogram<double>(
         "streams.commit.duration", "s", "Time from the flush of the caches to the response of the cluster.");
 
+    private static readonly Counter<long> TaskRestarts = Meter.CreateCounter<long>(
+        "streams.tasks.restarted", "{restart}", "Restarts of a worker's tasks after an error of the cluster.");
+
+    private static readonly Counter<long> CommitFailures = Meter.CreateCounter<long>(
+        "streams.commits.failed", "{commit}", "Commits that are repeated because offsets could not be stored.");
+
     internal static void Processed(string application, StreamTask task, int records)
     {
         if (ProcessedRecords.Enabled && records > 0)
@@ -34,10 +41,11 @@ public static class StreamsTelemetry
             ProcessedRecords.Add(records, Tags(application, task.Id));
         }
 
-        long dropped = task.TakeDropped();
-        if (DroppedRecords.Enabled && dropped > 0)
+        foreach ((DropReason reason, long count) in task.TakeDropped())
         {
-            DroppedRecords.Add(dropped, Tags(application, task.Id));
+            TagList tags = Tags(application, task.Id);
+            tags.Add("streams.drop.reason", $"{reason}");
+            DroppedRecords.Add(count, tags);
         }
     }
 
@@ -51,6 +59,18 @@ public static class StreamsTelemetry
 
     internal static void Committed(string application, TimeSpan duration) =>
         CommitDuration.Record(duration.TotalSeconds, new TagList { { "streams.application.id", application } });
+
+    internal static void Restarted(string application, KafkaException cause) =>
+        TaskRestarts.Add(1, Tags(application, cause));
+
+    internal static void CommitFailed(string application, KafkaException cause) =>
+        CommitFailures.Add(1, Tags(application, cause));
+
+    private static TagList Tags(string application, KafkaException cause) => new()
+    {
+        { "streams.application.id", application },
+        { "error.type", $"{cause.ErrorCode}" },
+    };
 
     private static TagList Tags(string application, TaskId task) => new()
     {

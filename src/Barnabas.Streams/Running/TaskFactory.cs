@@ -12,25 +12,37 @@ internal sealed class TaskFactory(
 
     /// <summary>
     /// Creates a task without input partitions. Returns null while another worker of this instance still has its stores
-    /// open.
+    /// open, and while they are converted to another format: each call then does a part of that.
     /// </summary>
     /// <param name="id">The task.</param>
     /// <param name="output">Receives the task's output records.</param>
     /// <param name="cache">The cache budget of the worker.</param>
-    public (StreamTask Task, TaskStorage? Storage)? Create(TaskId id, Action<OutputRecord> output, CacheBudget cache)
+    public (StreamTask Task, TaskStorage? Storage)? Create(TaskId id, OutputReceiver output, CacheBudget cache)
     {
         IReadOnlyList<NodeDefinition> definitions = sources.Subtopologies[id.Subtopology];
         TaskStorage? storage = null;
-        if (HasStoresOnDisk(definitions) && !folders.TryOpen(id, out storage))
+        if (StoresOf(definitions).Any() && !folders.TryOpen(id, out storage))
         {
             return null;
         }
 
         try
         {
+            if (storage is not null && !StoresOf(definitions).All(
+                name => storage.TryConvert(name, topology.KeepsHeaders(name, options.DslStoreFormat))))
+            {
+                folders.Close(id, storage);
+                return null;
+            }
+
             TaskBuilder builder = new(
-                topology, options.ApplicationId, options.ErrorHandler, options.DeadLetterTopic, options.DslStoreFormat);
-            TaskContext context = new(id, output, cache) { ApplicationId = options.ApplicationId };
+                topology, options.ApplicationId, options.ErrorHandler, options.DeadLetters, options.DslStoreFormat);
+            TaskContext context = new(id, output, cache)
+            {
+                ApplicationId = options.ApplicationId,
+                KeepsSources = options.ObservesOutput,
+                Dropped = options.RecordDropped,
+            };
             TaskNodes nodes = builder.Build(
                 definitions, context,
                 name => storage is null
@@ -53,22 +65,22 @@ internal sealed class TaskFactory(
     public void Close(TaskId id, TaskStorage? storage) => folders.Close(id, storage);
 
     /// <summary>Adds an input partition to a task.</summary>
-    /// <returns>
-    /// Where to start without a committed offset. This is always the beginning for a repartition topic, because the
-    /// offsets of the records from which it was written can be committed already.
-    /// </returns>
-    public AutoOffsetReset AddPartition(StreamTask task, TopicPartition partition)
-    {
-        SourceDefinition source = sources.SourceOf(partition.Topic) ?? throw NoSource(partition.Topic);
-        task.AddPartition(source.Name, partition);
-        return sources.IsRepartition(partition.Topic)
-            ? AutoOffsetReset.Earliest
-            : source.AutoOffsetReset ?? options.AutoOffsetReset;
-    }
+    public void AddPartition(StreamTask task, TopicPartition partition) => task.AddPartition(
+        (sources.SourceOf(partition.Topic) ?? throw NoSource(partition.Topic)).Name, partition);
 
-    /// <summary>Whether a task needs a database if the application has a store engine.</summary>
-    private bool HasStoresOnDisk(IEnumerable<NodeDefinition> definitions) => definitions.OfType<ProcessorDefinition>()
-        .Any(processor => processor.Stores.Any(store => !topology.Stores[store].Builder.InMemory));
+    /// <summary>
+    /// Where to start reading a topic without a committed offset, or after it is out of range. This is always the
+    /// beginning for a repartition topic, because the offsets of the records from which it was written can be committed
+    /// already.
+    /// </summary>
+    public AutoOffsetReset ResetOf(string topic) => sources.IsRepartition(topic)
+        ? AutoOffsetReset.Earliest
+        : sources.SourceOf(topic)?.AutoOffsetReset ?? options.AutoOffsetReset;
+
+    /// <summary>The stores of a task that are on disk if the application has a store engine.</summary>
+    private IEnumerable<string> StoresOf(IEnumerable<NodeDefinition> definitions) => definitions
+        .OfType<ProcessorDefinition>().SelectMany(static processor => processor.Stores).Distinct()
+        .Where(store => !topology.Stores[store].Builder.InMemory);
 
     private static StreamsException NoSource(string topic) => new(
         $"The group assigned topic {topic}, which no source reads. All instances must run the same topology.");

@@ -11,6 +11,9 @@ namespace Barnabas.Streams;
 /// </summary>
 internal sealed class TaskOutput : IAsyncDisposable
 {
+    /// <summary>The input that observed records may keep in memory, in bytes, before the worker waits.</summary>
+    private const long HeldBytesMax = 32 * 1024 * 1024;
+
     private readonly StreamsOptions _options;
     private readonly string? _transactionalId;
     private readonly List<OutputRecord> _waiting = [];
@@ -18,6 +21,7 @@ internal sealed class TaskOutput : IAsyncDisposable
     private readonly Action<DeliveryReport>? _onLogged;
     private readonly RejectedRecords _rejected;
     private readonly OffsetCommit _offsets;
+    private HeldInput _held = new();
     private KafkaProducer? _producer;
     private bool _inTransaction;
     private KafkaException? _failure;
@@ -41,16 +45,18 @@ internal sealed class TaskOutput : IAsyncDisposable
     /// <summary>The offset after the last written record, by changelog partition.</summary>
     public IReadOnlyDictionary<TopicPartition, long> Logged => _logged;
 
-    public void Add(OutputRecord record)
+    public void Add(in OutputRecord record)
     {
         if (_waiting.Count > 0 || !TrySend(record))
         {
+            OutputRecord kept = record.Kept();
+
             // The record is sent later, when the span of its input record is no longer the current one. A result that
             // has waited in a cache has the context of its own input record in its headers; the current one is that of
             // the record that filled the cache.
             _waiting.Add(ClientTraces.IsOn && Activity.Current is { } span && !ClientTraces.HasContext(record.Headers)
-                ? record with { Headers = ClientTraces.With(span, record.Headers) }
-                : record);
+                ? kept with { Headers = ClientTraces.With(span, record.Headers) }
+                : kept);
         }
     }
 
@@ -120,8 +126,13 @@ internal sealed class TaskOutput : IAsyncDisposable
     }
 
     /// <summary>Waits until all output is written, then commits the input offsets.</summary>
+    /// <returns>
+    /// The committed offsets: all except those of deleted topics. With at-least-once, none if the output is written but
+    /// the coordinator could not store the offsets. They must be committed later: if the tasks were restarted instead,
+    /// they would add the same input to stores whose changelogs already contain it.
+    /// </returns>
     /// <exception cref="KafkaException">An output record was not written, or the commit failed.</exception>
-    public async Task CommitAsync(
+    public async Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> CommitAsync(
         KafkaConsumer consumer,
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
         CancellationToken cancellation)
@@ -129,19 +140,28 @@ internal sealed class TaskOutput : IAsyncDisposable
         await SendAsync(cancellation).ConfigureAwait(false);
         if (_transactionalId is null)
         {
-            if (_producer is not null)
+            await FlushAsync(cancellation).ConfigureAwait(false);
+            try
             {
-                await _producer.FlushAsync(cancellation).ConfigureAwait(false);
+                return await _offsets.RunAsync(offsets, consumer.CommitAsync, cancellation).ConfigureAwait(false);
+            }
+            catch (KafkaException error) when (error.IsRetriable)
+            {
+                StreamsTelemetry.CommitFailed(_options.ApplicationId, error);
+                _options.CommitFailed?.Invoke(error);
+            }
+            catch (KafkaException error) when (
+                error.ErrorCode is ErrorCode.RebalanceInProgress or ErrorCode.IllegalGeneration)
+            {
+                // This member is about to learn of the next generation, and keeps its tasks until then.
             }
 
-            ThrowIfFailed();
-            await _offsets.RunAsync(offsets, consumer.CommitAsync, cancellation).ConfigureAwait(false);
-            return;
+            return new Dictionary<TopicPartition, CommittedOffset>();
         }
 
         try
         {
-            await CommitTransactionAsync(consumer, offsets, cancellation).ConfigureAwait(false);
+            return await CommitTransactionAsync(consumer, offsets, cancellation).ConfigureAwait(false);
         }
         catch (KafkaException)
         {
@@ -151,13 +171,13 @@ internal sealed class TaskOutput : IAsyncDisposable
         }
     }
 
-    private async Task CommitTransactionAsync(
+    private async Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> CommitTransactionAsync(
         KafkaConsumer consumer,
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
         CancellationToken cancellation)
     {
         KafkaProducer producer = await BeginAsync(cancellation).ConfigureAwait(false);
-        await _offsets.RunAsync(
+        IReadOnlyDictionary<TopicPartition, CommittedOffset> committed = await _offsets.RunAsync(
             offsets,
             (existing, attempt) => _options.GroupProtocol == StreamsGroupProtocol.Classic
                 ? producer.SendOffsetsToTransactionAsync(existing, () => consumer.GroupMetadata, attempt)
@@ -165,10 +185,27 @@ internal sealed class TaskOutput : IAsyncDisposable
             cancellation).ConfigureAwait(false);
 
         // A rejected record does not fail the transaction, but the application may not want to go on without it.
-        await producer.FlushAsync(cancellation).ConfigureAwait(false);
-        ThrowIfFailed();
+        await FlushAsync(cancellation).ConfigureAwait(false);
         await producer.CommitTransactionAsync(cancellation).ConfigureAwait(false);
         _inTransaction = false;
+        return committed;
+    }
+
+    /// <summary>Waits until all output is written, and the dead letters of what is rejected meanwhile.</summary>
+    private async Task FlushAsync(CancellationToken cancellation)
+    {
+        while (_producer is { } producer)
+        {
+            await producer.FlushAsync(cancellation).ConfigureAwait(false);
+            ThrowIfFailed();
+            _waiting.AddRange(_rejected.TakeDeadLetters());
+            if (_waiting.Count == 0)
+            {
+                return;
+            }
+
+            await SendAsync(cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>
@@ -177,7 +214,7 @@ internal sealed class TaskOutput : IAsyncDisposable
     /// </summary>
     public async ValueTask ResetAsync()
     {
-        OutputRecord[] deadLetters = [.. _waiting.Where(static record => record.OutlivesTask)];
+        List<OutputRecord> discarded = [.. _waiting];
         _waiting.Clear();
         _inTransaction = false;
         KafkaProducer? producer = _producer;
@@ -188,18 +225,20 @@ internal sealed class TaskOutput : IAsyncDisposable
             await producer.CloseAsync(limit.Token).ConfigureAwait(false);
         }
 
-        if (deadLetters.Length > 0)
+        discarded.AddRange(_rejected.TakeDeadLetters());
+        if (discarded.FindAll(static record => record.OutlivesTask) is { Count: > 0 } deadLetters)
         {
             await SendLastAsync(deadLetters, limit.Token).ConfigureAwait(false);
         }
 
         _failure = null;
+        _held = new HeldInput();
     }
 
     public async ValueTask DisposeAsync() => await ResetAsync().ConfigureAwait(false);
 
     /// <summary>Writes records with a producer of their own, because the transaction of the tasks is aborted.</summary>
-    private async Task SendLastAsync(OutputRecord[] records, CancellationToken limit)
+    private async Task SendLastAsync(List<OutputRecord> records, CancellationToken limit)
     {
         KafkaProducer producer = new(_options.ProducerOptions(null, static _ => { }));
         try
@@ -247,6 +286,14 @@ internal sealed class TaskOutput : IAsyncDisposable
         KafkaProducer producer, OutputRecord record, int? partition, CancellationToken cancellation)
     {
         ProducerRecord sent = RecordOf(record, partition);
+        HeldInput held = _held;
+        if (held.Bytes > HeldBytesMax)
+        {
+            await producer.FlushAsync(cancellation).ConfigureAwait(false);
+            ThrowIfFailed();
+        }
+
+        held.Add(record.Sender!.Source);
         try
         {
             await producer.EnqueueAsync(sent, report => Handle(report.Error), mayBeRejected: true, cancellation)
@@ -260,7 +307,26 @@ internal sealed class TaskOutput : IAsyncDisposable
 
         void Handle(KafkaException? error)
         {
-            if (error is not null && _rejected.Handle(record, sent, error) is { } failure)
+            held.Remove(record.Sender!.Source);
+
+            // After a failure, the input of all later records is processed again.
+            if (error is null || Volatile.Read(ref _failure) is not null)
+            {
+                return;
+            }
+
+            KafkaException? failure;
+            try
+            {
+                failure = _rejected.Handle(record, sent, error);
+            }
+            catch (Exception thrown)
+            {
+                // The producer would ignore it, and the input would be committed without its output.
+                failure = new KafkaException(error.ErrorCode, thrown.Message, inner: thrown);
+            }
+
+            if (failure is not null)
             {
                 Interlocked.CompareExchange(ref _failure, failure, null);
             }
@@ -273,14 +339,14 @@ internal sealed class TaskOutput : IAsyncDisposable
     private static int? Checked(int? partition, in OutputRecord record, TopicInfo topic) =>
         partition is not { } chosen || (uint)chosen < (uint)topic.Partitions.Count ? partition
             : throw new StreamsException(
-                $"The partitioner of {record.Sender} returned partition {chosen} for topic {topic.Name}, "
+                $"The partitioner of {record.Sender!.Node} returned partition {chosen} for topic {topic.Name}, "
                 + $"which has {topic.Partitions.Count} partitions.");
 
     private static ProducerRecord RecordOf(in OutputRecord record, int? partition) => new(record.Topic)
     {
         Partition = partition,
-        Key = record.Key.AsMemoryOrNull(),
-        Value = record.Value.AsMemoryOrNull(),
+        Key = new RecordBytes(record.Key),
+        Value = new RecordBytes(record.Value),
         Headers = record.Headers,
         TimestampMs = record.TimestampMs,
     };

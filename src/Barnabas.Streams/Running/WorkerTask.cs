@@ -38,7 +38,7 @@ internal sealed class WorkerTask(
 
     public void Start(long nowMs)
     {
-        task.Initialize(nowMs);
+        Run(() => task.Initialize(nowMs));
         storage?.HasCaughtUp = true;
         IsRunning = true;
         foreach (PartitionQueue queue in task.Queues)
@@ -46,6 +46,9 @@ internal sealed class WorkerTask(
             consumer.Resume(queue.Partition);
         }
     }
+
+    /// <summary>Flushes the caches of the stores, before a commit.</summary>
+    public void PrepareCommit() => Run(task.PrepareCommit);
 
     /// <summary>
     /// Whether the next record can be processed: every input partition has a buffered record, or has had nothing more
@@ -117,8 +120,10 @@ internal sealed class WorkerTask(
         }
     }
 
-    /// <summary>Called after a successful commit: also commits the changes of stores on disk.</summary>
-    /// <param name="offsets">The committed offsets of the input partitions.</param>
+    /// <summary>Called after a commit: also commits the changes of stores on disk.</summary>
+    /// <param name="offsets">
+    /// The committed offsets of the input partitions; those that are missing remain. None if the commit failed.
+    /// </param>
     /// <param name="logged">The offset after the last written record, by changelog partition.</param>
     /// <param name="nowMs">The current time.</param>
     public void Committed(
@@ -126,21 +131,43 @@ internal sealed class WorkerTask(
         IReadOnlyDictionary<TopicPartition, long> logged,
         long nowMs)
     {
-        task.Committed();
+        task.Committed(task.Queues.TrueForAll(queue =>
+            offsets.ContainsKey(queue.Partition) || NextOffsetOf(queue) is null));
         if (storage is { } kept)
         {
-            kept.Commit(
-                task.OwnStores.Where(store => (store.IsLogged || store.ReadsSource) && kept.Keeps(store.Name))
-                    .Select(store =>
-                        (store.ReadsSource, Log: new TopicPartition(store.ChangelogTopic, task.Id.Partition)))
-                    .Select(changelog => KeyValuePair.Create(changelog.Log, changelog.ReadsSource
-                        ? offsets.GetValueOrDefault(changelog.Log).Offset.Value
-                        : logged.GetValueOrDefault(changelog.Log)))
+            // Without a commit, the group may have given the task to another member, whose changes these stores lack.
+            // They keep their offsets, so that the changelogs are read again from there.
+            kept.HasCaughtUp = offsets.Count > 0;
+            kept.Commit(offsets.Count == 0 ? [] : ChangelogOffsets(kept, offsets, logged), nowMs);
+        }
+    }
 
-                    // The worker may have written to this changelog when it had the task earlier. Such an offset is too
-                    // old.
-                    .Where(entry => entry.Value > (kept.OffsetOf(entry.Key) ?? 0)),
-                nowMs);
+    /// <summary>Closes the processors and the stores.</summary>
+    public void Close() => Run(task.Close);
+
+    private IEnumerable<KeyValuePair<TopicPartition, long>> ChangelogOffsets(
+        TaskStorage kept,
+        IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
+        IReadOnlyDictionary<TopicPartition, long> logged) =>
+        task.OwnStores.Where(store => (store.IsLogged || store.ReadsSource) && kept.Keeps(store.Name))
+            .Select(store => (store.ReadsSource, Log: new TopicPartition(store.ChangelogTopic, task.Id.Partition)))
+            .Select(changelog => KeyValuePair.Create(changelog.Log, changelog.ReadsSource
+                ? offsets.GetValueOrDefault(changelog.Log).Offset.Value
+                : logged.GetValueOrDefault(changelog.Log)))
+
+            // The worker may have written to this changelog when it had the task earlier. Such an offset is too old.
+            .Where(entry => entry.Value > (kept.OffsetOf(entry.Key) ?? 0));
+
+    /// <summary>Runs code of the application.</summary>
+    private void Run(Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (Exception error) when (StreamTask.IsOfApplication(error))
+        {
+            throw task.FailureOf(error);
         }
     }
 
@@ -152,6 +179,6 @@ internal sealed class WorkerTask(
         queue.Count == 0 ? consumer.Position(queue.Partition) : queue.NextOffset;
 
     private bool HasMore(TopicPartition partition) =>
-        consumer.EndOffset(partition) is not { } end || consumer.Position(partition) is not { } position
+        consumer.ReadableEnd(partition) is not { } end || consumer.Position(partition) is not { } position
         || position.Value < end.Value;
 }

@@ -41,6 +41,15 @@ internal sealed class WorkerTasks(
     public IReadOnlyDictionary<int, long> Lags() => _tasks.Values.GroupBy(static task => task.Id.Subtopology)
         .ToDictionary(static tasks => tasks.Key, static tasks => tasks.Sum(static task => task.Lag));
 
+    /// <summary>Describes the tasks for the application.</summary>
+    public IReadOnlyList<LocalTask> Describe() =>
+    [
+        .. _tasks.Values.Select(task => new LocalTask(
+            task.Id, IsStandby: false, task.IsRunning, task.Lag, _restorer.LagsOf(task))),
+        .. _standbys.Values.Select(task => new LocalTask(
+            task.Id, IsStandby: true, IsRunning: false, Lag: 0, _restorer.LagsOf(task))),
+    ];
+
     /// <summary>
     /// The sum of the restored changelog offsets by task; <see cref="TaskLag.Running"/> for tasks that run here.
     /// </summary>
@@ -247,13 +256,23 @@ internal sealed class WorkerTasks(
         }
     }
 
-    private WorkerTask? Create(TaskId id) => factory.Create(id, output.Add, _cache) is var (task, storage)
-        ? new WorkerTask(task, storage, consumer, options)
-        : null;
+    private WorkerTask? Create(TaskId id)
+    {
+        try
+        {
+            return factory.Create(id, output.Add, _cache) is var (task, storage)
+                ? new WorkerTask(task, storage, consumer, options)
+                : null;
+        }
+        catch (Exception error) when (StreamTask.IsOfApplication(error))
+        {
+            throw new StreamsException($"Task {id} could not be created: {error.Message}", error);
+        }
+    }
 
     private void Add(WorkerTask task, TopicPartition partition, CommittedOffset? committed)
     {
-        AutoOffsetReset reset = factory.AddPartition(task.Task, partition);
+        factory.AddPartition(task.Task, partition);
         if (committed is { } offset)
         {
             consumer.Seek(partition, offset.Offset);
@@ -261,7 +280,7 @@ internal sealed class WorkerTasks(
         }
         else
         {
-            SeekToStart(partition, reset);
+            SeekToStart(partition);
         }
 
         if (task.IsRunning)
@@ -298,7 +317,7 @@ internal sealed class WorkerTasks(
         {
             if (task.IsRunning)
             {
-                task.Task.Close();
+                task.Close();
             }
             else
             {
@@ -311,9 +330,9 @@ internal sealed class WorkerTasks(
         }
     }
 
-    private void SeekToStart(TopicPartition partition, AutoOffsetReset reset)
+    private void SeekToStart(TopicPartition partition)
     {
-        switch (reset)
+        switch (factory.ResetOf(partition.Topic))
         {
             case AutoOffsetReset.Earliest:
                 consumer.SeekToBeginning(partition);
@@ -321,7 +340,7 @@ internal sealed class WorkerTasks(
             case AutoOffsetReset.Latest:
                 consumer.SeekToEnd(partition);
                 break;
-            default:
+            case var reset:
                 throw new StreamsException(
                     $"{partition} has no committed offset. Set AutoOffsetReset to Earliest or Latest, not {reset}.");
         }

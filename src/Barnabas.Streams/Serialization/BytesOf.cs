@@ -21,11 +21,19 @@ internal sealed class BytesOf<T>(ISerde<T> serde, string topic, bool isKey = fal
     public byte[] Write(T value, IReadOnlyList<RecordHeader>? headers = null) => Write(value, With(headers));
 
     /// <summary>The serialized value in the reused buffer, valid until the next call.</summary>
-    public ReadOnlySpan<byte> Borrow(T value)
+    public ReadOnlySpan<byte> Borrow(T value) => Serialize(value, _context).Span;
+
+    /// <summary>
+    /// A serialized key or value of a record with these headers, in the reused buffer, valid until the next call.
+    /// </summary>
+    public ReadOnlyMemory<byte>? Borrow(Maybe<T> value, IReadOnlyList<RecordHeader> headers)
     {
-        _buffer.ResetWrittenCount();
-        serde.Serialize(value, _buffer, _context);
-        return _buffer.WrittenSpan;
+        if (!value.HasValue)
+        {
+            return null;
+        }
+
+        return Serialize(value.Value, _context with { Headers = headers });
     }
 
     /// <summary>Writes the timestamp in 8 bytes, then the value.</summary>
@@ -34,14 +42,10 @@ internal sealed class BytesOf<T>(ISerde<T> serde, string topic, bool isKey = fal
         _buffer.ResetWrittenCount();
         BinaryPrimitives.WriteInt64BigEndian(_buffer.GetSpan(sizeof(long)), timestampMs);
         _buffer.Advance(sizeof(long));
-        return Finish(value, With(headers));
+        return Finish(value, With(headers)).ToArray();
     }
 
     public byte[]? Write(Maybe<T> value) => value.HasValue ? Write(value.Value, _context) : null;
-
-    /// <summary>Serializes a key or value of a record with these headers.</summary>
-    public byte[]? Write(Maybe<T> value, IReadOnlyList<RecordHeader> headers) =>
-        value.HasValue ? Write(value.Value, _context with { Headers = headers }) : null;
 
     public T Read(ReadOnlySpan<byte> bytes, IReadOnlyList<RecordHeader>? headers = null) =>
         serde.Deserialize(bytes, With(headers));
@@ -56,17 +60,19 @@ internal sealed class BytesOf<T>(ISerde<T> serde, string topic, bool isKey = fal
     private SerializationContext With(IReadOnlyList<RecordHeader>? headers) =>
         headers is null ? _context : _context with { Headers = headers };
 
-    private byte[] Write(T value, in SerializationContext context)
+    private byte[] Write(T value, in SerializationContext context) => Serialize(value, context).ToArray();
+
+    private ReadOnlyMemory<byte> Serialize(T value, in SerializationContext context)
     {
         // A serde that threw may have left data in the buffer.
         _buffer.ResetWrittenCount();
         return Finish(value, context);
     }
 
-    private byte[] Finish(T value, in SerializationContext context)
+    private ReadOnlyMemory<byte> Finish(T value, in SerializationContext context)
     {
         serde.Serialize(value, _buffer, context);
-        byte[] bytes = _buffer.WrittenSpan.ToArray();
+        ReadOnlyMemory<byte> bytes = _buffer.WrittenMemory;
         if (_buffer.Capacity > KeptBytesMax)
         {
             _buffer = new ArrayBufferWriter<byte>(64);

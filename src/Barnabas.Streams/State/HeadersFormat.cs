@@ -22,7 +22,8 @@ internal sealed class HeadersFormat<TRow>(
         return inner.Read(stored, own);
     }
 
-    public byte[] ToLog(byte[] stored) => inner.ToLog(RowHeaders.Skip(stored).ToArray());
+    public ReadOnlyMemory<byte> ToLog(ReadOnlyMemory<byte> stored) =>
+        inner.ToLog(stored[^RowHeaders.Skip(stored.Span).Length..]);
 
     public long TimestampOf(ReadOnlySpan<byte> stored, long otherwise) =>
         inner.TimestampOf(RowHeaders.Skip(stored), otherwise);

@@ -11,8 +11,8 @@ internal interface IValueFormat<TValue>
     /// <param name="headers">The headers for the serde; null for none.</param>
     TValue Read(ReadOnlySpan<byte> stored, IReadOnlyList<RecordHeader>? headers = null);
 
-    /// <summary>Converts a stored value to the value of a changelog record.</summary>
-    byte[] ToLog(byte[] stored);
+    /// <summary>The part of a stored value that is the value of a changelog record.</summary>
+    ReadOnlyMemory<byte> ToLog(ReadOnlyMemory<byte> stored);
 
     /// <summary>
     /// The timestamp for the changelog record: that of the value if it has one, else <paramref name="otherwise"/>.

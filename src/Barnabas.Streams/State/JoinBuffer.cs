@@ -52,8 +52,8 @@ internal sealed class JoinBuffer<TKey, TValue>(
         Log(id, null);
         context = change.Context;
         record = new Record<TKey, TValue>(
-            new Maybe<TKey>(_keys.Read(id.AsSpan(KeyStart, id.Length - KeyStart - sizeof(int)))),
-            _values.Read(change.New), context.TimestampMs, context.Headers);
+            new Maybe<TKey>(_keys.Read(id.AsSpan(KeyStart, id.Length - KeyStart - sizeof(int)), context.Headers)),
+            _values.Read(change.New.AsMemoryOrNull(), context.Headers), context.TimestampMs, context.Headers);
         return true;
     }
 
@@ -80,7 +80,7 @@ internal sealed class JoinBuffer<TKey, TValue>(
     {
         if (IsLogged)
         {
-            Task.Send(new OutputRecord(ChangelogTopic, id, value, Task.WallClockMs) { Partition = Task.Id.Partition });
+            Task.Log(ChangelogTopic, id, value.AsMemoryOrNull(), Task.WallClockMs);
         }
     }
 

@@ -61,17 +61,17 @@ internal sealed class KeyValueStore<TKey, TValue>(
     public override void Restore(byte[] key, byte[]? value, long timestampMs, IReadOnlyList<RecordHeader> headers) =>
         bytes.Set(key, value is null ? null : format.FromLog(value, timestampMs, headers));
 
-    public TKey ReadKey(CachedChange change) => _keys.Read(change.Key.AsSpan());
+    public TKey ReadKey(CachedChange change) => _keys.Read(change.Key.AsSpan(), change.Context.Headers);
 
     public Maybe<TValue> ReadValue(byte[]? stored) => stored is null ? default : new Maybe<TValue>(format.Read(stored));
 
     protected override byte[]? ReadBefore(byte[] key) => bytes.GetWritten(key);
 
-    protected override (byte[] Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
+    protected override (ReadOnlyMemory<byte> Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
         byte[] stored, long nowMs) =>
         (format.ToLog(stored), format.TimestampOf(stored, nowMs), format.HeadersOf(stored));
 
     private IEnumerable<KeyValuePair<TKey, TValue>> Read(IEnumerable<KeyValuePair<byte[], byte[]>> entries) =>
         entries.Select(entry => new KeyValuePair<TKey, TValue>(
-            _keys.Read(entry.Key.AsSpan()), format.Read(entry.Value)));
+            _keys.Read(entry.Key.AsSpan(), format.HeadersOf(entry.Value)), format.Read(entry.Value)));
 }

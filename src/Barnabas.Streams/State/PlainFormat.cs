@@ -10,7 +10,7 @@ internal sealed class PlainFormat<TValue>(BytesOf<TValue> values) : IValueFormat
     public TValue Read(ReadOnlySpan<byte> stored, IReadOnlyList<RecordHeader>? headers = null) =>
         values.Read(stored, headers);
 
-    public byte[] ToLog(byte[] stored) => stored;
+    public ReadOnlyMemory<byte> ToLog(ReadOnlyMemory<byte> stored) => stored;
 
     public long TimestampOf(ReadOnlySpan<byte> stored, long otherwise) => otherwise;
 

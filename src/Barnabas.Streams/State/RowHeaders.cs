@@ -64,6 +64,15 @@ internal static class RowHeaders
         return stored;
     }
 
+    public static bool AreEqual(IReadOnlyList<RecordHeader> some, IReadOnlyList<RecordHeader> others) =>
+        ReferenceEquals(some, others)
+        || (some.Count == others.Count && some.Zip(others).All(static pair => AreEqual(pair.First, pair.Second)));
+
+    private static bool AreEqual(RecordHeader one, RecordHeader other) =>
+        one.Key == other.Key
+        && one.Value.HasValue == other.Value.HasValue
+        && one.Value.GetValueOrDefault().Span.SequenceEqual(other.Value.GetValueOrDefault().Span);
+
     private static void WriteNumber(ArrayBufferWriter<byte> output, int number) =>
         output.Advance(Varint.WriteSigned(output.GetSpan(Varint.MaxSize32), number));
 

@@ -28,7 +28,7 @@ internal sealed class SessionStore<TKey, TValue>(
         byte[]? before = bytes.Exchange(key, session.Window.EndMs, after, out bool expired);
         if (expired)
         {
-            Task.Drop();
+            Task.Drop(DropReason.Late);
         }
 
         Changed(key, before, after);
@@ -53,8 +53,7 @@ internal sealed class SessionStore<TKey, TValue>(
     }
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> FetchAll(long earliestEndMs, long latestEndMs) =>
-        bytes.ScanTime(earliestEndMs, latestEndMs, false).Select(entry =>
-            new KeyValuePair<Windowed<TKey>, TValue>(ReadKey(entry.Key), format.Read(entry.Value)));
+        bytes.ScanTime(earliestEndMs, latestEndMs, false).Select(Read);
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> Range(
         TKey from, TKey to, long earliestEndMs, long latestStartMs, bool backward = false)
@@ -64,7 +63,7 @@ internal sealed class SessionStore<TKey, TValue>(
         return bytes.ScanTime(earliestEndMs, long.MaxValue, backward)
             .Where(entry => KeyOrder.IsBetween(SessionKey.KeyOf(entry.Key), first, last)
                 && SessionKey.WindowOf(entry.Key).StartMs <= latestStartMs)
-            .Select(entry => new KeyValuePair<Windowed<TKey>, TValue>(ReadKey(entry.Key), format.Read(entry.Value)));
+            .Select(Read);
     }
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> Fetch(TKey key, bool backward = false) =>
@@ -74,11 +73,17 @@ internal sealed class SessionStore<TKey, TValue>(
         byte[] key, byte[]? value, long timestampMs, IReadOnlyList<RecordHeader> headers) => bytes.Set(
             key, SessionKey.WindowOf(key).EndMs, value is null ? null : format.FromLog(value, timestampMs, headers));
 
-    public Windowed<TKey> ReadKey(byte[] key) => new(_keys.Read(SessionKey.KeyOf(key)), SessionKey.WindowOf(key));
+    /// <param name="key">The key of a session.</param>
+    /// <param name="headers">The headers for the serde.</param>
+    public Windowed<TKey> ReadKey(byte[] key, IReadOnlyList<RecordHeader> headers) =>
+        new(_keys.Read(SessionKey.KeyOf(key), headers), SessionKey.WindowOf(key));
 
     public Maybe<TValue> ReadValue(byte[]? stored) => stored is null ? default : new Maybe<TValue>(format.Read(stored));
 
-    protected override (byte[] Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
+    protected override (ReadOnlyMemory<byte> Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
         byte[] stored, long nowMs) =>
         (format.ToLog(stored), format.TimestampOf(stored, nowMs), format.HeadersOf(stored));
+
+    private KeyValuePair<Windowed<TKey>, TValue> Read(KeyValuePair<byte[], byte[]> entry) =>
+        new(ReadKey(entry.Key, format.HeadersOf(entry.Value)), format.Read(entry.Value));
 }

@@ -61,10 +61,10 @@ internal abstract class StateStore : IStateStore
         }
 
         RecordContext current = Task.Current;
-        ConsumeResult? source = Task.Source;
+        PartitionQueue? input = Task.Input;
 
         // The changes come from earlier records, so an error is not the fault of the current one.
-        Task.Source = null;
+        Task.Input = null;
         try
         {
             foreach (CachedChange change in _cache.Take())
@@ -85,7 +85,7 @@ internal abstract class StateStore : IStateStore
         finally
         {
             Task.Current = current;
-            Task.Source = source;
+            Task.Input = input;
         }
     }
 
@@ -118,7 +118,7 @@ internal abstract class StateStore : IStateStore
     protected virtual byte[]? ReadBefore(byte[] key) => null;
 
     /// <summary>Converts a stored value to the value, timestamp and headers of a changelog record.</summary>
-    protected virtual (byte[] Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
+    protected virtual (ReadOnlyMemory<byte> Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
         byte[] stored, long nowMs) => (stored, nowMs, []);
 
     /// <summary>
@@ -137,10 +137,14 @@ internal abstract class StateStore : IStateStore
             return;
         }
 
-        RecordContext current = Task.Current;
-        (byte[]? value, long timestamp, IReadOnlyList<RecordHeader> headers) = stored is null
-            ? (null, current.TimestampMs, Options.KeepsHeaders ? current.Headers : [])
-            : ToLog(stored, current.TimestampMs);
+        if (stored is null)
+        {
+            Task.Log(Options.ChangelogTopic, key, null, Task.TimestampMs, Options.KeepsHeaders ? Task.Headers : []);
+            return;
+        }
+
+        (ReadOnlyMemory<byte> value, long timestamp, IReadOnlyList<RecordHeader> headers) =
+            ToLog(stored, Task.TimestampMs);
         Task.Log(Options.ChangelogTopic, key, value, timestamp, headers);
     }
 }

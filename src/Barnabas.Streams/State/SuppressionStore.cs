@@ -58,7 +58,8 @@ internal sealed class SuppressionStore<TKey, TValue>(
         Remove(oldest);
         _unlogged.Add(oldest.Key);
         return (
-            _keys.Read(oldest.Key.AsSpan()), new Change<TValue>(Read(oldest.New), Read(oldest.Prior)),
+            _keys.Read(oldest.Key.AsSpan(), oldest.Context.Headers),
+            new Change<TValue>(Read(oldest.New, oldest.Context), Read(oldest.Prior, oldest.Context)),
             oldest.Context);
     }
 
@@ -69,7 +70,7 @@ internal sealed class SuppressionStore<TKey, TValue>(
     public bool TryGetPrior(TKey key, out Maybe<TValue> prior)
     {
         bool waits = _byKey.TryGetValue(_keys.Write(key), out BufferedChange? change);
-        prior = waits ? Read(change!.Prior) : default;
+        prior = waits ? Read(change!.Prior, change.Context) : default;
         return waits;
     }
 
@@ -91,7 +92,7 @@ internal sealed class SuppressionStore<TKey, TValue>(
                 }
 
                 byte[]? value = waits ? change!.ToLog() : null;
-                Task.Send(new OutputRecord(Options.ChangelogTopic, key, value, Task.WallClockMs)
+                Task.Send(new OutputRecord(Options.ChangelogTopic, key, value.AsMemoryOrNull(), Task.WallClockMs)
                 {
                     Partition = Task.Id.Partition,
                     Headers = waits ? [Version, .. headers] : [],
@@ -120,8 +121,9 @@ internal sealed class SuppressionStore<TKey, TValue>(
             ? _values.Write(value)
             : _rows.Write(new ValueAndTimestamp<TValue>(value.Value, timestampMs) { Headers = headers });
 
-    private Maybe<TValue> Read(byte[]? stored) =>
-        _rows is null || stored is null ? _values.Read(stored) : new Maybe<TValue>(_rows.Read(stored).Value);
+    private Maybe<TValue> Read(byte[]? stored, in RecordContext context) => _rows is null || stored is null
+        ? _values.Read(stored.AsMemoryOrNull(), context.Headers)
+        : new Maybe<TValue>(_rows.Read(stored).Value);
 
     private void Set(BufferedChange change)
     {

@@ -20,7 +20,7 @@ internal sealed class TimestampedFormat<TValue>(BytesOf<TValue> values) : IValue
         return headers is null ? row : row with { Headers = headers };
     }
 
-    public byte[] ToLog(byte[] stored) => stored[TimestampBytes..];
+    public ReadOnlyMemory<byte> ToLog(ReadOnlyMemory<byte> stored) => stored[TimestampBytes..];
 
     public long TimestampOf(ReadOnlySpan<byte> stored, long otherwise) =>
         BinaryPrimitives.ReadInt64BigEndian(stored);

@@ -21,4 +21,13 @@ public readonly record struct ValueAndTimestamp<TValue>(TValue Value, long Times
         get => _headers ?? [];
         init => _headers = value.Count == 0 ? null : value;
     }
+
+    /// <summary>Whether the values, their timestamps and their headers are equal.</summary>
+    public bool Equals(ValueAndTimestamp<TValue> other) =>
+        TimestampMs == other.TimestampMs
+        && EqualityComparer<TValue>.Default.Equals(Value, other.Value)
+        && RowHeaders.AreEqual(Headers, other.Headers);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Value, TimestampMs, Headers.Count);
 }

@@ -59,13 +59,13 @@ internal sealed class VersionedStore<TKey, TValue>(
         bool isKept = Set(keyBytes, valueBytes, fromMs);
         if (!isKept)
         {
-            Task.Drop();
+            Task.Drop(DropReason.Late);
         }
 
         // As in Java, expired changes are logged too. They are ignored again when the store is restored.
         if (IsLogged)
         {
-            Task.Log(ChangelogTopic, keyBytes, valueBytes, fromMs);
+            Task.Log(ChangelogTopic, keyBytes, valueBytes.AsMemoryOrNull(), fromMs);
         }
 
         return isKept;

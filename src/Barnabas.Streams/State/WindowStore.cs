@@ -55,7 +55,7 @@ internal sealed class WindowStore<TKey, TValue>(
         byte[]? before = bytes.Exchange(windowKey, startMs, after, out bool expired);
         if (expired)
         {
-            Task.Drop();
+            Task.Drop(DropReason.Late);
         }
 
         Changed(windowKey, before, after);
@@ -82,8 +82,7 @@ internal sealed class WindowStore<TKey, TValue>(
     }
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> FetchAll(
-        long fromMs, long toMs, bool backward = false) => bytes.ScanTime(fromMs, toMs, backward).Select(
-            entry => new KeyValuePair<Windowed<TKey>, TValue>(ReadKey(entry.Key), format.Read(entry.Value)));
+        long fromMs, long toMs, bool backward = false) => bytes.ScanTime(fromMs, toMs, backward).Select(Read);
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> Range(
         TKey from, TKey to, long fromMs, long toMs, bool backward = false)
@@ -92,7 +91,7 @@ internal sealed class WindowStore<TKey, TValue>(
         byte[] last = _keys.Write(to);
         return bytes.ScanTime(fromMs, toMs, backward)
             .Where(entry => KeyOrder.IsBetween(WindowKey.KeyOf(entry.Key), first, last))
-            .Select(entry => new KeyValuePair<Windowed<TKey>, TValue>(ReadKey(entry.Key), format.Read(entry.Value)));
+            .Select(Read);
     }
 
     public IEnumerable<KeyValuePair<Windowed<TKey>, TValue>> All(bool backward = false) =>
@@ -102,16 +101,21 @@ internal sealed class WindowStore<TKey, TValue>(
         byte[] key, byte[]? value, long timestampMs, IReadOnlyList<RecordHeader> headers) => bytes.Set(
             key, WindowKey.StartOf(key), value is null ? null : format.FromLog(value, timestampMs, headers));
 
-    public Windowed<TKey> ReadKey(byte[] key)
+    /// <param name="key">The key of a window.</param>
+    /// <param name="headers">The headers for the serde.</param>
+    public Windowed<TKey> ReadKey(byte[] key, IReadOnlyList<RecordHeader> headers)
     {
         long start = WindowKey.StartOf(key);
         long end = start > long.MaxValue - windowSizeMs ? long.MaxValue : start + windowSizeMs;
-        return new Windowed<TKey>(_keys.Read(WindowKey.KeyOf(key)), new Window(start, end));
+        return new Windowed<TKey>(_keys.Read(WindowKey.KeyOf(key), headers), new Window(start, end));
     }
 
     public Maybe<TValue> ReadValue(byte[]? stored) => stored is null ? default : new Maybe<TValue>(format.Read(stored));
 
-    protected override (byte[] Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
+    protected override (ReadOnlyMemory<byte> Value, long TimestampMs, IReadOnlyList<RecordHeader> Headers) ToLog(
         byte[] stored, long nowMs) =>
         (format.ToLog(stored), format.TimestampOf(stored, nowMs), format.HeadersOf(stored));
+
+    private KeyValuePair<Windowed<TKey>, TValue> Read(KeyValuePair<byte[], byte[]> entry) =>
+        new(ReadKey(entry.Key, format.HeadersOf(entry.Value)), format.Read(entry.Value));
 }

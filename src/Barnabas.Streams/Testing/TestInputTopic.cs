@@ -26,7 +26,8 @@ public sealed class TestInputTopic<TKey, TValue>
 
     /// <summary>Writes a record and processes it.</summary>
     public void Pipe(Record<TKey, TValue> record) => _driver.Pipe(
-        _topic, _keys.Write(record.MaybeKey), _values.Write(record.MaybeValue), record.TimestampMs, record.Headers);
+        _topic, _keys.Borrow(record.MaybeKey, record.Headers)?.ToArray(),
+        _values.Borrow(record.MaybeValue, record.Headers)?.ToArray(), record.TimestampMs, record.Headers);
 
     /// <summary>
     /// Writes a record without a value, which deletes its key in a table, and processes it. Also works if the value

@@ -25,7 +25,8 @@ public sealed class TestOutputTopic<TKey, TValue>
     /// <exception cref="InvalidOperationException">There are no more records.</exception>
     public Record<TKey, TValue> Read() => _driver.TryRead(_topic, out OutputRecord record)
         ? new Record<TKey, TValue>(
-            _keys.Read(record.Key), _values.Read(record.Value), record.TimestampMs, record.Headers)
+            _keys.Read(record.Key, record.Headers), _values.Read(record.Value, record.Headers),
+            record.TimestampMs, record.Headers)
         : throw new InvalidOperationException($"There are no more records in {_topic}.");
 
     /// <summary>Reads and removes all records.</summary>

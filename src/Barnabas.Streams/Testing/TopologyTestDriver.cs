@@ -33,8 +33,9 @@ public sealed class TopologyTestDriver : IDisposable
         TopologyTestOptions with = options ?? new TopologyTestOptions();
         _defaults = topology.Defaults;
         NowMs = with.StartTime.ToUnixTimeMilliseconds();
-        TaskBuilder builder =
-            new(topology, with.ApplicationId, with.ErrorHandler, with.DeadLetterTopic, with.DslStoreFormat);
+        TaskBuilder builder = new(
+            topology, with.ApplicationId, with.ErrorHandler, DeadLetter.AllTo(with.DeadLetterTopic),
+            with.DslStoreFormat);
         _topics = builder.Topics;
         CacheBudget budget = new(with.CacheBytesMax);
         _storage = with.StoreEngine is null ? null : new TaskStorage(with.StoreEngine.Open(with.StateDirectory));
@@ -113,7 +114,11 @@ public sealed class TopologyTestDriver : IDisposable
 
     internal void Pipe(string topic, byte[]? key, byte[]? value, long timestampMs, IReadOnlyList<RecordHeader> headers)
     {
-        if (!Deliver(new OutputRecord(topic, key, value, timestampMs) { Headers = headers }))
+        OutputRecord record = new(topic, key.AsMemoryOrNull(), value.AsMemoryOrNull(), timestampMs)
+        {
+            Headers = headers,
+        };
+        if (!Deliver(record))
         {
             throw new ArgumentException($"No source of the topology reads topic {topic}.", nameof(topic));
         }
@@ -143,7 +148,7 @@ public sealed class TopologyTestDriver : IDisposable
             return null;
         }
 
-        TaskContext context = new(new TaskId(0, Partition), _written.Enqueue, budget) { EmitIntervalMs = 0 };
+        TaskContext context = new(new TaskId(0, Partition), Keep, budget) { EmitIntervalMs = 0 };
         StreamTask task = new(builder.Build(nodes, context, open), buildGlobalStores(context));
         foreach (SourceDefinition source in nodes.OfType<SourceDefinition>())
         {
@@ -156,6 +161,8 @@ public sealed class TopologyTestDriver : IDisposable
 
         return task;
     }
+
+    private void Keep(in OutputRecord record) => _written.Enqueue(record.Kept());
 
     /// <summary>Processes all buffered records, with a commit after each, and collects the output.</summary>
     private void Drain()
@@ -214,8 +221,8 @@ public sealed class TopologyTestDriver : IDisposable
             Partition = partition,
             Offset = new Offset(offset),
             TimestampMs = record.TimestampMs,
-            Key = record.Key.AsMemoryOrNull(),
-            Value = record.Value.AsMemoryOrNull(),
+            Key = record.Key,
+            Value = record.Value,
             Headers = record.Headers,
         };
         if (forTask)

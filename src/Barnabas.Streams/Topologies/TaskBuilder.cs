@@ -5,7 +5,7 @@ internal sealed class TaskBuilder(
     Topology topology,
     string applicationId,
     Func<ErrorContext, ErrorResponse>? errorHandler,
-    string? deadLetterTopic,
+    Func<RecordContext, string?>? deadLetterTopicOf,
     DslStoreFormat storeFormat)
 {
     public InternalTopicNames Topics { get; } = topology.NamesFor(applicationId);
@@ -16,7 +16,7 @@ internal sealed class TaskBuilder(
         IEnumerable<NodeDefinition> definitions, TaskContext context, Func<string, IOrderedBytes> open)
     {
         TaskBuild build = new(
-            context, new ErrorHandlers(context, errorHandler, deadLetterTopic), Topics, topology.Defaults, open);
+            context, new ErrorHandlers(context, errorHandler, deadLetterTopicOf), Topics, topology.Defaults, open);
         List<Node> nodes = [];
         Dictionary<string, Node> byName = new(StringComparer.Ordinal);
         Dictionary<string, StateStore> stores = new(StringComparer.Ordinal);
@@ -53,7 +53,7 @@ internal sealed class TaskBuilder(
     public Dictionary<string, StateStore> BuildGlobalStores(TaskContext context, Func<string, IOrderedBytes> open)
     {
         TaskBuild build = new(
-            context, new ErrorHandlers(context, errorHandler, deadLetterTopic), Topics, topology.Defaults,
+            context, new ErrorHandlers(context, errorHandler, deadLetterTopicOf), Topics, topology.Defaults,
             name => new ReadOnlyBytes(name, open(name)));
         return topology.GlobalStores.Keys.ToDictionary(
             static name => name, name => BuildStore(name, build), StringComparer.Ordinal);

@@ -26,7 +26,10 @@ internal sealed class ClientStory
         ClusterPlan plan = Plan();
         _cluster = new SimulatedCluster(_world, plan, _findings);
         _machine = new ClientMachine(_world);
-        _operator = new ClusterOperator(_machine.Reactor, _cluster, NewClient("operator"), plan, _world.Random.Split());
+        ClusterClient client = NewClient("operator");
+        ClusterSettings settings = new(client, _cluster, plan, _world.Random.Split());
+        _operator = new ClusterOperator(
+            _machine.Reactor, _cluster, client, settings, plan, _world.Random.Split());
         _faults = new ClusterFaults(_world, _cluster, plan, _operator);
         (string topic, int partitions) = ClusterSimulation.Topics[0];
         ClientOptions options = _machine.Options(_cluster);
@@ -67,11 +70,15 @@ internal sealed class ClientStory
         HasDynamicVoters = false,
         Directories = 1,
         FlushesFirst = false,
+        DeletesRecords = false,
         Copiers = 0,
         HasRivals = false,
         Groups = 0,
         Members = 0,
+        ClassicMembers = 0,
         TableRetentionMs = null,
+        TableExpires = false,
+        Release = null,
         Faults = 0,
         Kinds = ClusterFaultKinds.Kills | ClusterFaultKinds.PowerLosses | ClusterFaultKinds.Cuts
             | ClusterFaultKinds.OneWayCuts | ClusterFaultKinds.SlowDisks | ClusterFaultKinds.FullDisks

@@ -16,7 +16,7 @@ public sealed class LeaderlessPartitionTests
     public Task It_does_not_hide_the_offsets_of_the_others() => RunAsync(async admin =>
     {
         OffsetLookup lookup = await admin.LookUpOffsetsAsync(Ends, default);
-        Assert.Equal((Led, 7L), (lookup.Found.Single().Key, lookup.Found.Single().Value.Offset.Value));
+        Assert.Equal((Led, 7L), (lookup.Found.Single().Key, lookup.Found.Single().Value.Offset?.Value ?? -1));
         Assert.Equal(
             (Leaderless, ErrorCode.LeaderNotAvailable),
             (lookup.Failed.Single().Key, lookup.Failed.Single().Value.ErrorCode));

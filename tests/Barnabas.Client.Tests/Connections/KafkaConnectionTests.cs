@@ -32,6 +32,22 @@ public sealed class KafkaConnectionTests
         Assert.Equal(25, (await second.WaitAsync(Patience)).ErrorCode);
     }
 
+    /// <summary>A proxy does so if there is no broker behind it.</summary>
+    [Fact]
+    public async Task A_connection_that_the_peer_closes_at_once_leaves_no_timer()
+    {
+        CountedTimers time = new();
+        ClientOptions options = new()
+        {
+            BootstrapServers = "127.0.0.1:1",
+            Time = time,
+            Connect = static (_, _) => new ValueTask<Stream>(Stream.Null),
+        };
+        await Assert.ThrowsAsync<KafkaException>(
+            () => KafkaConnection.OpenAsync(new BrokerAddress("127.0.0.1", 1), options, default));
+        Assert.Equal(0, time.Count);
+    }
+
     [Fact]
     public async Task ApiVersions_is_repeated_in_a_version_that_the_broker_supports()
     {

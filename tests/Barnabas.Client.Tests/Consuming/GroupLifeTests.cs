@@ -16,16 +16,7 @@ public sealed class GroupLifeTests : IAsyncLifetime
     private EmbeddedBroker _kafka = null!;
     private KafkaAdmin _admin = null!;
 
-    private ConsumerOptions Options => new()
-    {
-        BootstrapServers = _kafka.BootstrapServers,
-        GroupId = "g",
-        Assignors = [new RangeAssignor()],
-        AutoOffsetReset = AutoOffsetReset.Earliest,
-        AutoCommitInterval = TimeSpan.FromMilliseconds(50),
-        HeartbeatInterval = TimeSpan.FromMilliseconds(100),
-        MetadataAgeMax = TimeSpan.FromMilliseconds(100),
-    };
+    private ConsumerOptions Options => OptionsOf(GroupProtocol.Classic);
 
     public async Task InitializeAsync()
     {
@@ -48,7 +39,7 @@ public sealed class GroupLifeTests : IAsyncLifetime
     public async Task A_member_leaves_when_its_subscription_ends(GroupProtocol protocol, bool assigns)
     {
         Changes changes = new();
-        ConsumerOptions options = Options with { GroupProtocol = protocol, EnableAutoCommit = false };
+        ConsumerOptions options = OptionsOf(protocol) with { EnableAutoCommit = false };
         await using KafkaConsumer<Null, string> leaving = new(options);
         leaving.Subscribe(["first"], changes);
         await UntilAsync(() => leaving.Assignment.Count == 1, leaving);
@@ -76,6 +67,49 @@ public sealed class GroupLifeTests : IAsyncLifetime
             new Dictionary<TopicPartition, CommittedOffset> { [Other] = new CommittedOffset(new Offset(3)) });
         leaving.Subscribe("first");
         await UntilAsync(() => leaving.Assignment.Contains(First), leaving);
+    }
+
+    [Fact]
+    public async Task A_subscription_does_not_begin_where_an_assignment_was()
+    {
+        await ProduceAsync("first", 10);
+        await using KafkaConsumer<Null, string> consumer = new(
+            Options with { Assignors = [new CooperativeStickyAssignor()], EnableAutoCommit = false });
+        consumer.Assign([First]);
+        consumer.SeekToEnd(First);
+        await UntilAsync(() => consumer.Position(First)?.Value == 10, consumer);
+        consumer.Subscribe("first");
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
+        for (int count = 0; count < 10;)
+        {
+            count += (await consumer.PollAsync(TimeSpan.FromMilliseconds(100), limit.Token)).Count;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_rebalance_does_not_replace_what_its_listener_assigns(bool assigns)
+    {
+        await using KafkaConsumer<Null, string> consumer = new(new ConsumerOptions
+        {
+            BootstrapServers = _kafka.BootstrapServers,
+            GroupId = "g",
+            GroupProtocol = GroupProtocol.Consumer,
+        });
+        Changes changes = new();
+        consumer.Subscribe(["first", "other"], changes);
+        await UntilAsync(() => consumer.Assignment.Count == 2, consumer);
+        TopicPartition[] wanted = assigns ? [Other] : [];
+        changes.WhenRevoked = () => consumer.Assign(wanted);
+        // The member keeps the other partition.
+        consumer.Subscribe(["first"], changes);
+        await UntilAsync(() => changes.Revoked.Count > 0, consumer);
+        Assert.Equal(wanted, consumer.Assignment);
+        await UntilAsync(() => changes.Revoked.Count > 1, consumer);
+        Assert.Equal([Other, First], changes.Revoked);
+        Assert.Equal(wanted, consumer.Assignment);
+        Assert.Empty((await _admin.DescribeGroupAsync("g")).Members);
     }
 
     [Fact]
@@ -194,7 +228,7 @@ public sealed class GroupLifeTests : IAsyncLifetime
     public async Task A_deleted_topic_does_not_hold_up_a_rebalance(GroupProtocol protocol)
     {
         // Longer than this test waits.
-        ConsumerOptions options = Options with { GroupProtocol = protocol, CallTimeout = TimeSpan.FromMinutes(5) };
+        ConsumerOptions options = OptionsOf(protocol) with { CallTimeout = TimeSpan.FromMinutes(5) };
         await using KafkaConsumer<Null, string> one = new(options);
         await using KafkaConsumer<Null, string> two = new(options);
         one.Subscribe(new Regex("first|other"));
@@ -302,6 +336,22 @@ public sealed class GroupLifeTests : IAsyncLifetime
         .Where(static listed => listed.Partition == First)
         .Sum(static listed => listed.Committed.Offset.Value);
 
+    private ConsumerOptions OptionsOf(GroupProtocol protocol)
+    {
+        ConsumerOptions options = new()
+        {
+            BootstrapServers = _kafka.BootstrapServers,
+            GroupId = "g",
+            GroupProtocol = protocol,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            AutoCommitInterval = TimeSpan.FromMilliseconds(50),
+            MetadataAgeMax = TimeSpan.FromMilliseconds(100),
+        };
+        return protocol == GroupProtocol.Classic
+            ? options with { Assignors = [new RangeAssignor()], HeartbeatInterval = TimeSpan.FromMilliseconds(100) }
+            : options;
+    }
+
     private KafkaAdmin Admin() => new(new AdminOptions { BootstrapServers = _kafka.BootstrapServers });
 
     private static Task UntilAsync(Func<bool> isDone, params KafkaConsumer<Null, string>[] consumers) =>
@@ -324,6 +374,9 @@ public sealed class GroupLifeTests : IAsyncLifetime
     {
         public List<TopicPartition> Revoked { get; } = [];
 
+        /// <summary>What the listener does at a revocation; null for nothing.</summary>
+        public Action? WhenRevoked { get; set; }
+
         /// <summary>What the listener throws; null for nothing.</summary>
         public Exception? Failure { get; init; }
 
@@ -334,6 +387,7 @@ public sealed class GroupLifeTests : IAsyncLifetime
             IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
         {
             Revoked.AddRange(partitions);
+            WhenRevoked?.Invoke();
             return Failure is null ? default : ValueTask.FromException(Failure);
         }
 

@@ -153,6 +153,32 @@ public sealed class StoredOffsetTests : IAsyncLifetime
         Assert.Equal(6, await CommittedAsync(consumer));
     }
 
+    [Fact]
+    public async Task An_assignment_that_a_listener_makes_begins_at_what_was_stored()
+    {
+        await using KafkaConsumer<Null, int> consumer = new(
+            Options with { AutoCommitInterval = TimeSpan.FromHours(1) });
+        StoringListener listener = new(consumer)
+        {
+            Then = () =>
+            {
+                consumer.Subscribe([]);
+                consumer.Assign([Partition]);
+            },
+        };
+        await JoinAsync(consumer, listener);
+        consumer.EnforceRebalance();
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
+        IReadOnlyList<ConsumeResult<Null, int>> records;
+        do
+        {
+            records = await consumer.PollAsync(TimeSpan.FromMilliseconds(100), limit.Token);
+        }
+        while (listener.Calls == 0 || records.Count == 0);
+
+        Assert.Equal(5, records[0].Value);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -235,6 +261,9 @@ public sealed class StoredOffsetTests : IAsyncLifetime
         /// <summary>True to commit what is stored, for consumers without automatic commits.</summary>
         public bool Commits { get; init; }
 
+        /// <summary>Called after the offset was stored.</summary>
+        public Action? Then { get; init; }
+
         public ValueTask OnAssignedAsync(
             IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) => default;
 
@@ -249,6 +278,8 @@ public sealed class StoredOffsetTests : IAsyncLifetime
                 {
                     await consumer.CommitAsync(cancellation);
                 }
+
+                Then?.Invoke();
             }
         }
 

@@ -12,6 +12,7 @@ public sealed class TruncationTests : IAsyncLifetime
 {
     private static readonly TopicPartition Partition = new("t", 0);
 
+    private readonly TaskCompletionSource _readAgain = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ScriptedBroker _broker = ScriptedBroker.Start(ScriptedBroker.Topic("t", 1, 1));
 
     public Task InitializeAsync()
@@ -47,6 +48,55 @@ public sealed class TruncationTests : IAsyncLifetime
 
         consumer.Seek(Partition, new Offset(1));
         Assert.Equal(["new"], await ReadAsync(consumer, 1));
+    }
+
+    /// <summary>The election happens during a handler, which succeeds or fails.</summary>
+    [Theory]
+    [InlineData("lost", true, new[] { "new" })]
+    [InlineData("lost", false, new[] { "new" })]
+    [InlineData("kept", false, new[] { "kept", "new" })]
+    public async Task Records_that_took_the_place_of_others_are_handled(string during, bool succeeds, string[] expected)
+    {
+        await using KafkaConsumer<Null, string> consumer = Consumer(AutoOffsetReset.Latest);
+        consumer.Assign([Partition]);
+        consumer.Seek(Partition, Offset.Zero);
+        using CancellationTokenSource stop = new(TimeSpan.FromSeconds(20));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => consumer.ForEachAsync(
+            async (record, cancellation) =>
+            {
+                if (record.Value == during)
+                {
+                    _broker.Topics = [ScriptedBroker.Topic("t", 2, 1)];
+                    await _readAgain.Task.WaitAsync(cancellation);
+                    while (consumer.Position(Partition)?.Value != 2)
+                    {
+                        await Task.Delay(10, cancellation);
+                    }
+
+                    await stop.CancelAsync();
+                    if (!succeeds)
+                    {
+                        cancellation.ThrowIfCancellationRequested();
+                    }
+                }
+            },
+            parallelism: 1,
+            stop.Token));
+
+        List<string?> handled = [];
+        using CancellationTokenSource end = new(TimeSpan.FromSeconds(20));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => consumer.ForEachAsync(
+            async (record, _) =>
+            {
+                handled.Add(record.Value);
+                if (record.Value == "new")
+                {
+                    await end.CancelAsync();
+                }
+            },
+            parallelism: 1,
+            end.Token));
+        Assert.Equal(expected, handled);
     }
 
     private KafkaConsumer<Null, string> Consumer(AutoOffsetReset reset) => new(new ConsumerOptions
@@ -88,6 +138,11 @@ public sealed class TruncationTests : IAsyncLifetime
         }
         else
         {
+            if (epoch == 2 && asked.FetchOffset < 2)
+            {
+                _readAgain.TrySetResult();
+            }
+
             byte[][] log = [Batch(0, 1, "kept"), epoch == 1 ? Batch(1, 1, "lost") : Batch(1, 2, "new")];
             data.Records = log.Skip((int)asked.FetchOffset).SelectMany(static batch => batch).ToArray();
         }

@@ -44,6 +44,7 @@ public sealed class LibrdkafkaTests
         Assert.Equal(AutoOffsetReset.Earliest, consumer.AutoOffsetReset);
         Assert.Equal(int.MaxValue, consumer.MetadataAgeMax.TotalMilliseconds);
         Assert.Contains("statistics.interval.ms", consumer.IgnoredProperties);
+        Assert.DoesNotContain("socket.keepalive.enable", consumer.IgnoredProperties);
         Assert.True(consumer.EnableAutoOffsetStore);
         Assert.False(ConsumerOptions.From(Properties("enable.auto.offset.store=false")).EnableAutoOffsetStore);
     }
@@ -69,6 +70,15 @@ public sealed class LibrdkafkaTests
     [InlineData("queue.buffering.max.ms=1.5", 2)]
     public void A_fraction_of_a_millisecond_is_rounded_up(string properties, int linger) =>
         Assert.Equal(linger, ProducerOptions.From(Properties(properties)).Linger.TotalMilliseconds);
+
+    /// <summary>Never is 0 there and -1 in Java.</summary>
+    [Theory]
+    [InlineData("client.id=a", 540_000)]
+    [InlineData("connections.max.idle.ms=1000", 1000)]
+    [InlineData("connections.max.idle.ms=0", null)]
+    [InlineData("connections.max.idle.ms=-1", null)]
+    public void Idle_connections_are_closed_or_not(string properties, int? milliseconds) => Assert.Equal(
+        milliseconds, ClientOptions.From(Properties(properties)).ConnectionIdleMax?.TotalMilliseconds);
 
     [Theory]
     [InlineData("enable.partition.eof=true", "EndOffset")]

@@ -144,6 +144,28 @@ public sealed class OptionsTests
         Assert.Equal("group.id", Assert.Throws<ClientOptionException>(() => ShareConsumerOptions.From(properties)).Key);
     }
 
+    /// <summary>As in Java: the brokers decide about these, so a value would have no effect.</summary>
+    [Theory]
+    [InlineData("partition.assignment.strategy", "range", "group.remote.assignor")]
+    [InlineData("session.timeout.ms", "45000", "consumer.session.timeout.ms")]
+    [InlineData("heartbeat.interval.ms", "3000", "consumer.heartbeat.interval.ms")]
+    public void The_consumer_protocol_refuses_options_of_the_classic_one(string key, string value, string advice)
+    {
+        Dictionary<string, string> properties = new()
+        {
+            ["bootstrap.servers"] = "a:1",
+            ["group.id"] = "g",
+            ["group.protocol"] = "consumer",
+        };
+        Assert.Equal(GroupProtocol.Consumer, ConsumerOptions.From(properties).GroupProtocol);
+        properties[key] = value;
+        ClientOptionException error = Assert.Throws<ClientOptionException>(() => ConsumerOptions.From(properties));
+        Assert.Equal(key, error.Key);
+        Assert.Contains(advice, error.Message, StringComparison.Ordinal);
+        properties["group.protocol"] = "classic";
+        ConsumerOptions.From(properties);
+    }
+
     [Fact]
     public void Old_property_names_are_translated()
     {

@@ -182,13 +182,18 @@ public sealed class ConsumerLifeTests(PeerBroker broker)
         return member;
     }
 
-    private ConsumerOptions Options(GroupProtocol protocol) => new()
+    private ConsumerOptions Options(GroupProtocol protocol)
     {
-        BootstrapServers = broker.Address,
-        GroupId = $"{_topic}-group",
-        GroupProtocol = protocol,
-        AutoOffsetReset = AutoOffsetReset.Earliest,
-        HeartbeatInterval = TimeSpan.FromMilliseconds(500),
-        RetryBackoff = TimeSpan.FromMilliseconds(20),
-    };
+        ConsumerOptions options = new()
+        {
+            BootstrapServers = broker.Address,
+            GroupId = $"{_topic}-group",
+            GroupProtocol = protocol,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            RetryBackoff = TimeSpan.FromMilliseconds(20),
+        };
+        return protocol == GroupProtocol.Classic
+            ? options with { HeartbeatInterval = TimeSpan.FromMilliseconds(500) }
+            : options;
+    }
 }

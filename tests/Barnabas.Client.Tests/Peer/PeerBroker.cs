@@ -74,7 +74,7 @@ public class PeerBroker : IAsyncLifetime
             """);
         if (Version == "barnabas")
         {
-            await OwnNode("storage", "format", "-t", ClusterId, "-c", properties).WaitForExitAsync();
+            await Process.Start(OwnNode("storage", "format", "-t", ClusterId, "-c", properties))!.WaitForExitAsync();
         }
         else
         {
@@ -116,7 +116,7 @@ public class PeerBroker : IAsyncLifetime
     {
         string properties = Path.Combine(_directory, "server.properties");
         _process = Version == "barnabas"
-            ? OwnNode("server-start", properties)
+            ? Process.Start(OwnNode("server-start", properties))!
             : SharedFolder.Start(Release, "-Xmx512m", "kafka.Kafka", properties);
         _process.OutputDataReceived += static (_, _) => { };
         _process.ErrorDataReceived += static (_, _) => { };
@@ -125,8 +125,8 @@ public class PeerBroker : IAsyncLifetime
         await UntilReadyAsync();
     }
 
-    // The binary of this checkout as the build leaves it, beside the output of these tests.
-    private static Process OwnNode(params ReadOnlySpan<string> arguments)
+    /// <summary>The binary of this checkout as the build leaves it, beside the output of these tests.</summary>
+    internal static ProcessStartInfo OwnNode(params ReadOnlySpan<string> arguments)
     {
         string output = Path.GetFileName(AppContext.BaseDirectory.TrimEnd('/'));
         string configuration = Path.GetFileName(Path.GetDirectoryName(AppContext.BaseDirectory.TrimEnd('/'))!);
@@ -139,7 +139,7 @@ public class PeerBroker : IAsyncLifetime
             start.ArgumentList.Add(argument);
         }
 
-        return Process.Start(start)!;
+        return start;
     }
 
     private async Task UntilReadyAsync()

@@ -196,7 +196,7 @@ public sealed class PeerTests(PeerBroker broker)
         {
             ListedOffset found = (await admin.ListOffsetsAsync(
                 new Dictionary<TopicPartition, OffsetSpec> { [partition] = wanted }))[partition];
-            return (found.Offset.Value, found.TimestampMs);
+            return (found.Offset?.Value ?? -1, found.TimestampMs);
         }
     }
 

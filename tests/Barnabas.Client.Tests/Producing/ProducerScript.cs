@@ -47,6 +47,15 @@ internal sealed class ProducerScript : IPartitionLeaders
         return Core.TryAppend(partition ?? P0, record, Now, out Delivery? delivery, out _) ? delivery : null;
     }
 
+    /// <summary>Appends a record that nobody awaits, and returns whether the sender must be woken.</summary>
+    public bool Wakes(string value, TopicPartition? partition = null)
+    {
+        PendingRecord record =
+            new(1, OptionalBytes.Null, System.Text.Encoding.UTF8.GetBytes(value), [], 0, promise: false);
+        Assert.True(Core.TryAppend(partition ?? P0, record, Now, out _, out bool wake));
+        return wake;
+    }
+
     /// <summary>The only batch that is due.</summary>
     public ProducerBatch Send()
     {

@@ -312,7 +312,8 @@ public sealed class RecordAccumulatorTests
             new(ProducerScript.Options with { BatchBytes = 200, Linger = TimeSpan.FromMilliseconds(5) });
         string third = new('x', 40);
         // New; fits; the first one is complete; the second is new, then complete.
-        Assert.Equal([true, false, true, false, false, false], Enumerable.Range(0, 6).Select(_ => Wakes(third)));
+        Assert.Equal(
+            [true, false, true, false, false, false], Enumerable.Range(0, 6).Select(_ => script.Wakes(third)));
         ProducerBatch first = script.Send();
         script.Answer(first, ErrorCode.None, 0);
         Assert.True(script.Core.IsBlocked);
@@ -322,14 +323,31 @@ public sealed class RecordAccumulatorTests
         Assert.Equal(
             script.Now + TimeSpan.FromMilliseconds(5), script.Core.Drain(script, script.Now).Next);
         Assert.False(script.Core.IsBlocked);
+    }
 
-        bool Wakes(string value)
-        {
-            PendingRecord record =
-                new(1, OptionalBytes.Null, System.Text.Encoding.UTF8.GetBytes(value), [], 0, promise: false);
-            Assert.True(script.Core.TryAppend(ProducerScript.P0, record, script.Now, out _, out bool wake));
-            return wake;
-        }
+    [Fact]
+    public void A_sender_that_has_just_sent_looks_again_instead_of_being_woken_for_the_next_batch()
+    {
+        TimeSpan linger = TimeSpan.FromMilliseconds(5);
+        ProducerScript script = new(ProducerScript.Options with { BatchBytes = 200, Linger = linger });
+        TopicPartition other = ProducerScript.P0 with { Partition = 1 };
+        Assert.True(script.Wakes("a"));
+        script.Wait(linger);
+        script.Send();
+
+        script.Wait(linger / 5);
+        Assert.True(script.Wakes(new string('x', 300), ProducerScript.P0 with { Partition = 2 }));
+        script.Send();
+        Assert.False(script.Wakes("b", other));
+        script.Wait(linger * 4 / 5);
+        Assert.Equal(script.Now + (linger / 5), script.Core.Drain(script, script.Now).Next);
+        script.Wait(linger / 5);
+        script.Send();
+
+        // Without records it looks once more and then sleeps.
+        script.Wait(linger);
+        script.SendNothing();
+        Assert.True(script.Wakes("c", other));
     }
 
     [Fact]

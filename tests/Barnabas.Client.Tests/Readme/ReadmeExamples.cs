@@ -75,6 +75,17 @@ internal sealed class ReadmeExamples(BrokerList address, TextWriter output)
         await Task.WhenAll(orders.Select(order => producer.ProduceAsync("orders", order.Item, order)));
     }
 
+    public static async Task<string?> UseHeadersAsync(
+        IKafkaProducer<string, Order> producer, ConsumeResult<string, Order> record)
+    {
+        await producer.ProduceAsync(new ProducerRecord<string, Order>("orders", "order-3", new Order("tea", 1))
+        {
+            Headers = [new RecordHeader("source", "shop")],
+        });
+        string? source = record.Headers.LastText("source");
+        return source;
+    }
+
     public async Task ReadOrdersAsync(CancellationToken cancellation)
     {
         await using KafkaConsumer<string, Order> consumer = new(
@@ -174,6 +185,16 @@ internal sealed class ReadmeExamples(BrokerList address, TextWriter output)
             BootstrapServers = "kafka.example.com:9093",
             Tls = new TlsOptions(),
             Sasl = SaslCredentials.ScramSha512("alice", "secret"),
+        };
+        return common;
+    }
+
+    public ClientOptions Listen()
+    {
+        ClientOptions common = new()
+        {
+            BootstrapServers = Address,
+            EventRaised = raised => Console.WriteLine($"{raised.Level}: {raised.Message}"),
         };
         return common;
     }

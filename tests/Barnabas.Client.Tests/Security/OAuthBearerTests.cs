@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using Barnabas.Protocol;
 
@@ -11,7 +13,7 @@ public sealed class OAuthBearerTests
         ISaslExchange exchange = SaslCredentials
             .OAuthBearer(
                 static _ => new("abc"), new Dictionary<string, string> { ["logicalCluster"] = "lkc-1", ["pool"] = "2" })
-            .Begin();
+            .Begin("host");
         Assert.Equal(
             "n,,|auth=Bearer abc|logicalCluster=lkc-1|pool=2||",
             Encoding.UTF8.GetString(await exchange.BeginAsync(default)).Replace('\u0001', '|'));
@@ -51,6 +53,52 @@ public sealed class OAuthBearerTests
         {
             Assert.Equal(
                 wrong, Assert.Throws<ClientOptionException>(() => ClientOptions.From(properties)).Key);
+        }
+    }
+
+    [Theory]
+    [InlineData("3600", 1)]
+    [InlineData("\"3600\"", 1)]
+    [InlineData("\"0\"", 2)]
+    [InlineData("null", 1)]
+    public async Task A_token_is_kept_for_its_lifetime_which_may_be_a_string(string lifetime, int requests)
+    {
+        using TcpListener server = new(IPAddress.Loopback, 0);
+        server.Start();
+        string body = $$"""{"access_token":"abc","expires_in":{{lifetime}}}""";
+        int requested = 0;
+        Task serving = ServeAsync();
+        ClientCredentialsToken token = new(new Uri($"http://{server.LocalEndpoint}/"), "id", "secret", null);
+        Assert.Equal("abc", await token.GetAsync(default));
+        Assert.Equal("abc", await token.GetAsync(default));
+        server.Stop();
+        await serving;
+        Assert.Equal(requests, requested);
+
+        async Task ServeAsync()
+        {
+            try
+            {
+                while (true)
+                {
+                    using TcpClient client = await server.AcceptTcpClientAsync();
+                    requested++;
+                    using StreamReader reader = new(client.GetStream());
+                    char[] request = new char[4096];
+                    StringBuilder received = new();
+                    while (!received.ToString().EndsWith("grant_type=client_credentials", StringComparison.Ordinal))
+                    {
+                        received.Append(request, 0, await reader.ReadAsync(request));
+                    }
+
+                    await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+                        $"HTTP/1.1 200 OK\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n{body}"));
+                }
+            }
+            catch (Exception error) when (error is SocketException or InvalidOperationException)
+            {
+                // The test is over.
+            }
         }
     }
 

@@ -111,7 +111,7 @@ internal static class ScriptRunner
             {
                 string time = suppressed ? "" : " " + record.TimestampMs.ToString(CultureInfo.InvariantCulture)
                     + (withHeaders ? Text(record.Headers) : "");
-                lines.Add($"{Text(record.Key)} {Text(record.Value)}{time}");
+                lines.Add($"{Text(record.Key?.ToArray())} {Text(record.Value?.ToArray())}{time}");
             }
 
             if (suppressed)

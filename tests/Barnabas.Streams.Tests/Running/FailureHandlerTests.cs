@@ -42,7 +42,9 @@ public sealed class FailureHandlerTests(StreamsGroupCluster cluster) : IClassFix
                 Guarantee = ProcessingGuarantee.ExactlyOnce,
                 DeadLetterTopic = "numbers-dead",
             });
-        await Assert.ThrowsAsync<FormatException>(() => application.Ended.WaitAsync(Patience));
+        StreamsException error =
+            await Assert.ThrowsAsync<StreamsException>(() => application.Ended.WaitAsync(Patience));
+        Assert.IsType<FormatException>(error.InnerException);
 
         await using KafkaConsumer<string, string> consumer = new(new ConsumerOptions(cluster.Client)
         {
@@ -66,8 +68,8 @@ public sealed class FailureHandlerTests(StreamsGroupCluster cluster) : IClassFix
 
         await cluster.WriteAsync(input, [("key", "tea", 1L)]);
         Exception?[] ends = await Task.WhenAll(EndOf(first), EndOf(second)).WaitAsync(Patience);
-        Assert.Single(ends.OfType<InvalidOperationException>());
-        Assert.Single(ends.OfType<StreamsException>());
+        Assert.All(ends, static end => Assert.IsType<StreamsException>(end));
+        Assert.Single(ends, static end => end!.InnerException is InvalidOperationException);
     }
 
     private static async Task<Exception?> EndOf(StreamsApplication application)

@@ -77,6 +77,33 @@ public sealed class MembershipTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_instance_lists_its_tasks_with_the_lags_of_their_stores()
+    {
+        await new TestTopics(Client).CreateAsync(2, "in");
+        await new TestTopics(Client).WriteAsync("in", Enumerable.Range(0, 10).Select(static key => ($"{key}", 1, 1L)));
+        StreamsBuilder builder = new();
+        builder.Stream<string, int>("in").GroupByKey().Count("store");
+        StreamsOptions options = new("application", Client)
+        {
+            StandbyReplicas = 1,
+            CommitInterval = TimeSpan.FromMilliseconds(100),
+            Consumer = static consumer => consumer with { HeartbeatInterval = TimeSpan.FromMilliseconds(200) },
+        };
+        await using StreamsApplication first = new(builder.Build(), options);
+        await using StreamsApplication second = new(builder.Build(), options);
+        using CancellationTokenSource limit = new(Patience);
+        foreach (KafkaStreams streams in (KafkaStreams[])[first.Streams, second.Streams])
+        {
+            while (!streams.Tasks.Select(static task => (task.IsStandby, task.IsRunning, task.Lag))
+                .Order().SequenceEqual([(false, true, 0), (true, false, 0)])
+                || streams.Tasks.Any(static task => task.StoreLags["store"] != 0))
+            {
+                await Task.Delay(50, limit.Token);
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_worker_that_fails_while_it_is_removed_does_not_stop_the_others()
     {
         await new TestTopics(Client).CreateAsync(1, "in");

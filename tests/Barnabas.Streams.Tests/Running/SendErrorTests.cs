@@ -20,6 +20,7 @@ public sealed class SendErrorTests : IAsyncLifetime
         foreach (AdminResult result in await admin.CreateTopicsAsync(
         [
             new NewTopic("in") { Partitions = 1 },
+            new NewTopic("dead") { Partitions = 1 },
             new NewTopic("out")
             {
                 Partitions = 1,
@@ -57,6 +58,65 @@ public sealed class SendErrorTests : IAsyncLifetime
         SendError rejected = Assert.Single(errors);
         Assert.Equal(("sink", "out"), (rejected.NodeName, rejected.Record.Topic));
         Assert.Equal(ErrorCode.MessageTooLarge, rejected.Exception.ErrorCode);
+        Assert.Equal(("in", 0, 1), (rejected.Context.Topic, rejected.Context.Partition, rejected.Context.Offset));
+        Assert.Equal("b"u8.ToArray(), rejected.Source?.Key?.ToArray());
+        Assert.Equal("b"u8.ToArray(), rejected.Record.Key.Memory.ToArray());
+    }
+
+    [Theory]
+    [InlineData(ProcessingGuarantee.AtLeastOnce, true)]
+    [InlineData(ProcessingGuarantee.AtLeastOnce, false)]
+    [InlineData(ProcessingGuarantee.ExactlyOnce, true)]
+    [InlineData(ProcessingGuarantee.ExactlyOnce, false)]
+    public async Task Their_input_is_in_the_dead_letter_topic(ProcessingGuarantee guarantee, bool goesOn)
+    {
+        await using StreamsApplication application = Start(
+            guarantee,
+            goesOn ? static _ => ErrorResponse.Continue : null,
+            deadLetterTopicOf: static record => record.Topic == "in" ? "dead" : null);
+        await new TestTopics(Client).WriteAsync("in", [("b", 5_000, 2L)]);
+
+        await using KafkaConsumer<string, int> consumer = new(new ConsumerOptions(Client)
+        {
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+            IsolationLevel = IsolationLevel.ReadCommitted,
+        });
+        consumer.Assign([new TopicPartition("dead", 0)]);
+        ConsumeResult<string, int> letter = Assert.Single(await consumer.PollAsync(Patience));
+        Assert.Equal(("b", 5_000, 2L), (letter.Key, letter.Value, letter.TimestampMs));
+        Assert.Contains(letter.Headers, static header => header.Key == "__streams.errors.message");
+        if (!goesOn)
+        {
+            await Assert.ThrowsAsync<KafkaException>(() => application.Ended.WaitAsync(Patience));
+        }
+    }
+
+    [Fact]
+    public async Task If_the_application_fails_only_the_input_of_the_first_is_in_the_dead_letter_topic()
+    {
+        await new TestTopics(Client).WriteAsync("in", [("a", 5_000, 1L), ("b", 5_000, 2L), ("c", 5_000, 3L)]);
+        await using StreamsApplication application =
+            Start(ProcessingGuarantee.AtLeastOnce, null, deadLetterTopicOf: static _ => "dead");
+        await Assert.ThrowsAsync<KafkaException>(() => application.Ended.WaitAsync(Patience));
+
+        await using KafkaAdmin admin = new(new AdminOptions(Client));
+        TopicPartition dead = new("dead", 0);
+        Assert.Equal(1, (await admin.ListOffsetsAsync(
+            new Dictionary<TopicPartition, OffsetSpec> { [dead] = OffsetSpec.Latest }))[dead].Offset?.Value);
+    }
+
+    [Theory]
+    [InlineData(ProcessingGuarantee.AtLeastOnce)]
+    [InlineData(ProcessingGuarantee.ExactlyOnce)]
+    public async Task The_application_fails_if_it_cannot_choose_the_dead_letter_topic(ProcessingGuarantee guarantee)
+    {
+        await using StreamsApplication application = Start(
+            guarantee,
+            static _ => ErrorResponse.Continue,
+            deadLetterTopicOf: static _ => throw new NotSupportedException());
+        await new TestTopics(Client).WriteAsync("in", [("b", 5_000, 2L)]);
+        KafkaException error = await Assert.ThrowsAsync<KafkaException>(() => application.Ended.WaitAsync(Patience));
+        Assert.IsType<NotSupportedException>(error.GetBaseException());
     }
 
     [Theory]
@@ -146,7 +206,10 @@ public sealed class SendErrorTests : IAsyncLifetime
     }
 
     private StreamsApplication Start(
-        ProcessingGuarantee guarantee, Func<SendError, ErrorResponse>? handler, Func<int, string>? textOf = null)
+        ProcessingGuarantee guarantee,
+        Func<SendError, ErrorResponse>? handler,
+        Func<int, string>? textOf = null,
+        Func<RecordContext, string?>? deadLetterTopicOf = null)
     {
         StreamsBuilder builder = new();
         builder.Stream<string, int>("in").MapValues(textOf ?? (static size => new string('x', size)))
@@ -156,6 +219,7 @@ public sealed class SendErrorTests : IAsyncLifetime
             Guarantee = guarantee,
             CommitInterval = TimeSpan.FromMilliseconds(100),
             SendErrorHandler = handler,
+            DeadLetterTopicOf = deadLetterTopicOf,
         });
     }
 

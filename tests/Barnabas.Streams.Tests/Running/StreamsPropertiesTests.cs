@@ -22,6 +22,7 @@ public sealed class StreamsPropertiesTests
             (created.CommitInterval, created.CacheBytesMax, created.StateDirectory, created.AutoOffsetReset),
             (read.CommitInterval, read.CacheBytesMax, read.StateDirectory, read.AutoOffsetReset));
         Assert.Equal(Values(created.ConsumerOptions(1)), Values(read.ConsumerOptions(1)));
+        Assert.Equal(Values(created.StoreConsumerOptions()), Values(read.StoreConsumerOptions()));
         Assert.Equal(Values(created.ProducerOptions(null, Ignore)), Values(read.ProducerOptions(null, Ignore)));
         Assert.Empty(read.IgnoredProperties);
     }
@@ -57,6 +58,43 @@ public sealed class StreamsPropertiesTests
         Assert.Equal(("other", 9), (consumer.ClientId, consumer.RequestTimeout.Seconds));
     }
 
+    [Theory]
+    [InlineData("at_least_once", "read_uncommitted", IsolationLevel.ReadUncommitted)]
+    [InlineData("at_least_once", "read_committed", IsolationLevel.ReadCommitted)]
+    [InlineData("exactly_once_v2", "read_uncommitted", IsolationLevel.ReadCommitted)]
+    public void The_isolation_level_is_that_of_the_application_unless_it_runs_exactly_once(
+        string guarantee, string isolation, IsolationLevel expected)
+    {
+        StreamsOptions read = Read(("processing.guarantee", guarantee), ("isolation.level", isolation));
+        StreamsOptions created = Read(("processing.guarantee", guarantee)) with
+        {
+            Consumer = consumer => consumer with { IsolationLevel = read.Clients!.Consumer.IsolationLevel },
+        };
+        foreach (StreamsOptions options in (StreamsOptions[])[read, created])
+        {
+            Assert.Equal(expected, options.ConsumerOptions(1).IsolationLevel);
+            Assert.Equal(expected, options.StoreConsumerOptions().IsolationLevel);
+        }
+    }
+
+    [Fact]
+    public void Stores_are_read_with_the_same_settings_as_the_input()
+    {
+        StreamsOptions read = Read(
+            ("client.rack", "west"), ("consumer.fetch.max.bytes", "3000"), ("main.consumer.fetch.min.bytes", "7"),
+            ("group.instance.id", "kitchen"));
+        Assert.Equal(
+            ("west", 3000, 1, null), Text(read.StoreConsumerOptions()));
+        StreamsOptions created = Read() with
+        {
+            Consumer = static consumer => consumer with { Rack = "east", FetchBytesMax = 4000, GroupInstanceId = "x" },
+        };
+        Assert.Equal(("east", 4000, 1, null), Text(created.StoreConsumerOptions()));
+
+        static (string? Rack, int BytesMax, int BytesMin, string? Instance) Text(ConsumerOptions options) =>
+            (options.Rack, options.FetchBytesMax, options.FetchBytesMin, options.GroupInstanceId);
+    }
+
     [Fact]
     public async Task Producers_accept_the_delivery_timeout_of_librdkafka()
     {
@@ -68,11 +106,31 @@ public sealed class StreamsPropertiesTests
         Assert.Equal(2, shorter.ProducerOptions(null, Ignore).RequestTimeout.TotalSeconds);
     }
 
+    [Fact]
+    public void Properties_of_serdes_and_of_the_application_are_ignored()
+    {
+        string[] names =
+        [
+            "auto.register.schemas", "avro.reflection.allow.null", "avro.remove.java.properties",
+            "avro.use.logical.type.converters", "basic.auth.credentials.source", "basic.auth.user.info",
+            "bearer.auth.credentials.source", "bearer.auth.token", "consumer.specific.avro.reader",
+            "json.fail.invalid.schema", "json.key.type", "json.oneof.for.nullables", "json.value.type",
+            "key.subject.name.strategy", "latest.cache.ttl.sec", "latest.compatibility.strict",
+            "max.schemas.per.subject", "normalize.schemas", "orders.topic.name", "producer.value.subject.name.strategy",
+            "reference.subject.name.strategy", "schema.reflection", "schema.registry.ssl.truststore.location",
+            "schema.registry.url", "skip.known.types", "specific.avro.reader", "specific.protobuf.value.type",
+            "use.latest.version", "use.schema.id", "value.subject.name.strategy",
+        ];
+        StreamsOptions options = Read([.. names.Select(static name => (name, "x"))]);
+        Assert.Equal(names, options.IgnoredProperties);
+    }
+
     [Theory]
     [InlineData("deserialization.exception.handler", "org.x.LogAndContinueExceptionHandler", "ErrorHandler")]
     [InlineData("topology.optimization", "all", "StreamsBuilder.Build")]
     [InlineData("producer.client.id", "x", "without the prefix")]
-    [InlineData("num.stream.thread", "2", "unknown property")]
+    [InlineData("num.stream.thread", "2", "did you mean num.stream.threads?")]
+    [InlineData("consumer.max.pol.records", "2", "did you mean max.poll.records?")]
     [InlineData("processing.guarantee", "exactly_once", "exactly_once_v2")]
     public void What_cannot_be_read_is_answered_with_what_to_do(string name, string value, string advice)
     {

@@ -31,7 +31,8 @@ public sealed class StubbornProcessorTests(TestCluster cluster) : IClassFixture<
             }
 
             await application.DisposeAsync();
-            await Assert.ThrowsAsync<NotSupportedException>(() => application.Ended);
+            StreamsException error = await Assert.ThrowsAsync<StreamsException>(() => application.Ended);
+            Assert.IsType<NotSupportedException>(error.InnerException);
 
             // A database that is open cannot be opened.
             using TaskFolders folders = new(options);

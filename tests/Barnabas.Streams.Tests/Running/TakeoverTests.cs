@@ -167,7 +167,8 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
         int left = RecordsOfEachPart / 2;
         await using (StreamsApplication broken = Start("failing", () => Interlocked.Decrement(ref left) > 0))
         {
-            await Assert.ThrowsAsync<InvalidOperationException>(() => broken.Ended);
+            StreamsException error = await Assert.ThrowsAsync<StreamsException>(() => broken.Ended);
+            Assert.IsType<InvalidOperationException>(error.InnerException);
             Assert.Equal(StreamsState.Failed, broken.Streams.State);
         }
 
@@ -184,7 +185,7 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
             .SelectMany(static topic => Enumerable.Range(0, topic.Partitions.Count)
                 .Select(partition => new TopicPartition(topic.Name, partition)))
             .ToDictionary(static partition => partition, static _ => OffsetSpec.Earliest);
-        return (await admin.ListOffsetsAsync(starts)).Values.Any(static start => start.Offset.Value > 0);
+        return (await admin.ListOffsetsAsync(starts)).Values.Any(static start => start.Offset?.Value > 0);
     }
 
     private static Task UntilRunningAsync(KafkaStreams streams) =>

@@ -21,9 +21,9 @@ public sealed class TaskFactoryTests : IDisposable
         TaskFactory factory = FactoryOf(topology, options, folders);
         TaskId id = new(0, 0);
 
-        Assert.Throws<NotSupportedException>(() => factory.Create(id, static _ => { }, new CacheBudget(0)));
+        Assert.Throws<NotSupportedException>(() => factory.Create(id, static (in _) => { }, new CacheBudget(0)));
 
-        (_, TaskStorage? storage) = factory.Create(id, static _ => { }, new CacheBudget(0))!.Value;
+        (_, TaskStorage? storage) = factory.Create(id, static (in _) => { }, new CacheBudget(0))!.Value;
         factory.Close(id, storage);
     }
 
@@ -38,7 +38,7 @@ public sealed class TaskFactoryTests : IDisposable
         using TaskFolders folders = new(options);
         TaskFactory factory = FactoryOf(topology, options, folders);
 
-        (_, TaskStorage? storage) = factory.Create(new TaskId(0, 0), static _ => { }, new CacheBudget(0))!.Value;
+        (_, TaskStorage? storage) = factory.Create(new TaskId(0, 0), static (in _) => { }, new CacheBudget(0))!.Value;
 
         Assert.Null(storage);
     }
@@ -52,15 +52,8 @@ public sealed class TaskFactoryTests : IDisposable
         using TaskFolders folders = new(options);
         TaskFactory factory = FactoryOf(builder.Build(), options, folders);
 
-        Assert.Equal(AutoOffsetReset.Latest, ResetOf("in"));
-        Assert.Equal(AutoOffsetReset.Earliest, ResetOf("application-counts-repartition"));
-
-        AutoOffsetReset ResetOf(string topic)
-        {
-            TopicPartition partition = new(topic, 0);
-            StreamTask task = factory.Create(factory.IdOf(partition), static _ => { }, new CacheBudget(0))!.Value.Task;
-            return factory.AddPartition(task, partition);
-        }
+        Assert.Equal(AutoOffsetReset.Latest, factory.ResetOf("in"));
+        Assert.Equal(AutoOffsetReset.Earliest, factory.ResetOf("application-counts-repartition"));
     }
 
     public void Dispose() => _root.Delete(true);

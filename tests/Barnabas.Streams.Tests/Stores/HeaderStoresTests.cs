@@ -47,8 +47,8 @@ public sealed class HeaderStoresTests
         {
             Assert.True(driver.TryRead(store.ChangelogTopic, out OutputRecord record));
             Assert.Equal((Text(Headers), 5), (Text(record.Headers), record.TimestampMs));
-            Assert.Equal(Plain, record.Value);
-            store.Restore(record.Key!, record.Value, record.TimestampMs, record.Headers);
+            Assert.Equal(Plain, record.Value?.ToArray());
+            store.Restore(record.Key!.Value.ToArray(), Plain, record.TimestampMs, record.Headers);
         }
 
         Check(next);
@@ -94,7 +94,8 @@ public sealed class HeaderStoresTests
         foreach (IReadOnlyList<RecordHeader> headers in new[] { second.Headers, first.Headers })
         {
             using TopologyTestDriver next = new(topology, options);
-            next.Stores.Single(store => store.ChangelogTopic == log).Restore(second.Key!, second.Value, 0, headers);
+            next.Stores.Single(store => store.ChangelogTopic == log).Restore(
+                second.Key!.Value.ToArray(), second.Value?.ToArray(), 0, headers);
             next.CreateInputTopic<string, string>("in").Pipe("other", "late", 100_000);
             Record<string, string> sent = next.CreateOutputTopic<string, string>("out").Read();
             Assert.Equal(("key", "value", 259), (sent.Key, sent.Value, sent.TimestampMs));
@@ -102,34 +103,79 @@ public sealed class HeaderStoresTests
     }
 
     [Fact]
-    public void Stores_on_disk_are_rewritten_when_the_format_changes()
+    public void A_serde_finds_the_headers_also_for_keys()
     {
-        const int Rows = 2500;
+        StreamsBuilder builder = new();
+        builder.Table("in", null, new Materialized<string, string> { StoreName = "rows", KeySerde = new Tagged() });
+        using TopologyTestDriver driver = new(
+            builder.Build(), new TopologyTestOptions { DslStoreFormat = DslStoreFormat.Headers });
+
+        driver.Stores.Single().Restore(Encoding.UTF8.GetBytes("key"), Plain, 5, [new RecordHeader("tag", Plain)]);
+
+        Assert.Equal("key of tag", Assert.Single(
+            driver.GetStateStore<IReadOnlyKeyValueStore<string, ValueAndTimestamp<string>>>("rows").All()).Key);
+    }
+
+    [Theory]
+    [InlineData(DslStoreFormat.Default)]
+    [InlineData(DslStoreFormat.Headers)]
+    public void A_serde_finds_the_headers_of_suppressed_records(DslStoreFormat format)
+    {
+        StreamsBuilder builder = new();
+        builder.Table("in", null, new Materialized<string, string> { KeySerde = new Tagged() })
+            .Suppress(Suppressed.UntilTimeLimit(TimeSpan.FromMinutes(1))).ToStream().To("out");
+        using TopologyTestDriver driver = new(builder.Build(), new TopologyTestOptions { DslStoreFormat = format });
+        TestInputTopic<string, string> input = driver.CreateInputTopic<string, string>("in");
+        input.Pipe("key", "value", 5, [new RecordHeader("tag", Plain)]);
+        input.Pipe("other", "late", 100_000, [new RecordHeader("tag", Plain)]);
+
+        Assert.EndsWith("of tag", driver.CreateOutputTopic<string, string>("out").Read().Key);
+    }
+
+    [Fact]
+    public void Rows_with_equal_headers_are_equal()
+    {
+        static RecordHeader[] New(byte last) => [new("é", new byte[] { 1, last }), new("none", null)];
+
+        ValueAndTimestamp<string> row = new("value", 1) { Headers = New(2) };
+        Assert.Equal(row, row with { Headers = New(2) });
+        Assert.Equal(row.GetHashCode(), (row with { Headers = New(2) }).GetHashCode());
+        Assert.NotEqual(row, row with { Headers = New(3) });
+        Assert.NotEqual(row, row with { Headers = [] });
+        ValueAndHeaders<string> session = new("value", New(2));
+        Assert.Equal(session, session with { Headers = New(2) });
+        Assert.NotEqual(session, session with { Headers = New(3) });
+    }
+
+    [Fact]
+    public void Stores_on_disk_are_rewritten_in_parts_when_the_format_changes()
+    {
+        const int Rows = 40;
         CountedTables tables = new();
         using (TaskStorage storage = new(tables))
         {
             for (int i = 0; i < Rows; i++)
             {
-                storage.Open("store").Set([(byte)(i >> 8), (byte)i], [(byte)i]);
+                byte[] value = new byte[1 << 20];
+                value[0] = (byte)i;
+                storage.Open("store").Set([(byte)i], value);
             }
 
             storage.Commit([], 1);
         }
 
-        // Each change is interrupted. After the second one, the former format is wanted again.
+        // Each change is interrupted after a part. After the second one, the former format is wanted again.
         foreach ((bool first, bool then) in new[] { (true, true), (false, true), (false, false) })
         {
-            tables.WritesLeft = 2;
-            Assert.Throws<IOException>(() => new TaskStorage(tables).Open("store", first));
-            tables.WritesLeft = null;
+            Assert.False(new TaskStorage(tables).TryConvert("store", first));
 
             KeyValuePair<byte[], byte[]>[] rows = [.. new TaskStorage(tables).Open("store", then).Scan(null, null)];
 
             Assert.Equal(Rows, rows.Length);
             Assert.All(rows, row =>
             {
-                byte[] expected = then ? [0, row.Key[1]] : [row.Key[1]];
-                Assert.Equal(expected, row.Value);
+                byte[] expected = then ? [0, row.Key[0]] : [row.Key[0], 0];
+                Assert.Equal(expected, row.Value[..2]);
             });
         }
     }

@@ -77,9 +77,9 @@ public sealed class StateDirectoryTests : IDisposable
     [Fact]
     public void What_Java_keeps_in_the_same_state_directory_is_left_alone()
     {
-        string[] folders = ["0_1", "global"];
+        string[] folders = ["0_1/rocksdb", "0_1/stores/stores.0", "global/rocksdb"];
         DirectoryInfo[] stores =
-            [.. folders.Select(name => _root.CreateSubdirectory(Path.Combine("application", name, "rocksdb")))];
+            [.. folders.Select(name => _root.CreateSubdirectory(Path.Combine("application", name)))];
         Directory.SetLastWriteTimeUtc(stores[0].Parent!.FullName, DateTime.UtcNow.AddDays(-1));
         using (StateDirectory directory = Open())
         {

@@ -30,4 +30,38 @@ public sealed class StoresOnDiskTests
             folder.Delete(true);
         }
     }
+
+    [Fact]
+    public void A_block_that_cannot_be_read_does_not_look_like_the_end_of_the_store()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("streams-damage");
+        try
+        {
+            RocksDbEngine engine = new(cacheBytes: 1 << 20, writeBufferBytes: 1 << 16);
+            Random random = new(1);
+            using (IStoredTables tables = engine.Open(folder.FullName))
+            {
+                tables.Write([.. Enumerable.Range(0, 100).Select(row =>
+                {
+                    byte[] value = new byte[10_000];
+                    random.NextBytes(value);
+                    return new StoredChange(1, [(byte)row], value);
+                })]);
+            }
+
+            FileInfo file = folder.EnumerateFiles("*.sst").MaxBy(static file => file.Length)!;
+            using (FileStream damaged = file.Open(FileMode.Open, FileAccess.Write))
+            {
+                damaged.Position = file.Length / 2;
+                damaged.Write(new byte[100]);
+            }
+
+            using IStoredTables opened = engine.Open(folder.FullName);
+            Assert.ThrowsAny<Exception>(() => opened.Scan(1, null, null, backward: false).Count());
+        }
+        finally
+        {
+            folder.Delete(true);
+        }
+    }
 }

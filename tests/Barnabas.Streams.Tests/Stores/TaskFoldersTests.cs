@@ -71,45 +71,6 @@ public sealed class TaskFoldersTests : IDisposable
     }
 
     [Fact]
-    public void Stores_move_out_of_the_directories_of_Java()
-    {
-        string former = Path.Combine(_root.FullName, "application", $"{Id}");
-        string javas = Path.Combine(former, "rocksdb");
-        Directory.CreateDirectory(javas);
-        WriteFormerStore();
-
-        using TaskFolders folders = Open();
-
-        Assert.Equal([javas], Directory.GetFileSystemEntries(former));
-        Assert.Equal(5, folders.UnusedOffsetSums()[Id]);
-        Assert.True(folders.TryOpen(Id, out TaskStorage? moved));
-        Assert.Equal([2], moved!.Open("store").Get([1]));
-        folders.Close(Id, moved);
-    }
-
-    /// <summary>The instance of an earlier version ended only after the first start of this one.</summary>
-    [Fact]
-    public void Stores_of_an_earlier_version_do_not_replace_newer_ones()
-    {
-        using (TaskFolders first = Open())
-        {
-            Assert.True(first.TryOpen(Id, out TaskStorage? storage));
-            storage!.Open("store").Set([1], [3]);
-            storage.Commit([KeyValuePair.Create(Changelog, 9L)], _time.NowMs);
-            first.Close(Id, storage);
-        }
-
-        WriteFormerStore();
-
-        using TaskFolders folders = Open();
-        Assert.Equal(9, folders.UnusedOffsetSums()[Id]);
-        Assert.True(folders.TryOpen(Id, out TaskStorage? kept));
-        Assert.Equal([3], kept!.Open("store").Get([1]));
-        folders.Close(Id, kept);
-        Assert.False(File.Exists(Path.Combine(_root.FullName, "application", $"{Id}", ".checkpoint")));
-    }
-
-    [Fact]
     public async Task A_cleanup_delay_can_be_longer_than_a_timer()
     {
         using TaskFolders folders = Open(TimeSpan.MaxValue);
@@ -120,15 +81,6 @@ public sealed class TaskFoldersTests : IDisposable
     }
 
     public void Dispose() => _root.Delete(true);
-
-    private void WriteFormerStore()
-    {
-        string former = Path.Combine(_root.FullName, "application", $"{Id}");
-        using TaskStorage storage = new(
-            new RocksDbEngine().Open(Path.Combine(former, "stores")), Path.Combine(former, ".checkpoint"));
-        storage.Open("store").Set([1], [2]);
-        storage.Commit([KeyValuePair.Create(Changelog, 5L)], _time.NowMs);
-    }
 
     private TaskFolders Open(TimeSpan? cleanupDelay = null) => new(new StreamsOptions
     {

@@ -57,7 +57,8 @@ public sealed class UnreadValueTests : IDisposable
     public void A_deletion_is_logged_if_the_row_existed_at_the_last_flush(bool needsOldValues)
     {
         using TaskStorage storage = new(_tables);
-        TaskContext task = new(new TaskId(0, 0), _logged.Add, new CacheBudget(long.MaxValue));
+        TaskContext task = new(
+            new TaskId(0, 0), (in record) => _logged.Add(record.Kept()), new CacheBudget(long.MaxValue));
         KeyValueStore<string, string> store = new(
             new StoreOptions("store") { ChangelogTopic = "log", Logging = true, Caching = true }, task,
             storage.Open("store"), Serdes.Utf8, new PlainFormat<string>(new BytesOf<string>(Serdes.Utf8, "log")));
@@ -76,7 +77,7 @@ public sealed class UnreadValueTests : IDisposable
         store.Delete("new");
         store.Flush();
 
-        Assert.Equal("old", Encoding.UTF8.GetString(Assert.Single(_logged).Key!));
+        Assert.Equal("old", Encoding.UTF8.GetString(Assert.Single(_logged).Key!.Value.Span));
         Assert.Equal("1", Encoding.UTF8.GetString(Assert.Single(flushed).Before!));
     }
 

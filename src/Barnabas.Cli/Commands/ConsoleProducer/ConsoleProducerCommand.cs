@@ -182,7 +182,12 @@ internal sealed class ConsoleProducerCommand
             {
                 number++;
                 ParsedLine parts = parser.Parse(line, number);
-                ProducerRecord record = new(topic) { Key = parts.Key, Value = parts.Value, Headers = parts.Headers };
+                ProducerRecord record = new(topic)
+                {
+                    Key = new(parts.Key),
+                    Value = new(parts.Value),
+                    Headers = parts.Headers,
+                };
                 if (sync)
                 {
                     await producer.ProduceAsync(record, cancellation).ConfigureAwait(false);

@@ -49,6 +49,6 @@ internal static class CommittedOffsets
         OffsetLookup ends = await admin.LookUpOffsetsAsync(
             partitions.Where(known.HasLeader).ToDictionary(static one => one, static _ => OffsetSpec.Latest),
             cancellation).ConfigureAwait(false);
-        return ends.Found.ToDictionary(static end => end.Key, static end => end.Value.Offset.Value);
+        return ends.Found.ToDictionary(static end => end.Key, static end => end.Value.Offset?.Value ?? 0);
     }
 }

@@ -63,6 +63,6 @@ internal sealed class OffsetResetPlan(KafkaAdmin admin, Messages messages)
         IReadOnlyDictionary<TopicPartition, ListedOffset> found = await admin
             .ListOffsetsAsync(partitions.ToDictionary(static one => one, _ => spec), cancellation: cancellation)
             .ConfigureAwait(false);
-        return found.ToDictionary(static one => one.Key, static one => one.Value.Offset.Value);
+        return found.ToDictionary(static one => one.Key, static one => one.Value.Offset?.Value ?? -1);
     }
 }

@@ -85,7 +85,7 @@ internal sealed class GetOffsetsCommand
             TellSkipped(partition, error.Message);
         }
 
-        Print(lookup.Found.Where(static one => one.Value.Offset != Offset.None), _cluster.IsJson(parsed));
+        Print(lookup.Found.Where(static one => one.Value.Offset is not null), _cluster.IsJson(parsed));
         return 0;
 
         void TellSkipped(TopicPartition partition, string reason) =>
@@ -103,7 +103,7 @@ internal sealed class GetOffsetsCommand
         {
             foreach ((TopicPartition partition, ListedOffset offset) in sorted)
             {
-                Console.Out.WriteLine($"{partition.Topic}:{partition.Partition}:{offset.Offset.Value}");
+                Console.Out.WriteLine($"{partition.Topic}:{partition.Partition}:{offset.Offset}");
             }
 
             return;
@@ -117,7 +117,7 @@ internal sealed class GetOffsetsCommand
                 json.WriteStartObject();
                 json.WriteString("topic", partition.Topic);
                 json.WriteNumber("partition", partition.Partition);
-                json.WriteNumber("offset", offset.Offset.Value);
+                json.WriteNumber("offset", offset.Offset!.Value.Value);
                 json.WriteEndObject();
             }
 

@@ -138,7 +138,7 @@ internal sealed class EndToEndLatencyCommand
         Payloads headerValues = new(Math.Max(0, headerSize));
         return number => new ProducerRecord(topic)
         {
-            Key = keySize == 0 ? null : (ReadOnlyMemory<byte>?)keys.Next(number, isNumber: false),
+            Key = keySize == 0 ? default(RecordBytes) : keys.Next(number, isNumber: false),
             Value = values.Next(number, isNumber: false),
             Headers = headers == 0 ? null : [.. Enumerable.Range(0, headers).Select(_ => NewHeader(number))],
         };
@@ -193,7 +193,7 @@ internal sealed class EndToEndLatencyCommand
         return results.Count switch
         {
             0 => throw new CommandFailure("The record was not consumed within a minute"),
-            1 when results[0].Value is { } value && value.Span.SequenceEqual(record.Value!.Value.Span) => latency,
+            1 when results[0].Value is { } value && value.Span.SequenceEqual(record.Value.Memory.Span) => latency,
             _ => throw new CommandFailure("Other records were consumed: somebody else produces to the topic"),
         };
     }

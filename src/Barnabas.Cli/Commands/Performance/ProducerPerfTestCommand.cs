@@ -134,7 +134,7 @@ internal sealed class ProducerPerfTestCommand
         bool isMonotonic = parsed.GetValue(_monotonic);
         return number => new ProducerRecord(topic)
         {
-            Key = keys.Next(number),
+            Key = new(keys.Next(number)),
             Value = payloads.Next(number, isMonotonic),
         };
     }
@@ -203,7 +203,7 @@ internal sealed class ProducerPerfTestCommand
             _ = SendAsync(
                 producer.ProduceAsync(record, cancellation),
                 start,
-                record.Value!.Value.Length,
+                record.Value.Memory.Length,
                 number < warmup);
             if (transactions is not null)
             {

@@ -40,7 +40,7 @@ internal sealed class ReplicaComparison(KafkaRequests requests, int bytesMax, in
             .ConfigureAwait(false);
         foreach (ComparedPartition partition in _partitions)
         {
-            partition.Next = Math.Max(0, begin[partition.Id].Offset.Value);
+            partition.Next = begin[partition.Id].Offset?.Value ?? 0;
         }
     }
 

@@ -41,13 +41,16 @@ internal sealed class AdminGroupOffsets(AdminCalls calls)
         new AdminResult(groupId, ErrorOf(response), null).ThrowIfFailed();
         return
         [
-            .. response.Topics.SelectMany(static topic => topic.Partitions.Select(partition => Listing(
-                new TopicPartition(topic.Name, partition.PartitionIndex),
-                partition.CommittedOffset,
-                partition.CommittedLeaderEpoch,
-                partition.Metadata))),
-            .. response.Groups.SelectMany(static group => group.Topics).SelectMany(static topic =>
-                topic.Partitions.Select(partition => Listing(
+            .. response.Topics.SelectMany(static topic => topic.Partitions
+                .Where(static partition => partition.CommittedOffset >= 0)
+                .Select(partition => Listing(
+                    new TopicPartition(topic.Name, partition.PartitionIndex),
+                    partition.CommittedOffset,
+                    partition.CommittedLeaderEpoch,
+                    partition.Metadata))),
+            .. response.Groups.SelectMany(static group => group.Topics).SelectMany(static topic => topic.Partitions
+                .Where(static partition => partition.CommittedOffset >= 0)
+                .Select(partition => Listing(
                     new TopicPartition(topic.Name, partition.PartitionIndex),
                     partition.CommittedOffset,
                     partition.CommittedLeaderEpoch,

@@ -24,6 +24,11 @@ internal sealed class Fetcher(
     /// <summary>An error for the next poll to throw; null for none.</summary>
     public KafkaException? Failure { get; set; }
 
+    /// <summary>
+    /// Handles records concurrently with polls; null if records count as processed when the next poll begins.
+    /// </summary>
+    public IRecordHandling? Handling { get; set; }
+
     /// <summary>Replaces the partitions to fetch. Call under the lock.</summary>
     public void SetStates(List<PartitionState> states)
     {
@@ -264,6 +269,7 @@ internal sealed class Fetcher(
                 state.Succeeded();
                 state.CheckedEpoch = lastEpoch == LeaderEpoch.None ? state.CheckedEpoch : leaderEpoch;
                 state.HighWatermark = data.HighWatermark;
+                state.LastStableOffset = data.LastStableOffset;
                 if (data.PreferredReadReplica >= 0)
                 {
                     state.Follower = data.PreferredReadReplica;
@@ -280,7 +286,8 @@ internal sealed class Fetcher(
                 return false;
 
             case ErrorCode.OffsetOutOfRange:
-                if (options.AutoOffsetReset == AutoOffsetReset.None)
+                AutoOffsetReset reset = options.ResetOf(state.Partition);
+                if (reset == AutoOffsetReset.None)
                 {
                     Failure = new KafkaException(
                         error, $"{state.Partition}: offset {offset} is out of range, and auto.offset.reset is none");
@@ -288,7 +295,8 @@ internal sealed class Fetcher(
                 }
                 else
                 {
-                    state.ResetPosition(options.AutoOffsetReset);
+                    state.ResetPosition(reset);
+                    state.OutOfRange = offset;
                 }
 
                 return false;
@@ -308,7 +316,7 @@ internal sealed class Fetcher(
     private void OnTruncated(PartitionState state, long offset, FetchResponse.EpochEndOffset last)
     {
         long end = Math.Min(offset, last.EndOffset);
-        if (end < offset && options.AutoOffsetReset == AutoOffsetReset.None)
+        if (end < offset && options.ResetOf(state.Partition) == AutoOffsetReset.None)
         {
             Failure = new KafkaException(
                 ErrorCode.OffsetOutOfRange,
@@ -318,7 +326,20 @@ internal sealed class Fetcher(
         }
         else
         {
+            options.Raise(ClientEvent.OffsetReset(
+                state.Partition, $"an unclean election has removed {offset - end} record(s) that were read", end));
             state.MoveTo(end, new LeaderEpoch(last.Epoch));
+            if (Handling is { } handling)
+            {
+                // What is not handled comes again, because other records may have taken the offsets of queued ones.
+                // So does what was handled after it, although it may still exist.
+                if (handling.FirstUnfinished(state.Partition) is { } unfinished && unfinished < end)
+                {
+                    state.MoveTo(unfinished);
+                }
+
+                handling.Restart(state.Partition);
+            }
         }
     }
 

@@ -40,6 +40,11 @@ internal sealed class PartitionState(TopicPartition partition)
     /// </summary>
     public int Resets { get; private set; }
 
+    /// <summary>
+    /// The last position, if it was reset because the log does not contain it; null otherwise.
+    /// </summary>
+    public long? OutOfRange { get; set; }
+
     /// <summary>True while a missing position is being looked up.</summary>
     public bool IsSought { get; set; }
 
@@ -82,6 +87,9 @@ internal sealed class PartitionState(TopicPartition partition)
     /// <summary>The high watermark in the last fetch response; -1 before the first.</summary>
     public long HighWatermark { get; set; } = -1;
 
+    /// <summary>The last stable offset in the last fetch response; -1 before the first.</summary>
+    public long LastStableOffset { get; set; } = -1;
+
     public bool HasBuffered => Fetched is not null || DecodedFrom < Decoded.Count;
 
     public bool IsFetchable(MonotonicTime now) =>
@@ -113,6 +121,7 @@ internal sealed class PartitionState(TopicPartition partition)
         Position = position;
         LastEpoch = lastEpoch;
         CheckedEpoch = -1;
+        OutOfRange = null;
         Reset = null;
         WasEmpty = false;
         Succeeded();
@@ -137,6 +146,7 @@ internal sealed class PartitionState(TopicPartition partition)
     public void ResetPosition(AutoOffsetReset? reset)
     {
         Position = null;
+        OutOfRange = null;
         Reset = reset;
         Resets++;
         Discard();

@@ -39,9 +39,10 @@ internal sealed class AutoCommit(
         {
             await offsets.CommitKnownAsync(positions, options.CallTimeout, cancellation).ConfigureAwait(false);
         }
-        catch (KafkaException)
+        catch (KafkaException error)
         {
             // The next owner reads uncommitted records again, in accordance with at-least-once delivery.
+            options.Raise(ClientEvent.CommitFailed(options.GroupId!, error, isLast: true));
         }
     }
 
@@ -56,6 +57,7 @@ internal sealed class AutoCommit(
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
             // Uncommitted records are redelivered, in accordance with at-least-once delivery.
+            options.Raise(ClientEvent.CommitFailed(options.GroupId!, error, isLast: true));
         }
     }
 
@@ -82,6 +84,7 @@ internal sealed class AutoCommit(
             is GroupReaction.Retry or GroupReaction.FindCoordinator)
         {
             _next = options.Time.Monotonic + options.RetryBackoff;
+            options.Raise(ClientEvent.CommitFailed(options.GroupId!, error, isLast: false));
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {

@@ -8,14 +8,15 @@ namespace Barnabas.Client;
 /// </summary>
 internal sealed class EndedSubscription(
     Lock gate,
-    IReadOnlyCollection<TopicPartition> partitions,
+    List<TopicPartition> partitions,
     Dictionary<TopicPartition, CommittedOffset> positions,
+    IRecordHandling? handling,
     IRebalanceListener? listener)
 {
     // True while the last commit is made: what is stored from then on would not be committed.
     private bool _isFinal;
 
-    public IReadOnlyCollection<TopicPartition> Partitions => partitions;
+    public List<TopicPartition> Partitions => partitions;
 
     public IRebalanceListener? Listener => listener;
 
@@ -53,10 +54,7 @@ internal sealed class EndedSubscription(
         {
             foreach ((TopicPartition partition, CommittedOffset next) in offsets)
             {
-                if (positions.TryGetValue(partition, out CommittedOffset position) && position.Offset < next.Offset)
-                {
-                    positions[partition] = next;
-                }
+                Advance(partition, next);
             }
         }
     }
@@ -66,6 +64,15 @@ internal sealed class EndedSubscription(
     {
         lock (gate)
         {
+            foreach (TopicPartition partition in partitions)
+            {
+                // Handlers that ran when the subscription ended may have finished since.
+                if (handling?.Processed(partition) is { } next)
+                {
+                    Advance(partition, new CommittedOffset(new Offset(next)));
+                }
+            }
+
             return new Dictionary<TopicPartition, CommittedOffset>(positions);
         }
     }
@@ -88,6 +95,14 @@ internal sealed class EndedSubscription(
         lock (gate)
         {
             _isFinal = false;
+        }
+    }
+
+    private void Advance(TopicPartition partition, CommittedOffset next)
+    {
+        if (positions.TryGetValue(partition, out CommittedOffset position) && position.Offset < next.Offset)
+        {
+            positions[partition] = next;
         }
     }
 }

@@ -17,7 +17,6 @@ internal sealed class GroupSubscription : IAsyncDisposable
     private readonly Lock _gate;
     private readonly Action _wake;
     private Subscription? _current;
-    private EndedSubscription? _ended;
 
     public GroupSubscription(
         ConsumerOptions options,
@@ -36,7 +35,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
         _coordinator = new CoordinatorFinder(options, connections, metadata, options.GroupId!);
         Offsets = new GroupOffsets(options, _coordinator, gate);
         _autoCommit = options.EnableAutoCommit ? new AutoCommit(options, partitions, Offsets, fail) : null;
-        _handover = new PartitionHandover(options, partitions, _autoCommit);
+        _handover = new PartitionHandover(options, partitions, _autoCommit, gate);
         Member = NewMember();
     }
 
@@ -44,8 +43,18 @@ internal sealed class GroupSubscription : IAsyncDisposable
 
     public IGroupMember Member { get; private set; }
 
+    /// <summary>What polls still have to give up, because the application has ended its subscription.</summary>
+    public IReadOnlyCollection<TopicPartition> Ended => _handover.Ended?.Partitions ?? [];
+
     public void Begin(Subscription subscription)
     {
+        if (_current is null && _partitions.All().Count > 0)
+        {
+            // What the application has assigned itself is given up, too: members begin at the offsets of the group.
+            _handover.End(listener: null);
+            _partitions.Set([]);
+        }
+
         _current = subscription;
         subscription.Track(_metadata);
         Member.RequestRebalance();
@@ -57,12 +66,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
         if (_current is { } subscription)
         {
             _current = null;
-            // Under the lock, so that no offset is stored in between.
-            lock (_gate)
-            {
-                _ended ??= new EndedSubscription(
-                    _gate, _partitions.All(), _partitions.Processed(), subscription.Listener);
-            }
+            _handover.End(subscription.Listener);
         }
     }
 
@@ -74,7 +78,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
     {
         lock (_gate)
         {
-            if (_ended?.TryStore(partition, next) != true || _partitions.All().Contains(partition))
+            if (_handover.Ended?.TryStore(partition, next) != true || _partitions.All().Contains(partition))
             {
                 _partitions.Store(partition, next);
             }
@@ -85,7 +89,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
     public Dictionary<TopicPartition, CommittedOffset> Processed()
     {
         Dictionary<TopicPartition, CommittedOffset> processed = _partitions.Processed();
-        foreach ((TopicPartition partition, CommittedOffset offset) in _ended?.Positions() ?? [])
+        foreach ((TopicPartition partition, CommittedOffset offset) in _handover.Ended?.Positions() ?? [])
         {
             processed.TryAdd(partition, offset);
         }
@@ -97,7 +101,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
     public Task CommitAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets, CancellationToken cancellation)
     {
-        _ended?.Committed(offsets);
+        _handover.Ended?.Committed(offsets);
         return Offsets.CommitAsync(offsets, cancellation);
     }
 
@@ -106,7 +110,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
     {
         if (_options.EnableAutoOffsetStore)
         {
-            _ended?.Unread(partition, from);
+            _handover.Ended?.Unread(partition, from);
         }
     }
 
@@ -116,10 +120,9 @@ internal sealed class GroupSubscription : IAsyncDisposable
     /// </summary>
     public async ValueTask ReleaseAsync(CancellationToken cancellation)
     {
-        if (_ended is { } ended)
+        if (_handover.Ended is { } ended)
         {
             await _handover.ReleaseAsync(ended, cancellation).ConfigureAwait(false);
-            _ended = null;
             await Member.DisposeAsync().ConfigureAwait(false);
             Member = NewMember();
         }
@@ -131,8 +134,19 @@ internal sealed class GroupSubscription : IAsyncDisposable
         await ReleaseAsync(cancellation).ConfigureAwait(false);
         if (_current is { } subscription)
         {
-            await Member.StepAsync(subscription.Topics(_metadata.Current), subscription.Listener, cancellation)
-                .ConfigureAwait(false);
+            try
+            {
+                await Member.StepAsync(subscription.Topics(_metadata.Current), subscription.Listener, cancellation)
+                    .ConfigureAwait(false);
+            }
+            catch (OperationCanceledException)
+                when (_handover.Ended is not null && !cancellation.IsCancellationRequested)
+            {
+                // The application has ended the subscription during a rebalance.
+            }
+
+            // Before the new assignment begins at the committed offsets.
+            await ReleaseAsync(cancellation).ConfigureAwait(false);
         }
 
         _autoCommit?.CommitIfDue();

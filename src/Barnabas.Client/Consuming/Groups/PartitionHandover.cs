@@ -3,37 +3,65 @@ using Barnabas.Kernel;
 namespace Barnabas.Client;
 
 /// <summary>
-/// Applies assignment changes to the consumer and calls the application's rebalance listener. Called during polls.
+/// Applies assignment changes to the consumer and calls the application's rebalance listener. Called during polls. The
+/// application may end its subscription at any moment: from then on the assignment is its own, and the group only gives
+/// up what it had assigned.
 /// </summary>
-internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartitions partitions, AutoCommit? autoCommit)
+internal sealed class PartitionHandover(
+    ConsumerOptions options, ConsumerPartitions partitions, AutoCommit? autoCommit, Lock gate)
 {
     // Partitions of which the listener knows that they are given up, although that is not complete: the poll was
-    // cancelled during the last commit, and the next one repeats only that.
+    // cancelled during the last commit, or the subscription ended. The next poll does not tell it again.
     private readonly HashSet<TopicPartition> _announced = [];
 
-    public List<TopicPartition> Owned => partitions.All();
+    /// <summary>What the group had assigned when the subscription ended, until that is given up; else null.</summary>
+    public EndedSubscription? Ended { get; private set; }
+
+    /// <summary>What the group has assigned.</summary>
+    public List<TopicPartition> Owned
+    {
+        get
+        {
+            lock (gate)
+            {
+                return Ended?.Partitions ?? partitions.All();
+            }
+        }
+    }
+
+    /// <summary>Call when the application ends the subscription, before it replaces the assignment.</summary>
+    public void End(IRebalanceListener? listener)
+    {
+        // Under the lock, so that no offset is stored in between.
+        lock (gate)
+        {
+            Ended ??= new EndedSubscription(
+                gate, partitions.All(), partitions.Processed(), partitions.Handling, listener);
+        }
+    }
 
     /// <summary>
     /// Revokes partitions. With automatic commit, first commits the offsets of processed records, unless the partitions
     /// are <paramref name="lost"/>: then other members may own them already. An application that stores offsets may do
     /// so until its listener returns; the offsets are committed afterwards.
     /// </summary>
+    /// <exception cref="OperationCanceledException">The poll was cancelled, or the subscription has ended.</exception>
     public async ValueTask RevokeAsync(
         IReadOnlyCollection<TopicPartition> revoked,
         bool lost,
         IRebalanceListener? listener,
         CancellationToken cancellation)
     {
-        if (revoked.Count == 0)
-        {
-            return;
-        }
-
         try
         {
             await GiveUpAsync(
-                revoked, lost ? null : () => partitions.ProcessedFinally(revoked), listener, cancellation)
+                revoked, lost ? null : () => ProcessedFinally(revoked), listener, cancellation)
                 .ConfigureAwait(false);
+            lock (gate)
+            {
+                ThrowIfEnded();
+                partitions.Set(partitions.All().Except(revoked));
+            }
         }
         catch
         {
@@ -42,18 +70,16 @@ internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartiti
             throw;
         }
 
-        partitions.Set(partitions.All().Except(revoked));
         partitions.Handling?.Forget(revoked);
+        _announced.ExceptWith(revoked);
     }
 
-    /// <summary>Like <see cref="RevokeAsync"/>, for partitions that the application has replaced already.</summary>
+    /// <summary>
+    /// Like <see cref="RevokeAsync"/>, for the partitions of <see cref="Ended"/>, which the application has replaced
+    /// already.
+    /// </summary>
     public async ValueTask ReleaseAsync(EndedSubscription ended, CancellationToken cancellation)
     {
-        if (ended.Partitions.Count == 0)
-        {
-            return;
-        }
-
         try
         {
             await GiveUpAsync(ended.Partitions, ended.PositionsFinally, ended.Listener, cancellation)
@@ -78,15 +104,25 @@ internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartiti
             });
             handling.Forget(ended.Partitions);
         }
+
+        _announced.Clear();
+        Ended = null;
     }
 
     /// <summary>Replaces the assignment. Partitions that remain assigned keep their positions.</summary>
+    /// <exception cref="OperationCanceledException">The poll was cancelled, or the subscription has ended.</exception>
     public async ValueTask AssignAsync(
         IReadOnlyCollection<TopicPartition> assigned, IRebalanceListener? listener, CancellationToken cancellation)
     {
-        List<TopicPartition> added = [.. assigned.Except(partitions.All().Except(_announced))];
+        List<TopicPartition> added;
+        lock (gate)
+        {
+            ThrowIfEnded();
+            added = [.. assigned.Except(partitions.All().Except(_announced))];
+            partitions.Set(assigned);
+        }
+
         _announced.Clear();
-        partitions.Set(assigned);
         ClientMetrics.Rebalanced(options.GroupId!);
         if (listener is not null)
         {
@@ -104,6 +140,11 @@ internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartiti
         IRebalanceListener? listener,
         CancellationToken cancellation)
     {
+        if (revoked.Count == 0)
+        {
+            return;
+        }
+
         if (positions is not null && !options.EnableAutoOffsetStore)
         {
             // Stored offsets exclude handlers that run concurrently with polls, so there is none to wait for.
@@ -130,8 +171,6 @@ internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartiti
 
             await AnnounceAsync(revoked, lost: positions is null, listener, cancellation).ConfigureAwait(false);
         }
-
-        _announced.ExceptWith(revoked);
     }
 
     private async ValueTask AnnounceAsync(
@@ -155,4 +194,23 @@ internal sealed class PartitionHandover(ConsumerOptions options, ConsumerPartiti
     private ValueTask CommitAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> positions, CancellationToken cancellation) =>
         autoCommit?.CommitLastAsync(positions, cancellation) ?? default;
+
+    private Dictionary<TopicPartition, CommittedOffset> ProcessedFinally(IReadOnlyCollection<TopicPartition> revoked)
+    {
+        lock (gate)
+        {
+            // Otherwise these would be offsets of the application's own assignment, which may belong to other members.
+            ThrowIfEnded();
+            return partitions.ProcessedFinally(revoked);
+        }
+    }
+
+    // Ends what the poll does for the group, as a cancellation would.
+    private void ThrowIfEnded()
+    {
+        if (Ended is not null)
+        {
+            throw new OperationCanceledException("The subscription has ended.");
+        }
+    }
 }

@@ -12,8 +12,8 @@ internal interface IRecordHandling
     void Add(ReadOnlySpan<ConsumeResult> records);
 
     /// <summary>
-    /// Call after a seek, under the consumer's lock. Records that were added before count as processed; of those, no
-    /// further ones are started.
+    /// Call after a seek or a truncation, under the consumer's lock. Records that were added before count as processed;
+    /// of those, no further ones are started.
     /// </summary>
     void Restart(TopicPartition partition);
 
@@ -21,6 +21,16 @@ internal interface IRecordHandling
     /// The offset of the first unprocessed record of a partition; null if all returned records are processed.
     /// </summary>
     long? FirstUnfinished(TopicPartition partition);
+
+    /// <summary>The offset up to which the records of a partition are processed; null if there were none.</summary>
+    long? Processed(TopicPartition partition);
+
+    /// <summary>
+    /// Call when the application commits a record. Returns the offset to commit, which does not pass a record that is
+    /// unprocessed; null for nothing, because the position was changed after the record was polled.
+    /// </summary>
+    /// <exception cref="KafkaException">The partition was lost.</exception>
+    long? Commit(TopicPartition partition, long offset);
 
     /// <summary>
     /// Starts no further records of these partitions and waits for those in progress. Does not wait if the partitions

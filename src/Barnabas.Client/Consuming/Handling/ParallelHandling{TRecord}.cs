@@ -64,8 +64,11 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
     public async Task RunAsync(CancellationToken cancellation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        // Ends the wait for room; the next poll then says that the consumer is closed.
+        using CancellationTokenRegistration closing =
+            _session.Closing.UnsafeRegister(static room => ((WakeSignal)room!).Set(), _room);
+        _session.Partitions.BeginHandling(this);
         Task[] workers = Array.ConvertAll(_lanes, lane => Task.Run(() => WorkAsync(lane.Reader, stop)));
-        _session.Partitions.Handling = this;
         try
         {
             while (true)
@@ -84,7 +87,7 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
             await Task.WhenAll(workers).ConfigureAwait(false);
             // Rewind first: a commit in between must see either the open records or the positions that were moved back.
             Rewind();
-            _session.Partitions.Handling = null;
+            _session.Partitions.EndHandling();
         }
 
         _failure?.Throw();
@@ -130,6 +133,33 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
         lock (_gate)
         {
             return _partitions.GetValueOrDefault(partition)?.FirstUnfinished;
+        }
+    }
+
+    /// <inheritdoc/>
+    public long? Processed(TopicPartition partition)
+    {
+        lock (_gate)
+        {
+            return _partitions.GetValueOrDefault(partition)?.Processed;
+        }
+    }
+
+    /// <inheritdoc/>
+    public long? Commit(TopicPartition partition, long offset)
+    {
+        lock (_gate)
+        {
+            if (_partitions.TryGetValue(partition, out PartitionProgress? progress))
+            {
+                return progress.Commit(offset);
+            }
+
+            // The consumer may be a member again, and the group would accept an offset that passes unprocessed records.
+            return _passed.Exists(passed => passed.Partition == partition && passed.Progress.Running > 0)
+                ? null
+                : throw new KafkaException(
+                    ErrorCode.IllegalGeneration, $"{partition} was lost before offset {offset} was committed");
         }
     }
 

@@ -8,8 +8,12 @@ namespace Barnabas.Client;
 internal sealed class PartitionProgress(FinishedAhead finished)
 {
     private readonly SortedSet<long> _open = [];
+    // Those that the application has committed. Until their handlers end, these may still fail.
+    private readonly HashSet<long> _claimed = [];
     // The offset after the last record that was polled.
     private long _next;
+    // The offset after the last record that the application has committed.
+    private long _committed;
 
     /// <summary>True after a revocation or a seek; no further records are started.</summary>
     public bool IsEnded { get; set; }
@@ -18,6 +22,9 @@ internal sealed class PartitionProgress(FinishedAhead finished)
     public int Running { get; private set; }
 
     public long? FirstUnfinished => _open.Count > 0 ? _open.Min : null;
+
+    /// <summary>All polled records before this offset are processed.</summary>
+    public long Processed => FirstUnfinished ?? _next;
 
     /// <summary>Call for each polled record in order. Returns false if it was handled already.</summary>
     public bool TryAdd(long offset)
@@ -35,21 +42,48 @@ internal sealed class PartitionProgress(FinishedAhead finished)
 
     public void Begin() => Running++;
 
+    /// <summary>
+    /// Call when the application commits a record. Returns the offset to commit: that of an earlier record as long as
+    /// one is neither processed nor committed.
+    /// </summary>
+    public long Commit(long offset)
+    {
+        if (_open.Contains(offset))
+        {
+            _claimed.Add(offset);
+        }
+
+        _committed = Math.Max(_committed, offset + 1);
+        foreach (long open in _open)
+        {
+            if (!_claimed.Contains(open))
+            {
+                return Math.Min(_committed, open);
+            }
+        }
+
+        // Not beyond what was polled, either: after a seek, handlers of later records may still run.
+        return Math.Min(_committed, _next);
+    }
+
     /// <summary>Call when a handler has ended; a record whose handler failed stays unprocessed.</summary>
     public void End(long offset, bool isFinished)
     {
         Running--;
-        if (isFinished)
+        _claimed.Remove(offset);
+        if (!isFinished)
         {
-            _open.Remove(offset);
-            if (offset > FirstUnfinished)
-            {
-                finished.Add(offset);
-            }
-
-            ForgetPassed();
+            return;
         }
+
+        _open.Remove(offset);
+        if (offset > FirstUnfinished)
+        {
+            finished.Add(offset);
+        }
+
+        ForgetPassed();
     }
 
-    private void ForgetPassed() => finished.RemoveBefore(FirstUnfinished ?? _next);
+    private void ForgetPassed() => finished.RemoveBefore(Processed);
 }

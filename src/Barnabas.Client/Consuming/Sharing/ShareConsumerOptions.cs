@@ -62,7 +62,8 @@ public sealed record ShareConsumerOptions : ClientOptions
 
     /// <summary>
     /// Called when acknowledgements were rejected or may not have reached the broker; the records may be redelivered to
-    /// any member. Called on any thread; must return quickly and must not throw. Null to ignore such failures.
+    /// any member. Called on any thread; must return quickly and must not throw. Null to report them to
+    /// <see cref="ClientOptions.EventRaised"/>.
     /// </summary>
     public Action<AcknowledgementFailure>? AcknowledgementFailed { get; init; }
 

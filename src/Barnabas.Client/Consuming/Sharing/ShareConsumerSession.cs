@@ -24,7 +24,7 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
     public ShareConsumerSession(ShareConsumerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        options.Validate();
+        options.Begin();
         Options = options;
         _wake = new WakeSignal(options.Time);
         _connections = new BrokerConnections(options);

@@ -120,7 +120,14 @@ internal sealed class ShareSessions(
                 }
             }
 
-            options.AcknowledgementFailed?.Invoke(failure);
+            if (options.AcknowledgementFailed is { } failed)
+            {
+                failed(failure);
+            }
+            else
+            {
+                options.Raise(ClientEvent.AcknowledgementFailed(failure));
+            }
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class ChangelogEnds
                 return wanted.ToDictionary(
                     static entry => entry.Key,
                     entry => entry.Value.Sum(partition => ends.TryGetValue(partition, out ListedOffset end)
-                        ? end.Offset.Value
+                        ? end.Offset?.Value ?? 0
                         : committed.GetValueOrDefault(partition)));
             }
         }

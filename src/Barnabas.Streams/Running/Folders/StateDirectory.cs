@@ -44,21 +44,11 @@ internal sealed class StateDirectory : IDisposable
         string application = Path.Combine(root, applicationId);
         try
         {
-            foreach ((string folder, string former) in FoldersOf(application))
+            foreach (string folder in FoldersOf(application))
             {
                 Directory.CreateDirectory(folder);
                 if (TryLock(folder) is { } held)
                 {
-                    try
-                    {
-                        MoveStores(former, folder);
-                    }
-                    catch
-                    {
-                        held.Dispose();
-                        throw;
-                    }
-
                     return new StateDirectory(folder, held, time);
                 }
             }
@@ -78,14 +68,11 @@ internal sealed class StateDirectory : IDisposable
         string application = Path.Combine(root, applicationId);
         try
         {
-            foreach ((string folder, string former) in FoldersOf(application)
-                .Where(static one => Directory.Exists(one.Folder) || TasksWithStores(one.Former).Length > 0))
+            foreach (string folder in FoldersOf(application).Where(Directory.Exists))
             {
-                Directory.CreateDirectory(folder);
                 using FileStream? held = TryLock(folder);
                 if (held is not null)
                 {
-                    MoveStores(former, folder);
                     ClearFolder(folder);
                 }
             }
@@ -161,64 +148,18 @@ internal sealed class StateDirectory : IDisposable
 
     public string FolderOf(TaskId task) => Path.Combine(_folder, task == TaskId.Global ? GlobalFolder : $"{task}");
 
-    /// <summary>
-    /// The directories of all instances that an application can have on this machine, and where earlier versions had
-    /// them.
-    /// </summary>
-    private static IEnumerable<(string Folder, string Former)> FoldersOf(string application) =>
-        Enumerable.Range(1, InstancesMax).Select(static number => number == 1 ? "" : $"instance-{number}")
-            .Select(name => (Path.Combine(application, OwnFolder, name), Path.Combine(application, name)));
+    /// <summary>The directories of all instances that an application can have on this machine.</summary>
+    private static IEnumerable<string> FoldersOf(string application) => Enumerable.Range(1, InstancesMax)
+        .Select(number => Path.Combine(application, OwnFolder, number == 1 ? "" : $"instance-{number}"));
 
     private static void ClearFolder(string instance)
     {
-        foreach (DirectoryInfo folder in TasksIn(instance))
+        foreach (DirectoryInfo folder in new DirectoryInfo(instance).EnumerateDirectories()
+            .Where(static folder => folder.Name == GlobalFolder || TaskOf(folder.Name) is not null))
         {
             folder.Delete(recursive: true);
         }
     }
-
-    private static IEnumerable<DirectoryInfo> TasksIn(string instance) => new DirectoryInfo(instance)
-        .EnumerateDirectories().Where(static folder => folder.Name == GlobalFolder || TaskOf(folder.Name) is not null);
-
-    /// <summary>
-    /// Moves the stores of earlier versions, which are in the directories of Java's tasks. Java takes the offsets
-    /// beside them for those of its own stores, and then skips changelog records.
-    /// </summary>
-    private static void MoveStores(string former, string folder)
-    {
-        DirectoryInfo[] tasks = TasksWithStores(former);
-
-        // Null while an instance of an earlier version runs.
-        using FileStream? held = tasks.Length > 0 ? TryLock(former) : null;
-        foreach (DirectoryInfo task in held is null ? [] : tasks)
-        {
-            DirectoryInfo target = new(Path.Combine(folder, task.Name));
-            if (Directory.Exists(Path.Combine(target.FullName, TaskFolders.Stores)))
-            {
-                // An instance of an earlier version ended after this one had begun anew.
-                Directory.Delete(Path.Combine(task.FullName, TaskFolders.Stores), recursive: true);
-                File.Delete(Path.Combine(task.FullName, TaskFolders.Checkpoint));
-                continue;
-            }
-
-            target.Create();
-            FileInfo checkpoint = new(Path.Combine(task.FullName, TaskFolders.Checkpoint));
-            if (checkpoint.Exists)
-            {
-                checkpoint.MoveTo(Path.Combine(target.FullName, TaskFolders.Checkpoint), overwrite: true);
-            }
-
-            Directory.Move(
-                Path.Combine(task.FullName, TaskFolders.Stores), Path.Combine(target.FullName, TaskFolders.Stores));
-            if (!task.EnumerateFileSystemInfos().Any())
-            {
-                task.Delete();
-            }
-        }
-    }
-
-    private static DirectoryInfo[] TasksWithStores(string former) => !Directory.Exists(former) ? [] :
-        [.. TasksIn(former).Where(static task => Directory.Exists(Path.Combine(task.FullName, TaskFolders.Stores)))];
 
     private static StreamsException Unusable(string application, Exception failure) =>
         new($"The state directory {application} cannot be used: {failure.Message}", failure);

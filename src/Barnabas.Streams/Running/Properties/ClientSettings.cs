@@ -6,7 +6,10 @@ namespace Barnabas.Streams;
 /// The consumer and producer properties of an application. What all of its clients have in common is not taken from
 /// them but from <see cref="StreamsOptions"/>, so that it can still be changed there.
 /// </summary>
-internal sealed record ClientSettings(ConsumerOptions Consumer, ProducerOptions Producer)
+/// <param name="Consumer">Options of the consumers that read the input.</param>
+/// <param name="Stores">Options of the consumers that read changelogs and the topics of global stores.</param>
+/// <param name="Producer">Options of the producers.</param>
+internal sealed record ClientSettings(ConsumerOptions Consumer, ConsumerOptions Stores, ProducerOptions Producer)
 {
     /// <summary>What Streams sets differently from other consumers.</summary>
     public static readonly IReadOnlyDictionary<string, string> ConsumerDefaults = new Dictionary<string, string>
@@ -29,24 +32,13 @@ internal sealed record ClientSettings(ConsumerOptions Consumer, ProducerOptions 
     /// <summary>Whether a property belongs to <see cref="ClientOptions"/>.</summary>
     public static bool IsShared(string key) => key is "bootstrap.servers" or "client.id" or "request.timeout.ms"
         or "retry.backoff.ms" or "retry.backoff.max.ms" or "reconnect.backoff.ms" or "reconnect.backoff.max.ms"
-        or "socket.connection.setup.timeout.ms" or "metadata.max.age.ms" or "security.protocol"
+        or "socket.connection.setup.timeout.ms" or "connections.max.idle.ms" or "metadata.max.age.ms"
+        or "security.protocol"
         || key.StartsWith("ssl.", StringComparison.Ordinal) || key.StartsWith("sasl.", StringComparison.Ordinal);
 
-    public ConsumerOptions Apply(ConsumerOptions options) => options with
-    {
-        GroupInstanceId = Consumer.GroupInstanceId,
-        Rack = Consumer.Rack,
-        SessionTimeout = Consumer.SessionTimeout,
-        HeartbeatInterval = Consumer.HeartbeatInterval,
-        PollIntervalMax = Consumer.PollIntervalMax,
-        PollRecordsMax = Consumer.PollRecordsMax,
-        FetchBytesMin = Consumer.FetchBytesMin,
-        FetchBytesMax = Consumer.FetchBytesMax,
-        PartitionFetchBytesMax = Consumer.PartitionFetchBytesMax,
-        FetchWaitMax = Consumer.FetchWaitMax,
-        CallTimeout = Consumer.CallTimeout,
-        CheckCrcs = Consumer.CheckCrcs,
-    };
+    public ConsumerOptions Apply(ConsumerOptions options) => Apply(Consumer, options);
+
+    public ConsumerOptions ApplyToStores(ConsumerOptions options) => Apply(Stores, options);
 
     public ProducerOptions Apply(ProducerOptions options) => options with
     {
@@ -73,5 +65,22 @@ internal sealed record ClientSettings(ConsumerOptions Consumer, ProducerOptions 
         Partitioner = Producer.Partitioner,
         Rack = Producer.Rack,
         RackAwarePartitioning = Producer.RackAwarePartitioning,
+    };
+
+    private static ConsumerOptions Apply(ConsumerOptions from, ConsumerOptions options) => options with
+    {
+        GroupInstanceId = from.GroupInstanceId,
+        Rack = from.Rack,
+        SessionTimeout = from.SessionTimeout,
+        HeartbeatInterval = from.HeartbeatInterval,
+        PollIntervalMax = from.PollIntervalMax,
+        PollRecordsMax = from.PollRecordsMax,
+        FetchBytesMin = from.FetchBytesMin,
+        FetchBytesMax = from.FetchBytesMax,
+        PartitionFetchBytesMax = from.PartitionFetchBytesMax,
+        FetchWaitMax = from.FetchWaitMax,
+        CallTimeout = from.CallTimeout,
+        IsolationLevel = from.IsolationLevel,
+        CheckCrcs = from.CheckCrcs,
     };
 }

@@ -33,6 +33,8 @@ internal static class JavaClasses
             ["task.assignor.class"] = ("task assignors cannot be replaced", ["HighAvailabilityTaskAssignor"]),
         }.ToFrozenDictionary(StringComparer.Ordinal);
 
+    public static IEnumerable<string> Names => Table.Keys;
+
     public static bool IsKnown(string key) => Table.ContainsKey(key);
 
     /// <exception cref="ClientOptionException">Something else stands for this value here.</exception>

@@ -12,6 +12,8 @@ internal static class StreamsProperties
     private const string TagPrefix = "client.tag.";
     private const string TopicPrefix = "topic.";
 
+    private static readonly string[] ClientPrefixes = [ConsumerPrefix, MainConsumerPrefix, ProducerPrefix];
+
     /// <summary>Prefixes of clients whose options cannot be set one by one.</summary>
     private static readonly string[] IgnoredPrefixes = ["restore.consumer.", "global.consumer.", "admin."];
 
@@ -41,7 +43,7 @@ internal static class StreamsProperties
         "windowstore.changelog.additional.retention.ms");
 
     /// <summary>Creates the options of an application.</summary>
-    /// <exception cref="ClientOptionException">A name is unknown, or a value is invalid.</exception>
+    /// <exception cref="ClientOptionException">A name is misspelled, or a value is invalid.</exception>
     public static StreamsOptions Read(IReadOnlyDictionary<string, string> properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
@@ -70,6 +72,10 @@ internal static class StreamsProperties
             {
                 ignored.Add(key);
             }
+            else if (IsForeign(key, value))
+            {
+                ignored.Add(key);
+            }
             else if (!IsOfOneClient(key))
             {
                 shared.Add(key, value);
@@ -81,6 +87,7 @@ internal static class StreamsProperties
             ConsumerOptions.From(Merge(
                 ClientSettings.ConsumerDefaults, shared, Own(properties, ConsumerPrefix),
                 Own(properties, MainConsumerPrefix))),
+            ConsumerOptions.From(Merge(shared, Own(properties, ConsumerPrefix))),
             ProducerOptions.From(Merge(ClientSettings.ProducerDefaults, shared, Own(properties, ProducerPrefix))));
         return Read(new OptionReader(own), common) with
         {
@@ -137,9 +144,25 @@ internal static class StreamsProperties
         };
     }
 
-    private static bool IsOfOneClient(string key) => key.StartsWith(ConsumerPrefix, StringComparison.Ordinal)
-        || key.StartsWith(MainConsumerPrefix, StringComparison.Ordinal)
-        || key.StartsWith(ProducerPrefix, StringComparison.Ordinal);
+    /// <summary>
+    /// Whether a property belongs to the application itself or to its serdes, such as <c>schema.registry.url</c>.
+    /// </summary>
+    /// <exception cref="ClientOptionException">The name is unknown, but similar to a known one.</exception>
+    private static bool IsForeign(string key, string value)
+    {
+        string name = key[(ClientPrefixes.FirstOrDefault(prefix => StartsWith(key, prefix))?.Length ?? 0)..];
+        if (OptionReader.IsKnown(name))
+        {
+            return false;
+        }
+
+        return OptionReader.Similar(name, [.. KnownProperties.Names, .. Names, .. Ignored, .. JavaClasses.Names])
+            is { } similar ? throw OptionReader.Unknown(key, value, similar) : true;
+    }
+
+    private static bool IsOfOneClient(string key) => ClientPrefixes.Any(prefix => StartsWith(key, prefix));
+
+    private static bool StartsWith(string key, string prefix) => key.StartsWith(prefix, StringComparison.Ordinal);
 
     /// <summary>The properties with a prefix, without it.</summary>
     private static Dictionary<string, string> Own(IReadOnlyDictionary<string, string> properties, string prefix)
@@ -147,7 +170,7 @@ internal static class StreamsProperties
         Dictionary<string, string> own = [];
         foreach ((string key, string value) in properties)
         {
-            if (key.StartsWith(prefix, StringComparison.Ordinal))
+            if (StartsWith(key, prefix) && !IsForeign(key, value))
             {
                 string name = key[prefix.Length..];
                 own.Add(name, !ClientSettings.IsShared(name)

@@ -12,8 +12,11 @@ internal sealed class WorkerQueries(Func<StoreQuery, IEnumerable<(TaskId Task, S
     private volatile bool _areWaiting;
 
     /// <summary>Queues a query. Returns the results by partition.</summary>
+    /// <param name="query">The stores to read.</param>
+    /// <param name="read">Reads one of them.</param>
+    /// <param name="cancellation">If cancelled while the query is queued, no store is read for it.</param>
     public Task<List<(int Partition, TResult Result)>> QueryAsync<TResult>(
-        StoreQuery query, Func<StateStore, TResult> read)
+        StoreQuery query, Func<StateStore, TResult> read, CancellationToken cancellation)
     {
         TaskCompletionSource<List<(int Partition, TResult Result)>> completion =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,6 +29,12 @@ internal sealed class WorkerQueries(Func<StoreQuery, IEnumerable<(TaskId Task, S
 
             _waiting.Enqueue(isClosed =>
             {
+                if (cancellation.IsCancellationRequested)
+                {
+                    completion.SetCanceled(cancellation);
+                    return;
+                }
+
                 try
                 {
                     completion.SetResult([.. (isClosed ? [] : storesOf(query))

@@ -35,6 +35,13 @@ internal sealed class StoreRestorer(StreamsOptions options, KafkaConsumer member
     public long? EndSumOf(TaskId task) => _open.Values.Where(log => log.Task.Id == task)
         .Aggregate<Changelog, long?>(0, (sum, log) => sum + _consumer?.EndOffset(log.Partition)?.Value);
 
+    /// <summary>The number of changelog records that each store of a task lacks, as far as is known.</summary>
+    public IReadOnlyDictionary<string, long> LagsOf(WorkerTask task) => task.Task.OwnStores.ToDictionary(
+        static store => store.Name,
+        store => _open.Values.Where(log => log.Store == store).Sum(log => Math.Max(
+            0, (log.EndOffset ?? _consumer?.EndOffset(log.Partition)?.Value ?? 0) - PositionOf(log))),
+        StringComparer.Ordinal);
+
     /// <summary>
     /// Starts reading the changelogs of a task: up to their current end, or continuously for a standby task. A standby
     /// task that becomes active continues from its current offsets.
@@ -176,7 +183,7 @@ internal sealed class StoreRestorer(StreamsOptions options, KafkaConsumer member
         return
         [
             .. ends.Select(end =>
-                (end.Key, end.Value.Offset.Value, limits.GetValueOrDefault(end.Key, long.MaxValue))),
+                (end.Key, end.Value.Offset?.Value ?? 0, limits.GetValueOrDefault(end.Key, long.MaxValue))),
         ];
     }
 

@@ -25,8 +25,8 @@ internal sealed class TaskStorage : IDisposable
     /// <summary>How often a commit also writes the offsets to the checkpoint file, in milliseconds.</summary>
     private const long CheckpointIntervalMs = 1000;
 
-    /// <summary>Number of rows that are rewritten at a time, in memory.</summary>
-    private const int RewrittenRowsMax = 1000;
+    /// <summary>Size of the rows that are rewritten at a time, in memory, in bytes.</summary>
+    private const int RewrittenBytesMax = 1 << 24;
 
     private static readonly byte[] TimeKey = [(byte)'t'];
 
@@ -72,14 +72,31 @@ internal sealed class TaskStorage : IDisposable
     {
         if (!_open.TryGetValue(name, out StoredBytes? store))
         {
-            byte[] key = MetadataKey('n', name);
-            long number = ReadNumber(key) ?? NewNumber(key);
-            SetHeaders(name, checked((int)number), withHeaders ? (byte)1 : (byte)0);
-            store = new StoredBytes(_tables, checked((int)number));
+            while (!TryConvert(name, withHeaders))
+            {
+            }
+
+            store = new StoredBytes(_tables, TableOf(name));
             _open.Add(name, store);
         }
 
         return store;
+    }
+
+    /// <summary>
+    /// Does a part of the rewriting that <see cref="Open"/> would do, so that a worker can poll meanwhile. Returns
+    /// whether nothing is left.
+    /// </summary>
+    public bool TryConvert(string name, bool withHeaders)
+    {
+        byte wanted = withHeaders ? (byte)1 : (byte)0;
+        int table = TableOf(name);
+
+        // What the rows are, or are being rewritten to. In this case, the first key that is left follows.
+        byte[] key = MetadataKey('h', name);
+        byte[] state = _tables.Get(MetadataTable, key) ?? [0];
+        return (state.Length == 1 || TryRewrite(key, table, state[0], state[1..]))
+            && (state[0] == wanted || TryRewrite(key, table, wanted, null));
     }
 
     /// <summary>Whether this store is kept on disk.</summary>
@@ -167,10 +184,10 @@ internal sealed class TaskStorage : IDisposable
         }
     }
 
-    /// <summary>Writes the known offsets to the checkpoint file.</summary>
+    /// <summary>Writes the known offsets to the checkpoint file. Keeps an earlier one if none are known yet.</summary>
     public void WriteCheckpoint()
     {
-        if (_checkpoint is not null)
+        if (_checkpoint is not null && _offsets.Count > 0)
         {
             OffsetCheckpoint.Write(_checkpoint, _offsets);
         }
@@ -214,6 +231,12 @@ internal sealed class TaskStorage : IDisposable
 
     public void Dispose() => _tables.Dispose();
 
+    private int TableOf(string name)
+    {
+        byte[] key = MetadataKey('n', name);
+        return checked((int)(ReadNumber(key) ?? NewNumber(key)));
+    }
+
     private long NewNumber(byte[] key)
     {
         byte[] last = MetadataKey('l', "");
@@ -226,40 +249,31 @@ internal sealed class TaskStorage : IDisposable
         return number;
     }
 
-    /// <summary>Adds headers to the rows of a table, or removes them, if that is not done yet.</summary>
+    /// <summary>Adds headers to some rows of a table, or removes them. Returns whether all rows are done.</summary>
+    /// <param name="state">The metadata key of <see cref="TryConvert"/>.</param>
+    /// <param name="table">The table.</param>
     /// <param name="wanted">1 for headers, 0 for none.</param>
-    private void SetHeaders(string name, int table, byte wanted)
+    /// <param name="from">The first key that is left; null for all.</param>
+    private bool TryRewrite(byte[] state, int table, byte wanted, byte[]? from)
     {
-        // What the rows are, or are being rewritten to. In this case, the first key that is left follows.
-        byte[] key = MetadataKey('h', name);
-        byte[] state = _tables.Get(MetadataTable, key) ?? [0];
-        if (state.Length > 1)
+        List<StoredChange> changes = [];
+        long bytes = 0;
+        byte[]? next = null;
+        foreach ((byte[] key, byte[] row) in _tables.Scan(table, from, null, backward: false))
         {
-            Rewrite(key, table, state[0], state[1..]);
+            if (bytes >= RewrittenBytesMax)
+            {
+                next = key;
+                break;
+            }
+
+            byte[] converted = wanted == 0 ? RowHeaders.Skip(row).ToArray() : RowHeaders.Prepend([], row);
+            changes.Add(new StoredChange(table, key, converted));
+            bytes += key.Length + row.Length;
         }
 
-        if (state[0] != wanted)
-        {
-            Rewrite(key, table, wanted, null);
-        }
-    }
-
-    private void Rewrite(byte[] state, int table, byte wanted, byte[]? from)
-    {
-        KeyValuePair<byte[], byte[]>[] rows;
-        while ((rows = [.. _tables.Scan(table, from, null, backward: false).Take(RewrittenRowsMax)]).Length > 0)
-        {
-            from = KeyOrder.After(rows[^1].Key);
-            _tables.Write(
-            [
-                .. rows.Select(row => new StoredChange(
-                    table, row.Key,
-                    wanted == 0 ? RowHeaders.Skip(row.Value).ToArray() : RowHeaders.Prepend([], row.Value))),
-                new StoredChange(MetadataTable, state, [wanted, .. from]),
-            ]);
-        }
-
-        _tables.Write([new StoredChange(MetadataTable, state, [wanted])]);
+        _tables.Write([.. changes, new StoredChange(MetadataTable, state, [wanted, .. next ?? []])]);
+        return next is null;
     }
 
     private long? ReadNumber(byte[] key) =>

@@ -305,6 +305,7 @@ internal sealed class ClassicGroup : IGroupMember
 
                 if (_options.Time.Monotonic - lastPoll > _options.PollIntervalMax)
                 {
+                    _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
                     await LeaveAsync("max.poll.interval.ms was exceeded").ConfigureAwait(false);
                     return;
                 }

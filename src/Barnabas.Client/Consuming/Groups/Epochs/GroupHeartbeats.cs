@@ -20,6 +20,8 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
     private readonly WakeSignal _due;
     private readonly Backoff _backoff;
     private Task? _loop;
+    // True while a heartbeat has no response: it may have joined the group.
+    private bool _isUnanswered;
     private MonotonicTime _lastPoll;
 
     public GroupHeartbeats(
@@ -80,7 +82,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
             await _loop.ConfigureAwait(false);
         }
 
-        if (_membership.Stage == MembershipStage.Member)
+        if (_membership.Stage == MembershipStage.Member || _isUnanswered)
         {
             await LeaveAsync().ConfigureAwait(false);
         }
@@ -139,8 +141,10 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
                 request = _membership.HeartbeatRequest(_options.Time.Monotonic, version);
             }
 
+            _isUnanswered = true;
             TResponse response = await connection
                 .SendAsync<TResponse>(request, cancellation: _closing.Token).ConfigureAwait(false);
+            _isUnanswered = false;
             return Handle(() => _membership.OnResponse(response));
         }
         catch (KafkaException error) when (error.IsRetriable)
@@ -176,6 +180,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
             }
         }
 
+        _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
         await LeaveAsync().ConfigureAwait(false);
         lock (_gate)
         {

@@ -1,0 +1,45 @@
+namespace Barnabas.Client;
+
+/// <summary>What a <see cref="ClientEvent"/> is about.</summary>
+public enum ClientEventKind
+{
+    /// <summary>
+    /// An attempt to connect has failed. Raised if <see cref="ClientOptions.ConnectionFailed"/> is null.
+    /// </summary>
+    ConnectionFailed,
+
+    /// <summary>An open connection was lost, or closed because a broker did not respond.</summary>
+    ConnectionLost,
+
+    /// <summary>A topic that a consumer has subscribed to or was assigned does not exist.</summary>
+    TopicMissing,
+
+    /// <summary>
+    /// The offset of a consumer is no longer in the log, which may mean that records were deleted before they were
+    /// read; or an unclean leader election has removed records that were read.
+    /// </summary>
+    OffsetReset,
+
+    /// <summary>
+    /// A consumer has left its group because it did not poll for <see cref="ConsumerOptions.PollIntervalMax"/>.
+    /// </summary>
+    PollIntervalExceeded,
+
+    /// <summary>An automatic commit has failed.</summary>
+    CommitFailed,
+
+    /// <summary>
+    /// Records that were enqueued without a callback were not delivered. Raised if
+    /// <see cref="ProducerOptions.DeliveryFailed"/> is null.
+    /// </summary>
+    DeliveryFailed,
+
+    /// <summary>
+    /// Records of a share group were not acknowledged. Raised if
+    /// <see cref="ShareConsumerOptions.AcknowledgementFailed"/> is null.
+    /// </summary>
+    AcknowledgementFailed,
+
+    /// <summary>The client was created with <see cref="ClientOptions.IgnoredProperties"/>.</summary>
+    PropertiesIgnored,
+}
