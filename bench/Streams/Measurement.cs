@@ -69,9 +69,9 @@ internal static class Measurement
             IReadOnlyDictionary<TopicPartition, ListedOffset> ends = await admin.ListOffsetsAsync(
                 input.Union(committed.Keys).ToDictionary(static partition => partition, static _ => OffsetSpec.Latest),
                 cancellation: cancellation);
-            if (ends.All(end => committed.GetValueOrDefault(end.Key) >= end.Value.Offset.Value))
+            if (ends.All(end => committed.GetValueOrDefault(end.Key) >= end.Value.Offset?.Value))
             {
-                return input.Sum(partition => ends[partition].Offset.Value);
+                return input.Sum(partition => ends[partition].Offset?.Value ?? 0);
             }
         }
     }
