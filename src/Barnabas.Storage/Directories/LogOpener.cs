@@ -67,6 +67,7 @@ internal sealed class LogOpener(
                 IsNew = isNew,
                 CleanShutdown = WasCleanShutdown,
                 KafkaRanHere = found.KafkaRanHere,
+                MustBeComplete = topicId == Uuid.MetadataTopic,
                 NowMs = nowMs,
             },
             partition);

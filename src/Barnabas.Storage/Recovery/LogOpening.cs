@@ -36,5 +36,11 @@ internal sealed record LogOpening
     /// </summary>
     public ValidatedPosition? Validated { get; init; }
 
+    /// <summary>
+    /// Damage below <see cref="Validated"/> is treated like damage to synced records. For the metadata log: a voter
+    /// must not forget what it has acknowledged (I-42), and a broker sets aside the partitions that it does not know.
+    /// </summary>
+    public bool MustBeComplete { get; init; }
+
     public long NowMs { get; init; }
 }

@@ -433,10 +433,21 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         {
             throw Damaged($"{what} at offset {_endOffset}, but was flushed up to offset {opening.RecoveryPoint}");
         }
+
+        RequireValidated(what);
+    }
+
+    private void RequireValidated(string what)
+    {
+        if (opening is { MustBeComplete: true, Validated.EndOffset: var validated } && _endOffset < validated)
+        {
+            throw Damaged($"{what} at offset {_endOffset}, but reached offset {validated} before the last stop");
+        }
     }
 
     private void RemoveFrom(List<Offset> bases, int index, string reason)
     {
+        RequireValidated($"{reason}, and the log ends");
         for (int i = index; i < bases.Count; i++)
         {
             if (bases[i] < opening.RecoveryPoint)

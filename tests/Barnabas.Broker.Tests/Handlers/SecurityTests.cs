@@ -20,6 +20,24 @@ public sealed class SecurityTests : OneNodeTests
         Assert.Contains(versions.ApiKeys, static api => api.ApiKey == (short)ApiKey.SaslHandshake);
     }
 
+    /// <summary>M30: a client cannot vote or register as a broker, and controllers serve no records.</summary>
+    [Theory]
+    [InlineData(ApiListeners.Broker)]
+    [InlineData(ApiListeners.Controller)]
+    public void A_listener_serves_no_request_that_is_meant_for_the_other_kind(ApiListeners listener)
+    {
+        ApiKeyFacts[] others = [.. ApiKeys.All.Where(api => !api.Retired && !api.Listeners.HasFlag(listener))];
+        Assert.NotEmpty(others);
+        Assert.All(others, api =>
+        {
+            Type type = typeof(ApiKeys).Assembly.GetType($"Barnabas.Protocol.{api.Key}Request", throwOnError: true)!;
+            using RawConnection connection =
+                RawConnection.To(listener == ApiListeners.Broker ? Node.Port : Node.ControllerPort);
+            connection.Send(Wire.Frame((IApiMessage)Activator.CreateInstance(type)!, api.LowestVersion));
+            Assert.True(connection.IsClosedByNode());
+        });
+    }
+
     [Fact]
     public void Users_without_scram_credentials_are_described_as_such()
     {
