@@ -372,7 +372,7 @@ public sealed class BrokerNode
         _isClosing = true;
         _whenReady = null;
         // A controller that has failed cannot consent.
-        if (_hasFailed || _lease is null || _lease.Epoch < 0)
+        if (_hasFailed || _lease is null || _lease.Epoch < 0 || !_configuration.Quorum.HasControlledShutdown)
         {
             FinishClosing();
         }

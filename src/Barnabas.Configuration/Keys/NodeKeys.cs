@@ -94,6 +94,10 @@ public static class NodeKeys
             "DirectoryConfigProvider.",
             Set(emptyAllowed: true));
 
+    public static readonly ConfigKey<bool> ControlledShutdownEnable =
+        Key<bool>("controlled.shutdown.enable", Bool, "true", Medium, Fixed,
+            "Whether a stopping broker first hands its partitions to others.");
+
     /// <summary>The keys that this version acts on.</summary>
     internal static IReadOnlyList<ConfigKey> WithEffect { get; } =
     [
@@ -113,6 +117,7 @@ public static class NodeKeys
         MetadataLogDir,
         UnstableApiVersionsEnable,
         CordonedLogDirs,
+        ControlledShutdownEnable,
     ];
 
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>
@@ -121,8 +126,6 @@ public static class NodeKeys
         Row("early.start.listeners", Names, null, High, Fixed,
             "Listeners that open before authorization is ready.",
             Set(emptyAllowed: true)),
-        Row("controlled.shutdown.enable", Bool, "true", Medium, Fixed,
-            "Whether a stopping broker first hands its partitions to others."),
         Row("server.max.startup.time.ms", Long, "9223372036854775807", Medium, Fixed,
             "How long starting may take before it counts as failed.",
             AtLeast(0),

@@ -49,6 +49,9 @@ public sealed record QuorumSettings
 
     public required TimeSpan BrokerSessionTimeout { get; init; }
 
+    /// <summary>Whether a broker that stops first lets the controller move its leaderships.</summary>
+    public required bool HasControlledShutdown { get; init; }
+
     /// <summary>How long a broker that the controller turns away tries again.</summary>
     public required TimeSpan RegistrationPatience { get; init; }
 
@@ -79,6 +82,7 @@ public sealed record QuorumSettings
         IdleRecordInterval = UnlessZero(QuorumKeys.MetadataMaxIdleIntervalMs.In(values)),
         BrokerHeartbeatInterval = Durations.OfMilliseconds(QuorumKeys.BrokerHeartbeatIntervalMs.In(values)),
         BrokerSessionTimeout = Durations.OfMilliseconds(QuorumKeys.BrokerSessionTimeoutMs.In(values)),
+        HasControlledShutdown = NodeKeys.ControlledShutdownEnable.In(values),
         RegistrationPatience = Durations.OfMilliseconds(QuorumKeys.InitialBrokerRegistrationTimeoutMs.In(values)),
         LeaderImbalanceCheckInterval = QuorumKeys.AutoLeaderRebalanceEnable.In(values)
             ? Durations.OfSeconds(QuorumKeys.LeaderImbalanceCheckIntervalSeconds.In(values))

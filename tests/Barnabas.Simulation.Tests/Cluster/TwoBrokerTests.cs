@@ -163,6 +163,22 @@ public sealed class TwoBrokerTests
         Assert.Equal(0, _brokers[0].Traffic.Replication.IsrShrinks.Value);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_broker_hands_over_its_partitions_before_it_stops_unless_that_is_switched_off(bool isOn)
+    {
+        ClusterPlace place = ClusterPlace.Alone with { Id = 3, Roles = ProcessRoles.Broker };
+        SimulatedBroker third = new(_world, $"controlled.shutdown.enable={isOn}\n", place: place);
+        third.Start();
+        Assert.True(_world.RunUntil(() => third.IsReady, TimeSpan.FromSeconds(30)));
+        CreateTopic(partitions: 1, replicas: [3, 1]);
+
+        Assert.True(third.Close(TimeSpan.FromSeconds(30)));
+
+        Assert.Equal(isOn, _brokers[0].Events.Contains("Broker 1 leads t-0 in place of broker 3"));
+    }
+
     private void CreateTopic(int partitions, List<int> replicas)
     {
         CreateTopicsRequest request = new() { TimeoutMs = 5000 };
