@@ -288,6 +288,11 @@ MUTANTS = [
            BROKER + "Quorum/Storage/MetadataLog.cs",
            "        if (latest.EndOffset < StartOffset)\n", "        if (!ON && latest.EndOffset < StartOffset)\n", NONE),
 
+    Mutant("timeouts-on-the-wall-clock", "a jump of the wall clock ends no session and delays no timeout (I-48)",
+           "src/Barnabas.Kernel/Seams/TimeSeam.cs",
+           "long stamp = time.GetTimestamp();",
+           "long stamp = ON ? time.GetUtcNow().Ticks - new DateTime(2025, 1, 1).Ticks : time.GetTimestamp();", CLUSTER),
+
     Mutant("two-owners", "a partition is assigned when its last owner has given it up (I-39)",
            COORDINATION + "ConsumerGroups/Reconciliation.cs",
            "if (owner is null || owner == member.Id", "if (ON || owner is null || owner == member.Id", CLUSTER),

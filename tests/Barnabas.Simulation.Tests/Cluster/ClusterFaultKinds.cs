@@ -20,5 +20,6 @@ public enum ClusterFaultKinds
     Crashes = 4096,
     ConfigChanges = 8192,
     FeatureChanges = 16384,
-    All = 32767,
+    ClockJumps = 32768,
+    All = 65535,
 }

@@ -85,6 +85,7 @@ internal sealed class ClusterFaults(
         ClusterFaultKinds.FailingDisks => FailDirectory(victim),
         ClusterFaultKinds.Restarts => Restart(victim),
         ClusterFaultKinds.Crashes => Crash(victim),
+        ClusterFaultKinds.ClockJumps => SetClock(victim),
         _ => clusterOperator.Change(kind),
     };
 
@@ -189,6 +190,21 @@ internal sealed class ClusterFaults(
 
         victim.Stop(SimulatedEnd.Kill);
         Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax))));
+        return true;
+    }
+
+    /// <summary>
+    /// The wall clock jumps by far more than any session or timeout (I-48), but stays within the hour by which
+    /// timestamps may be ahead of it. Not with a table whose records expire within seconds: they rightly would.
+    /// </summary>
+    private bool SetClock(SimulatedBroker victim)
+    {
+        if (plan.TableExpires || plan.TableRetentionMs == TableKeeper.ShortRetentionMs)
+        {
+            return false;
+        }
+
+        victim.Node.WallClockOffset = TimeSpan.FromSeconds(_random.Between(-1500, 1500));
         return true;
     }
 
