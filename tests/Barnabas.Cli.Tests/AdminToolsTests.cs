@@ -167,6 +167,18 @@ public sealed class AdminToolsTests(OwnNode node) : IClassFixture<OwnNode>
         Assert.EndsWith("/image/cluster/brokers\n/image/cluster/brokers/1\n", output, StringComparison.Ordinal);
         Assert.Equal("brokers\ncontrollers\n", OwnTool.Run(
             "", "metadata-shell", "--snapshot", log, "ls", "/image/cluster").Output);
+
+        Assert.Equal(
+            """{"path":"/image/cluster/brokers/1","type":"file"}""" + "\n",
+            Json("ls", "/image/cluster/brokers").Output);
+        Assert.StartsWith(
+            """{"path":"/image/topics/byName/walked","type":"directory","content":{"0":"PartitionRegistration(""",
+            Json("tree", "/image/topics/byName/walk*").Output,
+            StringComparison.Ordinal);
+        Assert.Equal("""{"error":"nowhere: no such file or directory."}""" + "\n", Json("cat", "nowhere").Error);
+
+        ToolResult Json(string command, string path) =>
+            OwnTool.Run("", "metadata-shell", "--snapshot", log, "--output", "json", command, path);
     }
 
     [Fact]

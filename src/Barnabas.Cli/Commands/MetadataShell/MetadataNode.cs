@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Barnabas.Cli;
 
 /// <summary>
@@ -41,6 +43,25 @@ internal sealed class MetadataNode
             output.WriteLine($"{indent}{name}:");
             child.Print(output, depth + 1);
         }
+    }
+
+    /// <summary>A file as a string, a folder as an object.</summary>
+    public void Write(Utf8JsonWriter json)
+    {
+        if (!IsFolder)
+        {
+            json.WriteStringValue(_text);
+            return;
+        }
+
+        json.WriteStartObject();
+        foreach ((string name, MetadataNode child) in Children)
+        {
+            json.WritePropertyName(name);
+            child.Write(json);
+        }
+
+        json.WriteEndObject();
     }
 
     private SortedDictionary<string, MetadataNode> List()

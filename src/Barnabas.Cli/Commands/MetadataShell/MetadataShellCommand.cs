@@ -21,23 +21,33 @@ internal static class MetadataShellCommand
             Description = "The command to run, such as ls /image/topics/byName; without one, lines are read",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Command command = new("metadata-shell", "Walk through the metadata of a cluster") { snapshot, words };
-        command.Runs((parsed, _, _) =>
-        {
-            MetadataWalk walk = new(MetadataTree.Of(MetadataFile.Read(parsed.GetValue(snapshot)!)), Console.Out);
-            string[] asked = parsed.GetValue(words) ?? [];
-            if (asked.Length == 0)
+        Option<OutputFormat> output = SharedOptions.Output();
+        Command command = new("metadata-shell", "Walk through the metadata of a cluster") { snapshot, output, words };
+        command.Runs(
+            (parsed, _, _) =>
             {
-                RunLines(walk);
-            }
-            else if (!walk.TryRun(asked))
-            {
-                throw new CommandFailure($"invalid choice: '{asked[0]}' (choose from {Names()})");
-            }
-
-            return Task.FromResult(0);
-        });
+                MetadataNode root = MetadataTree.Of(MetadataFile.Read(parsed.GetValue(snapshot)!));
+                Run(new MetadataWalk(root, Console.Out), parsed.GetValue(words) ?? [], parsed.GetValue(output));
+                return Task.FromResult(0);
+            },
+            output);
         return command;
+    }
+
+    private static void Run(MetadataWalk walk, string[] words, OutputFormat format)
+    {
+        if (format == OutputFormat.Json)
+        {
+            walk.PrintJson(words);
+        }
+        else if (words.Length == 0)
+        {
+            RunLines(walk);
+        }
+        else if (!walk.TryRun(words))
+        {
+            throw new CommandFailure($"invalid choice: '{words[0]}' (choose from {Names()})");
+        }
     }
 
     private static string Names() =>

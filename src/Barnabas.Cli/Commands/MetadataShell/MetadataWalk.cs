@@ -36,7 +36,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
                 Visit("tree", targets, (_, node) => node.Print(output));
                 break;
             case "find":
-                Visit("find", OrHere(targets), Find);
+                Visit("find", OrHere(targets), (path, node) => Find(path, node, (found, _) => output.WriteLine(found)));
                 break;
             case "ls":
                 List(OrHere(targets));
@@ -59,6 +59,56 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
 
         return true;
     }
+
+    /// <summary>Runs one command, and prints an object on a line for each file or folder that it names.</summary>
+    /// <exception cref="CommandFailure">The command prints no metadata, or a path does not exist.</exception>
+    public void PrintJson(IReadOnlyList<string> words)
+    {
+        Action<string, MetadataNode> print = words switch
+        {
+            ["cat" or "tree", ..] => (path, node) => PrintObject(path, node, hasContent: true),
+            ["find", ..] => (path, node) => Find(path, node, PrintEntry),
+            ["ls", ..] => PrintEntries,
+            _ => throw new CommandFailure(
+                "--output json needs one of the commands cat, find, ls and tree, such as: tree /image/features"),
+        };
+        foreach (string target in OrHere([.. words.Skip(1)]))
+        {
+            if (!Visit("", root, PartsOf(target), print))
+            {
+                throw new CommandFailure($"{target}: no such file or directory.");
+            }
+        }
+    }
+
+    private void PrintEntries(string path, MetadataNode node)
+    {
+        if (!node.IsFolder)
+        {
+            PrintEntry(path, node);
+        }
+
+        foreach ((string name, MetadataNode child) in node.Children)
+        {
+            PrintEntry(Below(path, name), child);
+        }
+    }
+
+    private void PrintEntry(string path, MetadataNode node) => PrintObject(path, node, hasContent: false);
+
+    private void PrintObject(string path, MetadataNode node, bool hasContent) => output.WriteLine(JsonText.Of(json =>
+    {
+        json.WriteStartObject();
+        json.WriteString("path", path);
+        json.WriteString("type", node.IsFolder ? "directory" : "file");
+        if (hasContent)
+        {
+            json.WritePropertyName("content");
+            node.Write(json);
+        }
+
+        json.WriteEndObject();
+    }));
 
     private static List<string> OrHere(List<string> targets) => targets.Count > 0 ? targets : ["."];
 
@@ -91,14 +141,16 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
         }
     }
 
-    private void Find(string path, MetadataNode node)
+    private static void Find(string path, MetadataNode node, Action<string, MetadataNode> print)
     {
-        output.WriteLine(path);
+        print(path, node);
         foreach ((string name, MetadataNode child) in node.Children)
         {
-            Find(path == "/" ? path + name : $"{path}/{name}", child);
+            Find(Below(path, name), child, print);
         }
     }
+
+    private static string Below(string path, string name) => path == "/" ? path + name : $"{path}/{name}";
 
     private void Enter(string target)
     {
@@ -148,25 +200,30 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
     {
         foreach (string target in targets)
         {
-            List<string> parts = [];
-            string absolute = target.StartsWith('/') ? target : $"{Folder}/{target}";
-            foreach (string part in absolute.Split('/', StringSplitOptions.RemoveEmptyEntries))
-            {
-                if (part == "..")
-                {
-                    parts = [.. parts.SkipLast(1)];
-                }
-                else if (part != ".")
-                {
-                    parts.Add(part);
-                }
-            }
-
-            if (!Visit("", root, [.. parts], visit))
+            if (!Visit("", root, PartsOf(target), visit))
             {
                 output.WriteLine($"{command}: {target}: no such file or directory.");
             }
         }
+    }
+
+    private string[] PartsOf(string target)
+    {
+        List<string> parts = [];
+        string absolute = target.StartsWith('/') ? target : $"{Folder}/{target}";
+        foreach (string part in absolute.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (part == "..")
+            {
+                parts = [.. parts.SkipLast(1)];
+            }
+            else if (part != ".")
+            {
+                parts.Add(part);
+            }
+        }
+
+        return [.. parts];
     }
 
     private static bool Visit(
