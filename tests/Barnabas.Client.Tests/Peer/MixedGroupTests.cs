@@ -14,9 +14,12 @@ public sealed class MixedGroupTests(PeerBroker broker)
     private readonly string _topic = $"mixed-{Guid.NewGuid():N}";
 
     [ForeignTheory("java")]
-    [InlineData(true)]
-    [InlineData(false)]
-    public Task With_Java(bool weLead) => ShareAsync("java", "RangeAssignor", new RangeAssignor(), weLead);
+    [InlineData("RangeAssignor", true)]
+    [InlineData("RangeAssignor", false)]
+    [InlineData("CooperativeStickyAssignor", true)]
+    [InlineData("CooperativeStickyAssignor", false)]
+    public Task With_Java(string strategy, bool weLead) => ShareAsync(
+        "java", strategy, strategy == "RangeAssignor" ? new RangeAssignor() : new CooperativeStickyAssignor(), weLead);
 
     [ForeignTheory("librdkafka")]
     [InlineData("range", true)]

@@ -56,6 +56,10 @@ public sealed class SecureBroker : IAsyncLifetime
             ssl.truststore.type=PEM
             ssl.truststore.location={AuthorityPath}
             connections.max.reauth.ms=3000
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            super.users=User:broker;User:ANONYMOUS
+            allow.everyone.if.no.acl.found=true
+            delegation.token.secret.key=only-for-tests
             log.dirs={Path.Combine(_directory, "data")}
             offsets.topic.num.partitions=1
             offsets.topic.replication.factor=1

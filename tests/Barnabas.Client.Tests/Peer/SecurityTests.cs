@@ -65,6 +65,73 @@ public sealed class SecurityTests(SecureBroker broker) : IClassFixture<SecureBro
         Assert.Single((await admin.DescribeClusterAsync()).Brokers);
     }
 
+    [PeerFact(NeedsKafka = true)]
+    public async Task An_acl_keeps_a_user_from_writing_until_it_is_deleted()
+    {
+        string topic = $"guarded-{Guid.NewGuid():N}";
+        await using KafkaAdmin admin = new(new AdminOptions(broker.Options(SaslCredentials.Plain("broker", "b"))));
+        (await admin.CreateTopicsAsync([new NewTopic(topic)]))[0].ThrowIfFailed();
+        AclBinding reading = new(AclResourceType.Topic, topic[..^1], "User:alice", AclOperation.Read)
+        {
+            PatternType = AclPatternType.Prefixed,
+        };
+        AclFilter ofTopic = new() { ResourceName = topic, PatternType = AclPatternType.Match };
+        ProducerOptions alice = new(broker.Options(Credentials("PLAIN", "wonder")));
+
+        Assert.Single(await admin.CreateAclsAsync([reading])).ThrowIfFailed();
+        Assert.Equal([reading], await UntilAsync(() => admin.DescribeAclsAsync(ofTopic), count: 1));
+        await using (KafkaProducer<int, int> refused = new(alice))
+        {
+            KafkaException error = await Assert.ThrowsAnyAsync<KafkaException>(() => refused.ProduceAsync(topic, 1, 1));
+            Assert.Equal(ErrorCode.TopicAuthorizationFailed, error.ErrorCode);
+        }
+
+        Assert.Equal([reading], await admin.DeleteAclsAsync([ofTopic]));
+        await UntilAsync(() => admin.DescribeAclsAsync(ofTopic), count: 0);
+        await using KafkaProducer<int, int> allowed = new(alice);
+        Assert.Equal(0, (await allowed.ProduceAsync(topic, 1, 1)).Offset.Value);
+    }
+
+    [PeerFact(NeedsKafka = true)]
+    public async Task A_delegation_token_authenticates_until_it_is_expired()
+    {
+        await using KafkaAdmin admin = new(new AdminOptions(broker.Options(Credentials("PLAIN", "wonder"))));
+        DelegationToken token = await admin.CreateDelegationTokenAsync(TimeSpan.FromDays(2), ["User:bob"]);
+        DelegationToken listed =
+            Assert.Single(await UntilAsync(() => admin.DescribeDelegationTokensAsync(["User:alice"]), count: 1));
+        Assert.Equal((token.TokenId, "User:alice", token.MaxMs), (listed.TokenId, listed.Owner, listed.MaxMs));
+        Assert.Equal(["User:bob"], listed.Renewers);
+        ClientOptions withToken = broker.Options(
+            SaslCredentials.ScramSha256(token.TokenId, Convert.ToBase64String(token.Hmac.Span), isToken: true));
+        await using (KafkaAdmin holder = new(new AdminOptions(withToken)))
+        {
+            Assert.Single((await holder.DescribeClusterAsync()).Brokers);
+        }
+
+        DateTimeOffset expires = await admin.RenewDelegationTokenAsync(token.Hmac, TimeSpan.FromHours(3));
+        Assert.InRange(expires - DateTimeOffset.UtcNow, TimeSpan.FromHours(2.9), TimeSpan.FromHours(3));
+
+        await admin.ExpireDelegationTokenAsync(token.Hmac);
+        await UntilAsync(() => admin.DescribeDelegationTokensAsync(["User:alice"]), count: 0);
+        KafkaException refused = await FailAsync(withToken);
+        Assert.Contains(
+            "SaslAuthenticationFailed", $"{refused.ErrorCode} {refused.InnerException}", StringComparison.Ordinal);
+    }
+
+    /// <summary>The broker applies a change a little after the controller has confirmed it.</summary>
+    private static async Task<IReadOnlyList<T>> UntilAsync<T>(Func<Task<IReadOnlyList<T>>> describe, int count)
+    {
+        IReadOnlyList<T> found = await describe();
+        for (int attempt = 0; found.Count != count && attempt < 200; attempt++)
+        {
+            await Task.Delay(100);
+            found = await describe();
+        }
+
+        Assert.Equal(count, found.Count);
+        return found;
+    }
+
     private static async Task<KafkaException> FailAsync(ClientOptions options)
     {
         await using KafkaAdmin admin = new(new AdminOptions(options) { CallTimeout = TimeSpan.FromSeconds(5) });

@@ -33,6 +33,32 @@ public sealed class ShareConsumerTests(PeerBroker broker)
     }
 
     [PeerFact(Since = "4.2", Lacking = "share groups")]
+    public async Task An_administrator_sets_and_deletes_the_start_offset()
+    {
+        string group = await NewGroupAsync(records: 10);
+        TopicPartition partition = new(group, 0);
+        await using KafkaAdmin admin = new(new AdminOptions { BootstrapServers = broker.Address });
+        await using (KafkaShareConsumer<Null, string> first = Join(group))
+        {
+            await ReadAsync(first, 10);
+        }
+
+        IReadOnlyList<PartitionResult> altered = await admin.AlterShareGroupOffsetsAsync(
+            group, new Dictionary<TopicPartition, Offset> { [partition] = new(7) });
+        Assert.Equal(ErrorCode.None, Assert.Single(altered).Error);
+        Assert.Equal(
+            [new ShareGroupOffset(partition, new Offset(7), Lag: 3, ErrorCode.None)],
+            await admin.ListShareGroupOffsetsAsync(group));
+        await using (KafkaShareConsumer<Null, string> second = Join(group))
+        {
+            Assert.Equal([("7", 1), ("8", 1), ("9", 1)], await ReadAsync(second, 3));
+        }
+
+        Assert.Single(await admin.DeleteShareGroupOffsetsAsync(group, [group])).ThrowIfFailed();
+        Assert.Empty(await admin.ListShareGroupOffsetsAsync(group));
+    }
+
+    [PeerFact(Since = "4.2", Lacking = "share groups")]
     public async Task Each_record_is_acknowledged_individually()
     {
         string group = await NewGroupAsync(records: 10);

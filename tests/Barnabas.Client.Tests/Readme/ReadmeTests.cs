@@ -27,6 +27,7 @@ public sealed class ReadmeTests(PeerBroker broker)
         await UntilAsync(examples.ReadOrdersAsync, "order-1 is gone");
         Assert.Contains("order-1: tea", output.ToString(), StringComparison.Ordinal);
         Assert.Equal("a:9092,b:9092", ReadmeExamples.Configure().BootstrapServers.ToString());
+        await UseHeadersAndTraceAsync(examples, UntilAsync);
 
         // Share groups: a node of this checkout has none yet.
         if (PeerVersion.WhySkipped("4.2") is null && !PeerVersion.IsOurs)
@@ -67,6 +68,32 @@ public sealed class ReadmeTests(PeerBroker broker)
             await enough.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
         }
+    }
+
+    private async Task UseHeadersAndTraceAsync(
+        ReadmeExamples examples, Func<Func<CancellationToken, Task>, string, Task> until)
+    {
+        await using KafkaProducer<string, Order> producer = new(
+            new ProducerOptions { BootstrapServers = broker.Address }, values: Serdes.Json(OrderContext.Default.Order));
+        await ReadmeExamples.ProduceAllAsync(producer, [new Order("bread", 1), new Order("salt", 2)]);
+        await using KafkaConsumer<string, Order> consumer = new(
+            new ConsumerOptions(examples.Listen())
+            {
+                GroupId = "tracing",
+                AutoOffsetReset = AutoOffsetReset.Earliest,
+                AllowAutoCreateTopics = false,
+            },
+            values: Serdes.Json(OrderContext.Default.Order));
+        consumer.Subscribe(["orders", "returns"]);
+        await until(token => examples.TraceAsync(consumer, token), "salt");
+        await until(token => examples.TraceAsync(consumer, token), "Warning: The topic returns does not exist");
+
+        // The example writes a record with the header, and reads the header of the record that it is given.
+        Assert.Null(await ReadmeExamples.UseHeadersAsync(producer, default));
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
+        ConsumeResult<string, Order> written =
+            await consumer.ConsumeAsync(limit.Token).FirstAsync(static record => record.Key == "order-3");
+        Assert.Equal("shop", await ReadmeExamples.UseHeadersAsync(producer, written));
     }
 
     // A share group begins with what comes after its first member.
