@@ -90,7 +90,13 @@ internal sealed class ProducerState
             && entry.TryFindDuplicate(
                 producer.Epoch, batch.BaseSequence, batch.LastSequence, out BatchMetadata original))
         {
-            return ProducerCheck.Duplicate(original);
+            // No producer waits for a retry after the end of its transaction. librdkafka, however, gives the sequences
+            // of a batch that it has given up in an abort to the next records. Kafka acknowledges and drops those.
+            return batch.IsTransactional && !entry.IsInOpenTransaction(original)
+                ? ProducerCheck.Refused(
+                    ErrorCode.OutOfOrderSequenceNumber,
+                    $"Producer {producer.ProducerId} sent sequence {batch.BaseSequence} of an ended transaction")
+                : ProducerCheck.Duplicate(original);
         }
 
         ProducerCheck check = CheckTransaction(batch, entry, claim);

@@ -39,6 +39,9 @@ internal sealed class ProducerStateEntry(long producerId)
 
     public bool IsInTransaction(short epoch) => CurrentTransactionFirstOffset >= 0 && epoch == Epoch;
 
+    public bool IsInOpenTransaction(in BatchMetadata batch) =>
+        CurrentTransactionFirstOffset >= 0 && batch.FirstOffset >= CurrentTransactionFirstOffset;
+
     public bool TryFindDuplicate(short epoch, int firstSequence, int lastSequence, out BatchMetadata found)
     {
         found = default;

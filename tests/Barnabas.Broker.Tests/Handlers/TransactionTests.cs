@@ -32,6 +32,31 @@ public sealed class TransactionTests : OneNodeTests
         Assert.Equal([3L, 9L], found.AbortedTransactions!.Select(static aborted => aborted.FirstOffset));
     }
 
+    /// <summary>
+    /// librdkafka uses the sequences of a batch again if it aborts while that batch waits for its retry. The next
+    /// transaction would be committed without its records.
+    /// </summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Records_with_the_sequences_of_an_aborted_batch_are_not_acknowledged(bool hasWrittenSince)
+    {
+        TransactionalClient client = new(Connection, "x", isOld: true);
+        client.Init();
+        ProduceRequest next = client.Request("t", 0, "next");
+        Assert.Equal(ErrorCode.None, client.Add("t", 0));
+        Assert.Equal(ErrorCode.None, client.Send("t", 0, "aborted"));
+        Assert.Equal(ErrorCode.None, client.End(commit: false));
+        WaitFor(client.IsComplete);
+        Assert.Equal(ErrorCode.None, client.Add("t", 0));
+        Assert.Equal(ErrorCode.None, hasWrittenSince ? client.Send("t", 0, "between") : ErrorCode.None);
+
+        ProduceResponse response = Connection.Ask<ProduceResponse>(next, 11);
+
+        Assert.Equal(
+            ErrorCode.OutOfOrderSequenceNumber, (ErrorCode)response.Responses[0].PartitionResponses[0].ErrorCode);
+    }
+
     [Fact]
     public void A_record_whose_coordinator_does_not_know_its_partition_is_refused()
     {

@@ -20,6 +20,9 @@ internal sealed class Dialogue(int port, Masks masks) : IDisposable
 
     public SortedDictionary<string, string> Answers { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>For what only prepares the story.</summary>
+    public RawConnection Connection => _connection;
+
     /// <summary>Asks, and keeps the answer under <paramref name="label"/>; an empty one if the node closed.</summary>
     public TResponse Ask<TResponse>(string label, IApiMessage request, short version)
         where TResponse : class, IApiMessage, new()

@@ -87,6 +87,27 @@ public sealed class PeerTransactionTests(KafkaPair pair)
     },
         new Intended("^producers.*ErrorMessage", "own words"));
 
+    [PeerFact]
+    public void Only_Kafka_acknowledges_records_with_the_sequences_of_an_aborted_batch() => pair.Compare(static ask =>
+    {
+        Walk.Settle(ask, "rewound");
+        TransactionalClient client = new(ask.Connection, "rewound", isOld: true);
+        client.Init();
+        ProduceRequest next = client.Request("walks", 0, "next");
+        Assert.Equal(ErrorCode.None, client.Add("walks", 0));
+        Assert.Equal(ErrorCode.None, client.Send("walks", 0, "aborted"));
+        ask.Answers["retry"] = $"{Send()}";
+        Assert.Equal(ErrorCode.None, client.End(commit: false));
+        Assert.True(SpinWait.SpinUntil(client.IsComplete, Patience));
+        Assert.Equal(ErrorCode.None, client.Add("walks", 0));
+        ask.Answers["is acknowledged"] = $"{Send() == ErrorCode.None}";
+        Assert.Equal(ErrorCode.None, client.End(commit: true));
+
+        ErrorCode Send() =>
+            (ErrorCode)ask.Prepare<ProduceResponse>(next, 11).Responses[0].PartitionResponses[0].ErrorCode;
+    },
+        new Intended("^is acknowledged", "Kafka takes them for a duplicate, and commits without them"));
+
     /// <summary>Producers of one transactional id, the current one and those that it replaced.</summary>
     private sealed class Walk(Dialogue ask, string transactionalId, SimulatedRandom random)
     {
