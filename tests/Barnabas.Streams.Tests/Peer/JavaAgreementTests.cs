@@ -16,6 +16,9 @@ public sealed class JavaAgreementTests
     /// <summary>What Java says of the few topologies that it runs in classic groups only.</summary>
     private const string NotForStreamsGroups = "\ngroup refused";
 
+    /// <summary>Java's optimizer throws for a few valid topologies. Here they must run.</summary>
+    private const string OptimizerFailed = "optimizer failed";
+
     [PeerFact]
     public void Random_topologies_do_what_they_do_in_Java()
     {
@@ -60,9 +63,9 @@ public sealed class JavaAgreementTests
                 actual = WithoutCopartition(actual);
             }
 
-            refused += expected == "failed" ? 1 : 0;
+            refused += expected is "failed" or OptimizerFailed ? 1 : 0;
             compared++;
-            if (expected != actual)
+            if (expected == OptimizerFailed ? actual.EndsWith("failed", StringComparison.Ordinal) : expected != actual)
             {
                 differences.Add($"case {first + i}\n{string.Join('\n', scripts[i])}\n{Difference(expected, actual)}");
             }

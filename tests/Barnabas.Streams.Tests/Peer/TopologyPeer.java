@@ -126,7 +126,8 @@ public final class TopologyPeer {
                 try {
                     new TopologyPeer().run(script, out);
                 } catch (final Throwable failure) {
-                    out.println("failed");
+                    final boolean ofOptimizer = String.valueOf(failure.getMessage()).startsWith("Found a null keyChangingChild");
+                    out.println(ofOptimizer ? "optimizer failed" : "failed");
                     System.err.println(failure);
                     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
                         System.err.println("  " + cause);
