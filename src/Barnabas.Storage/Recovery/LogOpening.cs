@@ -37,8 +37,8 @@ internal sealed record LogOpening
     public ValidatedPosition? Validated { get; init; }
 
     /// <summary>
-    /// Damage below <see cref="Validated"/> is treated like damage to synced records. For the metadata log: a voter
-    /// must not forget what it has acknowledged (I-42), and a broker sets aside the partitions that it does not know.
+    /// Damage to committed records below <see cref="Validated"/> is treated like damage to synced ones. For the
+    /// metadata log: a voter must not forget them (I-42), and a broker sets aside the partitions that it does not know.
     /// </summary>
     public bool MustBeComplete { get; init; }
 

@@ -439,9 +439,11 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
 
     private void RequireValidated(string what)
     {
-        if (opening is { MustBeComplete: true, Validated.EndOffset: var validated } && _endOffset < validated)
+        // Records above the high watermark may have been truncated since: without a mark on a full disk, or by Kafka.
+        Offset committed = Offset.Min(opening.Validated?.EndOffset ?? Offset.Zero, opening.HighWatermark);
+        if (opening.MustBeComplete && _endOffset < committed)
         {
-            throw Damaged($"{what} at offset {_endOffset}, but reached offset {validated} before the last stop");
+            throw Damaged($"{what} at offset {_endOffset}, but was committed up to offset {committed}");
         }
     }
 

@@ -69,6 +69,23 @@ public sealed class MetadataLogTests
         Assert.Equal(new LogPosition(0, 0), log.End);
     }
 
+    [Fact]
+    public void A_truncation_that_a_full_disk_kept_from_being_marked_is_no_loss_after_a_kill()
+    {
+        _disk.FailNothing();
+        _log.UpdateHighWatermark(5);
+        byte[] uncommitted = ControlBatches.LeaderChange(5, Epoch, 0, new BrokerId(1), VoterSet.Empty, [], null);
+        _log.Append(uncommitted, Epoch, nowMs: 0, durable: false);
+        _directory.CheckpointHighWatermarks();
+        _directory.WriteValidatedPositions();
+        _disk.FailNext(SimulatedDiskCall.Names, DiskError.NoSpace, below: _log.Directory);
+        _log.TruncateTo(5, nowMs: 0);
+        Assert.False(_disk.PlansFailure);
+        _disk.EndProcess();
+
+        Assert.Equal(5, MetadataLog.Open(_disk, OpenDirectory(), LogConfig.Default, nowMs: 0).EndOffset);
+    }
+
     /// <summary>Somebody has deleted the snapshot of what the log no longer has (I-44).</summary>
     [Fact]
     public void A_log_that_begins_after_a_missing_snapshot_is_not_opened()

@@ -101,7 +101,8 @@ public sealed class DamagedMetadataTests
             Assert.Equal(0, answer!.Topics[0].ErrorCode);
         }
 
-        world.RunFor(TimeSpan.FromSeconds(1));
+        // Until the high watermark is in its checkpoint.
+        world.RunFor(TimeSpan.FromSeconds(6));
         Assert.True(!stopsCleanly || broker.Close(Patience));
         broker.Stop(SimulatedEnd.Kill);
         return broker;
