@@ -156,6 +156,18 @@ public sealed class SyncAndLeaveTests
         Assert.Equal(ErrorCode.None, (ErrorCode)Leave(members[0]).ErrorCode);
     }
 
+    /// <summary>Otherwise others get its partitions while it counts on a whole session.</summary>
+    [Fact]
+    public void I39_a_member_that_gets_its_assignment_again_has_a_whole_session()
+    {
+        TestGroup group = _world.Group("g");
+        (List<string> members, int generation) = group.Stabilize(1);
+        _world.Pass(TimeSpan.FromSeconds(9));
+        Assert.Equal(ErrorCode.None, Code(group.Sync(members[0], generation)));
+        _world.Pass(TimeSpan.FromSeconds(9));
+        Assert.Equal(ErrorCode.None, group.Heartbeat(members[0], generation));
+    }
+
     [Fact]
     public void I48_a_jump_of_the_wall_clock_ends_no_session()
     {

@@ -34,6 +34,8 @@ internal sealed class GroupSyncs(
                 return Refuse(reply, ErrorCode.RebalanceInProgress);
             case ClassicGroupState.Stable:
                 group.MarkSynced(member.Id);
+                // The member counts its session from this request (I-39).
+                rebalances.ArmSession(group, member, now);
                 reply.Answer(GroupReplies.Synced(group, member));
                 return CoordinatorResult.Nothing;
             default:
