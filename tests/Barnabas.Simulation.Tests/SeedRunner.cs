@@ -15,10 +15,10 @@ internal static class SeedRunner
     private const int SeedsUsually = 150;
 
     /// <summary>The first seed.</summary>
-    public static int First { get; } = Setting("BARNABAS_SIMULATION_FIRST") ?? 0;
+    public static long First { get; } = Setting("BARNABAS_SIMULATION_FIRST") ?? 0;
 
     /// <summary>The requested number of seeds; null for the default.</summary>
-    public static int? Count { get; } = Setting("BARNABAS_SIMULATION_SEEDS");
+    public static int? Count { get; } = (int?)Setting("BARNABAS_SIMULATION_SEEDS");
 
     /// <summary>Fails if a run has findings, and shows how to repeat it.</summary>
     public static TResult[] Run<TResult>(
@@ -53,6 +53,7 @@ internal static class SeedRunner
         return results;
     }
 
-    private static int? Setting(string name) =>
-        int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out int set) ? set : null;
+    private static long? Setting(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text
+        ? long.Parse(text, CultureInfo.InvariantCulture)
+        : null;
 }

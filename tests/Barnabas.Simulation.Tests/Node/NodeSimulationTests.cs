@@ -11,12 +11,12 @@ namespace Barnabas.Simulation.Tests;
 public sealed class NodeSimulationTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan UsualTime = TimeSpan.FromSeconds(30);
-    private static readonly int First = SeedRunner.First;
+    private static readonly long First = SeedRunner.First;
 
     [Fact]
     public void A_node_works_without_faults()
     {
-        for (int seed = First; seed < First + 10; seed++)
+        for (long seed = First; seed < First + 10; seed++)
         {
             NodeResult result = new NodeSimulation((ulong)seed, NodePlan.WithoutFaults).Run();
             output.WriteLine(result.ToString());
@@ -97,7 +97,7 @@ public sealed class NodeSimulationTests(ITestOutputHelper output)
         List<string> hashes = [];
         string? path = Environment.GetEnvironmentVariable("BARNABAS_SIMULATION_HASHES");
         int seeds = string.IsNullOrEmpty(path) ? 10 : SeedRunner.Count ?? 10;
-        for (int seed = First; seed < First + seeds; seed++)
+        for (long seed = First; seed < First + seeds; seed++)
         {
             NodeResult once = new NodeSimulation((ulong)seed).Run();
             NodeResult again = new NodeSimulation((ulong)seed).Run();
