@@ -6,9 +6,9 @@ namespace Barnabas.Simulation;
 internal sealed class SimulatedDirectory : SimulatedEntry
 {
     private readonly List<(string Name, SimulatedEntry? Entry, string? Removed)> _unsynced = [];
-    private SortedDictionary<string, SimulatedEntry> _durable = new(StringComparer.Ordinal);
+    private Dictionary<string, SimulatedEntry> _durable = [];
 
-    public SortedDictionary<string, SimulatedEntry> Names { get; private set; } = new(StringComparer.Ordinal);
+    public Dictionary<string, SimulatedEntry> Names { get; private set; } = [];
 
     /// <summary>Sets or removes a name; <paramref name="removed"/> is removed in the same step (a rename).</summary>
     public void Change(string name, SimulatedEntry? entry, string? removed = null)
@@ -38,11 +38,11 @@ internal sealed class SimulatedDirectory : SimulatedEntry
 
         _unsynced.Clear();
         Names = _durable;
-        _durable = new SortedDictionary<string, SimulatedEntry>(Names, StringComparer.Ordinal);
+        _durable = new Dictionary<string, SimulatedEntry>(Names);
     }
 
     private static void Apply(
-        SortedDictionary<string, SimulatedEntry> names, string name, SimulatedEntry? entry, string? removed)
+        Dictionary<string, SimulatedEntry> names, string name, SimulatedEntry? entry, string? removed)
     {
         if (removed is not null)
         {

@@ -209,7 +209,8 @@ public sealed class SimulatedDisk : IDisk
         _names.FindDirectory(path).Sync();
     }
 
-    public IReadOnlyList<string> List(string path) => [.. _names.FindDirectory(path).Names.Keys];
+    public IReadOnlyList<string> List(string path) =>
+        [.. _names.FindDirectory(path).Names.Keys.Order(StringComparer.Ordinal)];
 
     public long FreeBytes(string path) => Math.Max(0, CapacityBytes - UsedBytes);
 

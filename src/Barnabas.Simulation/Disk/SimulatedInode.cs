@@ -16,6 +16,7 @@ internal sealed class SimulatedInode : SimulatedEntry
     private byte[] _content = [];
     private byte[]?[] _platter = [];
     private bool[] _isDirty = [];
+    private byte[]? _sparePage;
     private long _durableLength;
     private long _shortest;
     private long _reserved;
@@ -80,6 +81,7 @@ internal sealed class SimulatedInode : SimulatedEntry
     {
         foreach (int page in _dirty)
         {
+            _sparePage = ReferenceEquals(_platter[page], ZeroPage) ? _sparePage : _platter[page];
             _platter[page] = null;
             _isDirty[page] = false;
         }
@@ -203,9 +205,8 @@ internal sealed class SimulatedInode : SimulatedEntry
     {
         if (_platter[page] is null)
         {
-            ReadOnlySpan<byte> now = _content.AsSpan(page * PageSize, PageSize);
             // A page beyond the end of the file was never written and needs no copy, which makes appending cheap.
-            _platter[page] = (long)page * PageSize >= Math.Max(_durableLength, Length) ? ZeroPage : now.ToArray();
+            _platter[page] = (long)page * PageSize >= Math.Max(_durableLength, Length) ? ZeroPage : CopyOf(page);
         }
 
         // A page that was lost by a failed sync also differs from the platter, but becomes dirty again only here.
@@ -214,5 +215,13 @@ internal sealed class SimulatedInode : SimulatedEntry
             _isDirty[page] = true;
             _dirty.Add(page);
         }
+    }
+
+    private byte[] CopyOf(int page)
+    {
+        byte[] copy = _sparePage ?? new byte[PageSize];
+        _sparePage = null;
+        _content.AsSpan(page * PageSize, PageSize).CopyTo(copy);
+        return copy;
     }
 }

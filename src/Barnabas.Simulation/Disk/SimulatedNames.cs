@@ -7,12 +7,15 @@ internal sealed class SimulatedNames
 {
     private readonly SimulatedDirectory _root = new();
 
-    public SimulatedEntry? Find(string path)
+    public SimulatedEntry? Find(ReadOnlySpan<char> path)
     {
         SimulatedEntry? entry = _root;
-        foreach (string name in Split(path))
+        foreach (Range part in path.Split('/'))
         {
-            if (entry is not SimulatedDirectory directory || !directory.Names.TryGetValue(name, out entry))
+            ReadOnlySpan<char> name = path[part];
+            if (!name.IsEmpty
+                && (entry is not SimulatedDirectory directory
+                    || !directory.Names.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out entry)))
             {
                 return null;
             }
@@ -26,26 +29,18 @@ internal sealed class SimulatedNames
 
     public (SimulatedDirectory Parent, string Name) ParentOf(string path)
     {
-        string[] names = Split(path);
-        Invariant.That(names.Length > 0, "the root of a disk is not made, moved or deleted");
-        SimulatedEntry? parent = _root;
-        foreach (string name in names.AsSpan(..^1))
-        {
-            if (parent is not SimulatedDirectory directory || !directory.Names.TryGetValue(name, out parent))
-            {
-                throw new DiskException(DiskError.NotFound, path, "the directory does not exist");
-            }
-        }
-
-        return parent is SimulatedDirectory found
-            ? (found, names[^1])
+        ReadOnlySpan<char> whole = path.AsSpan().TrimEnd('/');
+        Invariant.That(!whole.IsEmpty, "the root of a disk is not made, moved or deleted");
+        int start = whole.LastIndexOf('/') + 1;
+        return Find(whole[..start]) is SimulatedDirectory found
+            ? (found, whole[start..].ToString())
             : throw new DiskException(DiskError.NotFound, path, "the directory does not exist");
     }
 
     public void CreateDirectories(string path)
     {
         SimulatedDirectory directory = _root;
-        foreach (string name in Split(path))
+        foreach (string name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!directory.Names.TryGetValue(name, out SimulatedEntry? entry))
             {
@@ -144,6 +139,4 @@ internal sealed class SimulatedNames
             }
         }
     }
-
-    private static string[] Split(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);
 }

@@ -10,6 +10,8 @@ namespace Barnabas.Simulation;
 internal sealed class SimulatedConnection : IConnection
 {
     private readonly SimulatedReactor _reactor;
+    private readonly Action _deliver;
+    private readonly Action _serveReadable;
     private SimulatedConnection _peer;
     private SimulatedStream _incoming;
     private SimulatedStream _outgoing;
@@ -28,6 +30,9 @@ internal sealed class SimulatedConnection : IConnection
     public SimulatedConnection(SimulatedReactor reactor, long id, IPEndPoint local, IPEndPoint remote)
     {
         _reactor = reactor;
+        _deliver = Deliver;
+        Action tellReadable = TellReadable;
+        _serveReadable = () => reactor.Serve(tellReadable);
         Id = id;
         Local = local;
         Remote = remote;
@@ -256,7 +261,7 @@ internal sealed class SimulatedConnection : IConnection
         }
 
         _readablePlanned = true;
-        World.Plan(World.DrawPostDelay(), _reactor.Owner, () => _reactor.Serve(TellReadable));
+        World.Plan(World.DrawPostDelay(), _reactor.Owner, _serveReadable);
     }
 
     private void TellReadable()
@@ -295,7 +300,7 @@ internal sealed class SimulatedConnection : IConnection
         if (!_deliveryPlanned)
         {
             _deliveryPlanned = true;
-            World.Plan(World.Links.DrawDelay(), null, Deliver);
+            World.Plan(World.Links.DrawDelay(), null, _deliver);
         }
     }
 
@@ -360,7 +365,7 @@ internal sealed class SimulatedConnection : IConnection
         }
 
         _deliveryPlanned = true;
-        World.Plan(TimeSpan.FromMilliseconds(200), null, Deliver);
+        World.Plan(TimeSpan.FromMilliseconds(200), null, _deliver);
     }
 
     private void CheckTurn() => Invariant.That(_reactor.IsCurrent, "a connection is touched only from its reactor");

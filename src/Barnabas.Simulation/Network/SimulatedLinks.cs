@@ -61,7 +61,8 @@ public sealed class SimulatedLinks
         _world.After(time, () => Heal(one, other));
     }
 
-    internal bool IsCut(SimulatedNode from, SimulatedNode to) => _cuts.Contains((from.Index, to.Index));
+    internal bool IsCut(SimulatedNode from, SimulatedNode to) =>
+        _cuts.Count > 0 && _cuts.Contains((from.Index, to.Index));
 
     internal TimeSpan DrawDelay()
     {

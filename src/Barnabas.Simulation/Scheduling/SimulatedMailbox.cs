@@ -19,6 +19,7 @@ internal class SimulatedMailbox : IMailbox
     public SimulatedMailbox(SimulatedLife life, SimulatedTime time, string name, bool isBlocking)
     {
         Life = life;
+        World = life.Node.World;
         Time = time;
         Name = name;
         Now = time.Monotonic;
@@ -45,7 +46,7 @@ internal class SimulatedMailbox : IMailbox
 
     public MonotonicTime Now { get; private set; }
 
-    public SimulatedWorld World => Life.Node.World;
+    public SimulatedWorld World { get; }
 
     /// <summary>True if other mailboxes can run a turn of this one.</summary>
     protected virtual bool TakesVisitors => !_isBlocking;
@@ -83,8 +84,7 @@ internal class SimulatedMailbox : IMailbox
         _blockedUntil = World.Now + time;
         if (_planned is not null)
         {
-            _planned.CallOff();
-            _planned = null;
+            CancelTurn();
             PlanTurn(time);
         }
     }
@@ -120,8 +120,7 @@ internal class SimulatedMailbox : IMailbox
         Invariant.That(before is null, "no turn runs inside another");
         World.Current = this;
         Now = Time.Monotonic;
-        _planned?.CallOff();
-        _planned = null;
+        CancelTurn();
         try
         {
             _wheel.Advance(Now);
@@ -161,7 +160,16 @@ internal class SimulatedMailbox : IMailbox
             return;
         }
 
-        _planned?.CallOff();
+        CancelTurn();
         _planned = World.Plan(delay, Life, _turn);
+    }
+
+    private void CancelTurn()
+    {
+        if (_planned is not null)
+        {
+            World.Cancel(_planned);
+            _planned = null;
+        }
     }
 }

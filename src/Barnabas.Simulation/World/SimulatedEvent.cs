@@ -1,28 +1,26 @@
 namespace Barnabas.Simulation;
 
-/// <summary>
-/// An event at a time of virtual time. It does not occur if it is cancelled or its process has ended.
-/// </summary>
+/// <summary>An event at a time of virtual time. It does not occur if its process has ended.</summary>
+/// <param name="life">Null for an event of the network or of the test.</param>
 internal sealed class SimulatedEvent(long at, long sequence, SimulatedLife? life, Action action)
 {
-    private Action? _action = action;
-
     public long At { get; } = at;
 
     public long Sequence { get; } = sequence;
 
-    public SimulatedLife? Life { get; } = life;
+    /// <summary>Its place in the <see cref="SimulatedEventQueue"/>; -1 if it is not in it.</summary>
+    public int Index { get; set; } = -1;
 
-    public void CallOff() => _action = null;
+    public bool IsBefore(SimulatedEvent other) => At < other.At || (At == other.At && Sequence < other.Sequence);
 
     public bool Run()
     {
-        if (_action is null || Life is { IsAlive: false })
+        if (life is { IsAlive: false })
         {
             return false;
         }
 
-        _action();
+        action();
         return true;
     }
 }

@@ -26,7 +26,7 @@ namespace Barnabas.Simulation;
 /// </remarks>
 public sealed class SimulatedWorld
 {
-    private readonly PriorityQueue<SimulatedEvent, (long At, long Sequence)> _events = new();
+    private readonly SimulatedEventQueue _events = new();
     private readonly List<SimulatedNode> _nodes = [];
     private long _now;
     private long _sequence;
@@ -73,29 +73,14 @@ public sealed class SimulatedWorld
     public void After(TimeSpan delay, Action action) => Plan(delay, null, action);
 
     /// <summary>Runs the next event; false if there is none.</summary>
-    public bool Step()
-    {
-        while (_events.TryDequeue(out SimulatedEvent? next, out _))
-        {
-            Invariant.That(next.At >= _now);
-            _now = next.At;
-            if (next.Run())
-            {
-                Trace.Record(SimulatedTraceKind.Event, next.At, next.Sequence);
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public bool Step() => Step(long.MaxValue);
 
     /// <summary>Runs all events within a span of virtual time.</summary>
     public void RunFor(TimeSpan time)
     {
         long end = _now + time.Ticks;
-        while (_events.TryPeek(out SimulatedEvent? next, out _) && next.At <= end)
+        while (Step(end))
         {
-            Step();
         }
 
         _now = Math.Max(_now, end);
@@ -109,13 +94,11 @@ public sealed class SimulatedWorld
         long end = _now + atMost.Ticks;
         while (!condition())
         {
-            if (!_events.TryPeek(out SimulatedEvent? next, out _) || next.At > end)
+            if (!Step(end))
             {
                 _now = Math.Max(_now, end);
                 return condition();
             }
-
-            Step();
         }
 
         return true;
@@ -125,13 +108,32 @@ public sealed class SimulatedWorld
     {
         Invariant.That(delay >= TimeSpan.Zero);
         SimulatedEvent planned = new(_now + delay.Ticks, _sequence++, life, action);
-        _events.Enqueue(planned, (planned.At, planned.Sequence));
+        _events.Add(planned);
         return planned;
     }
+
+    internal void Cancel(SimulatedEvent planned) => _events.Remove(planned);
 
     internal long NextConnectionId() => ++_connections;
 
     internal TimeSpan DrawPostDelay() => Random.OneIn(Options.StallOneIn)
         ? Random.Between(TimeSpan.Zero, Options.StallMax)
         : Random.Between(TimeSpan.Zero, Options.PostDelayMax);
+
+    private bool Step(long end)
+    {
+        while (_events.First is { } next && next.At <= end)
+        {
+            Invariant.That(next.At >= _now);
+            _events.Remove(next);
+            _now = next.At;
+            if (next.Run())
+            {
+                Trace.Record(SimulatedTraceKind.Event, next.At, next.Sequence);
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -47,7 +47,8 @@ internal sealed class MetadataWatch(SimulatedWorld world, SimulatedCluster clust
         if (!_states.TryAdd((topic.Id, number, partition.PartitionEpoch), partition))
         {
             PartitionImage known = _states[(topic.Id, number, partition.PartitionEpoch)];
-            Require(ReferenceEquals(known, partition) || known.Equals(partition), $"elsewhere it is {known} (I-45)");
+            bool isSame = ReferenceEquals(known, partition) || known.Equals(partition);
+            Require(isSame, isSame ? "" : $"elsewhere it is {known} (I-45)");
             return;
         }
 

@@ -33,6 +33,7 @@ internal sealed class SimulatedCluster
             transaction.state.log.num.partitions=2
             replica.lag.time.max.ms=3000
             log.cleaner.backoff.ms=1000
+            log.cleaner.io.buffer.size=32768
             log.retention.check.interval.ms=1000
             group.consumer.min.session.timeout.ms={ConsumerSession.TotalMilliseconds}
             group.consumer.session.timeout.ms={ConsumerSession.TotalMilliseconds}

@@ -13,11 +13,12 @@ namespace Barnabas.Simulation.Tests;
 internal sealed class SimulatedClient(IReactor reactor, IPEndPoint broker, string name, Findings findings)
     : IConnectionAcceptor, IConnectionHandler
 {
+    private const int ReceiveBytesMin = 1024;
+
     // Much longer than every timeout in a request of these tests.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(20);
 
     private readonly Queue<Call> _calls = new();
-    private readonly byte[] _slab = new byte[32 * 1024];
     private byte[] _incoming = [];
     private int _incomingCount;
     private byte[] _outgoing = [];
@@ -127,15 +128,14 @@ internal sealed class SimulatedClient(IReactor reactor, IPEndPoint broker, strin
             return;
         }
 
-        IoResult received = connection.Receive(_slab);
+        Grow(ref _incoming, _incomingCount + ReceiveBytesMin);
+        IoResult received = connection.Receive(_incoming.AsSpan(_incomingCount));
         if (received.Status == IoStatus.Closed)
         {
             Lose();
             return;
         }
 
-        Grow(ref _incoming, _incomingCount + received.Count);
-        _slab.AsSpan(0, received.Count).CopyTo(_incoming.AsSpan(_incomingCount));
         _incomingCount += received.Count;
         TakeFrames(connection);
     }
