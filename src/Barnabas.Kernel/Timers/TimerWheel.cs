@@ -138,13 +138,13 @@ public sealed class TimerWheel
         return tick > long.MaxValue / TickTicks ? MonotonicTime.Never : new MonotonicTime(tick * TickTicks);
     }
 
-    // Slots are sorted: it is enough to look at the first timer of each.
+    // Slots are sorted: it is enough to look at the first timer of each, up to one that is due in this rotation.
     private long FirstTick()
     {
         long first = long.MaxValue;
-        foreach (TimerItem? head in _slots)
+        for (long tick = _swept + 1; tick <= _swept + Slots && tick < first; tick++)
         {
-            if (head is not null)
+            if (_slots[tick % Slots] is { } head)
             {
                 first = Math.Min(first, CeilingTick(head.Deadline));
             }
