@@ -54,7 +54,8 @@ class Load:
         sys.stdout.write(json.dumps([round(time.monotonic(), 4), kind, *what]) + "\n")
 
     def producer(self, **more):
-        return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True,
+        """Its standard error tells which response of which broker made it raise its epoch."""
+        return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True, "debug": "eos",
                          "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000, **more})
 
     def consumer(self, group):

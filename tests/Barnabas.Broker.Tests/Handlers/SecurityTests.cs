@@ -22,20 +22,23 @@ public sealed class SecurityTests : OneNodeTests
 
     /// <summary>M30: a client cannot vote or register as a broker, and controllers serve no records.</summary>
     [Theory]
-    [InlineData(ApiListeners.Broker)]
-    [InlineData(ApiListeners.Controller)]
-    public void A_listener_serves_no_request_that_is_meant_for_the_other_kind(ApiListeners listener)
+    [InlineData(ApiListeners.Broker, ApiKey.FetchSnapshot)]
+    [InlineData(ApiListeners.Controller, ApiKey.ListGroups)]
+    public void A_listener_serves_no_request_that_is_meant_for_the_other_kind(ApiListeners listener, ApiKey control)
     {
+        (int port, int otherPort) =
+            listener == ApiListeners.Broker ? (Node.Port, Node.ControllerPort) : (Node.ControllerPort, Node.Port);
         ApiKeyFacts[] others = [.. ApiKeys.All.Where(api => !api.Retired && !api.Listeners.HasFlag(listener))];
-        Assert.NotEmpty(others);
-        Assert.All(others, api =>
+        Assert.All(others, api => Assert.True(IsRefused(api, port)));
+        Assert.False(IsRefused(others.Single(api => api.Key == control), otherPort));
+
+        static bool IsRefused(ApiKeyFacts api, int port)
         {
             Type type = typeof(ApiKeys).Assembly.GetType($"Barnabas.Protocol.{api.Key}Request", throwOnError: true)!;
-            using RawConnection connection =
-                RawConnection.To(listener == ApiListeners.Broker ? Node.Port : Node.ControllerPort);
+            using RawConnection connection = RawConnection.To(port);
             connection.Send(Wire.Frame((IApiMessage)Activator.CreateInstance(type)!, api.LowestVersion));
-            Assert.True(connection.IsClosedByNode());
-        });
+            return connection.IsClosedByNode();
+        }
     }
 
     [Fact]
