@@ -34,7 +34,7 @@ public sealed class ActiveIndexesTests
     {
         List<PartitionLog> logs = Fill();
         var mailbox = new OneRound();
-        new LogHousekeeping(_test.Directories, TimeProvider.System, mailbox, new LogHousekeepingIntervals()).Start();
+        new LogHousekeeping(_test.Directories, [_test.Directory], TimeProvider.System, mailbox, new()).Start();
         mailbox.First!.Fire();
         Assert.InRange(Measure(logs), 1, IndexBytesMax / 2);
     }

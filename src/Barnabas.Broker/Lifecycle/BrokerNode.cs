@@ -231,6 +231,8 @@ public sealed class BrokerNode
         }
         else
         {
+            // The metadata log needs checkpoints, and its deleted segments must be removed.
+            StartHousekeeping();
             Endpoints = [.. _listeners!.Endpoints];
             _whenReady?.Invoke();
         }
@@ -264,7 +266,12 @@ public sealed class BrokerNode
 
         Endpoints = [.. _listeners!.Endpoints];
         LogDirectories directories = _storage!.Directories;
-        StartHousekeeping(directories);
+        StartHousekeeping();
+        if (CleanerSettings.From(_configuration.Values).IsEnabled)
+        {
+            _parts.Cleaner.Start();
+        }
+
         _parts.IsrChanges.Start();
         _lease = NewLease(directories);
         _applier.Configs.CordonChanged = _lease.ReportDirectories;
@@ -302,11 +309,12 @@ public sealed class BrokerNode
         };
     }
 
-    private void StartHousekeeping(LogDirectories directories)
+    private void StartHousekeeping()
     {
         LogUpkeepSettings upkeep = _configuration.LogUpkeep;
         _housekeeping = new LogHousekeeping(
-            directories,
+            _storage!.Directories,
+            IsBroker ? _storage.All : [_storage.Metadata],
             _seams.Time,
             _seams.Scheduler.CreateBlockingMailbox("housekeeping", threads: 1),
             new LogHousekeepingIntervals
@@ -317,10 +325,6 @@ public sealed class BrokerNode
                 ProducerExpiration = upkeep.ProducerIdExpirationCheckInterval,
             });
         _housekeeping.Start();
-        if (CleanerSettings.From(_configuration.Values).IsEnabled)
-        {
-            _parts!.Cleaner.Start();
-        }
     }
 
     private void OnLease()

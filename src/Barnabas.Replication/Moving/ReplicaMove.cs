@@ -139,31 +139,28 @@ public sealed class ReplicaMove
     /// <summary>Truncates the copy where it diverges from the log.</summary>
     private ErrorCode Align(long nowMs)
     {
-        lock (Future.Gate)
+        while (true)
         {
-            while (true)
+            Offset end = Future.LogEndOffset;
+            LeaderEpoch epoch = Future.LeaderEpochs.Latest;
+            bool isWithin = end >= _source.LogStartOffset && end <= _source.LogEndOffset;
+            EpochEndOffset? parting = epoch != LeaderEpoch.None ? Divergence.Find(_source, end, epoch)
+                : isWithin ? null : EpochEndOffset.Unknown;
+            if (parting is not { } leaderEnd)
             {
-                Offset end = Future.LogEndOffset;
-                LeaderEpoch epoch = Future.LeaderEpochs.Latest;
-                bool isWithin = end >= _source.LogStartOffset && end <= _source.LogEndOffset;
-                EpochEndOffset? parting = epoch != LeaderEpoch.None ? Divergence.Find(_source, end, epoch)
-                    : isWithin ? null : EpochEndOffset.Unknown;
-                if (parting is not { } leaderEnd)
-                {
-                    return ErrorCode.None;
-                }
+                return ErrorCode.None;
+            }
 
-                // Unknown: the log no longer contains the end of the copy, so the copy starts again.
-                Offset cut = leaderEnd == EpochEndOffset.Unknown
-                    ? end
-                    : Divergence.TruncationPoint(Future, leaderEnd);
-                ErrorCode error = cut < end && cut > Future.LogStartOffset
-                    ? Future.TruncateTo(cut, nowMs)
-                    : Future.TruncateFullyAndStartAt(_source.LogStartOffset, nowMs);
-                if (error != ErrorCode.None)
-                {
-                    return error;
-                }
+            // Unknown: the log no longer contains the end of the copy, so the copy starts again.
+            Offset cut = leaderEnd == EpochEndOffset.Unknown
+                ? end
+                : Divergence.TruncationPoint(Future, leaderEnd);
+            ErrorCode error = cut < end && cut > Future.LogStartOffset
+                ? Future.TruncateTo(cut, nowMs)
+                : Future.TruncateFullyAndStartAt(_source.LogStartOffset, nowMs);
+            if (error != ErrorCode.None)
+            {
+                return error;
             }
         }
     }
@@ -189,20 +186,13 @@ public sealed class ReplicaMove
             region.File.Release();
         }
 
-        lock (Future.Gate)
-        {
-            AppendResult result = Future.AppendWithOffsets(
-                _buffer.AsSpan(0, copied), new LeaderEpoch(int.MaxValue), nowMs);
-            return result.Error == ErrorCode.None;
-        }
+        AppendResult result = Future.AppendWithOffsets(_buffer.AsSpan(0, copied), new LeaderEpoch(int.MaxValue), nowMs);
+        return result.Error == ErrorCode.None;
     }
 
     private void TakeMarks()
     {
-        lock (Future.Gate)
-        {
-            Future.UpdateHighWatermark(_source.HighWatermark);
-            Future.AdvanceLogStartOffset(Offset.Min(_source.LogStartOffset, Future.HighWatermark));
-        }
+        Future.UpdateHighWatermark(_source.HighWatermark);
+        Future.AdvanceLogStartOffset(Offset.Min(_source.LogStartOffset, Future.HighWatermark));
     }
 }

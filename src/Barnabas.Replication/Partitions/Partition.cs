@@ -41,6 +41,8 @@ public sealed class Partition
 
     public RefusedAppends RefusedAppends { get; } = new();
 
+    public FirstBatches FirstBatches { get; } = new();
+
     /// <summary>Null until it has been added there.</summary>
     public LocalTopic? Topic { get; internal set; }
 
@@ -297,6 +299,11 @@ public sealed class Partition
                 // The epoch begins here even if it never gets a record, because followers ask for its start (KIP-101).
                 Log.BeginEpoch(leadership.Epoch);
                 _epochStart = Log.LogEndOffset;
+            }
+
+            if (leadership.IsLocal && !Leadership.IsLocal)
+            {
+                FirstBatches.OnRefusal(now);
             }
 
             _leading = Lead(leadership, newEpoch ? null : _leading, now);

@@ -288,34 +288,27 @@ internal sealed class LogCompaction
     /// </summary>
     private int Read(Segment segment, Offset end, int from, Predicate isEnough)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        var scanner = new BatchScanner(shared.File, _memory.ReadBuffer, from, segment.Size);
+        while (scanner.Position - from < _memory.ReadBuffer.Length && scanner.MoveNext())
         {
-            var scanner = new BatchScanner(shared.File, _memory.ReadBuffer, from, segment.Size);
-            while (scanner.Position - from < _memory.ReadBuffer.Length && scanner.MoveNext())
+            RecordBatch batch = scanner.ReadWhole(ref _large);
+            // A rewritten batch gets a new checksum, which would hide any damage.
+            if (!batch.IsCrcValid() || !batch.MayFollow(_next) || batch.NextOffset > end)
             {
-                RecordBatch batch = scanner.ReadWhole(ref _large);
-                // A rewritten batch gets a new checksum, which would hide any damage.
-                if (!batch.IsCrcValid() || !batch.MayFollow(_next) || batch.NextOffset > end)
-                {
-                    throw Damaged(segment, scanner.Position);
-                }
-
-                _next = batch.NextOffset;
-                if (isEnough(batch))
-                {
-                    break;
-                }
+                throw Damaged(segment, scanner.Position);
             }
 
-            return scanner.End is ScanEnd.None or ScanEnd.Complete
-                ? (int)scanner.Position + scanner.Size
-                : throw Damaged(segment, scanner.Position);
+            _next = batch.NextOffset;
+            if (isEnough(batch))
+            {
+                break;
+            }
         }
-        finally
-        {
-            shared.Release();
-        }
+
+        return scanner.End is ScanEnd.None or ScanEnd.Complete
+            ? (int)scanner.Position + scanner.Size
+            : throw Damaged(segment, scanner.Position);
     }
 
     private static LogDamagedException Damaged(Segment segment, long position) =>

@@ -57,11 +57,7 @@ internal sealed class FutureLogs(
         Offset synced = future.RecoveryPoint;
         try
         {
-            lock (future.Gate)
-            {
-                future.Seal(sync: false);
-            }
-
+            future.Seal(sync: false);
             future.Flusher.WriteEpochs();
             ValidatedPosition? end = DirectoryCheckpoints.UpdateIndexes(future) ?? future.LastValidated;
             future.GoOffline($"{partition} uses this log now");

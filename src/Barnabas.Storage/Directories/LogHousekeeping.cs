@@ -9,17 +9,24 @@ namespace Barnabas.Storage;
 public sealed class LogHousekeeping
 {
     private readonly LogDirectories _directories;
+    private readonly LogDirectory[] _used;
     private readonly TimeProvider _time;
     private readonly IMailbox _mailbox;
     private readonly Round[] _rounds;
     private readonly WorkItem _start;
     private volatile bool _stopped;
 
+    /// <param name="used">The directories that the node writes to, with that of the metadata log.</param>
     /// <param name="mailbox">A blocking mailbox with one thread, used by nobody else.</param>
     public LogHousekeeping(
-        LogDirectories directories, TimeProvider time, IMailbox mailbox, LogHousekeepingIntervals intervals)
+        LogDirectories directories,
+        IEnumerable<LogDirectory> used,
+        TimeProvider time,
+        IMailbox mailbox,
+        LogHousekeepingIntervals intervals)
     {
         _directories = directories;
+        _used = [.. used];
         _time = time;
         _mailbox = mailbox;
         _rounds =
@@ -44,7 +51,7 @@ public sealed class LogHousekeeping
 
     private void Tick(long nowMs)
     {
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in _used)
         {
             directory.RemoveDeleted(nowMs);
             IReadOnlyList<PartitionLog> logs = directory.OpenLogs;
@@ -73,7 +80,7 @@ public sealed class LogHousekeeping
 
     private void CheckpointHighWatermarks()
     {
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in _used)
         {
             directory.CheckpointHighWatermarks();
         }
@@ -81,7 +88,7 @@ public sealed class LogHousekeeping
 
     private void CheckpointOffsets()
     {
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in _used)
         {
             directory.CheckpointOffsets();
         }
@@ -89,7 +96,7 @@ public sealed class LogHousekeeping
 
     private void DeleteOldSegments(long nowMs)
     {
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in _used)
         {
             directory.DeleteOldSegments(nowMs);
         }
@@ -97,15 +104,11 @@ public sealed class LogHousekeeping
 
     private void RemoveExpiredProducers(long nowMs)
     {
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in _used)
         {
             foreach (PartitionLog log in directory.OpenLogs)
             {
-                // Released after each log, because appends need it.
-                lock (log.Gate)
-                {
-                    log.RemoveExpiredProducers(nowMs);
-                }
+                log.RemoveExpiredProducers(nowMs);
             }
         }
     }

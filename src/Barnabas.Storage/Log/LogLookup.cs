@@ -215,8 +215,7 @@ internal static class LogLookup
     {
         found = default;
         byte[] large = [];
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using (FileUse shared = segment.UseFile())
         {
             // An index entry has the last offset of a batch, so the record may be in that batch.
             int position = segment.Indexes.Offsets.Lookup(start - segment.BaseOffset);
@@ -236,10 +235,6 @@ internal static class LogLookup
                     return true;
                 }
             }
-        }
-        finally
-        {
-            shared.Release();
         }
 
         return false;

@@ -6,20 +6,6 @@ namespace Barnabas.Storage;
 /// <summary>Writes batches to the active segment. Does not allocate.</summary>
 internal static class LogWriter
 {
-    /// <summary>Checks a batch of an idempotent or transactional producer.</summary>
-    public static ProducerCheck CheckProducer(
-        RecordBatch batch, AppendOrigin origin, in TransactionClaim claim, ProducerState producers)
-    {
-        if (!batch.HasProducerId)
-        {
-            return ProducerCheck.Accepted;
-        }
-
-        return origin == AppendOrigin.Client
-            ? producers.CheckClientBatch(batch, claim)
-            : producers.CheckCoordinatorBatch(batch, claim);
-    }
-
     /// <summary>True if these bytes must go to a new segment. May read the segment's index the first time.</summary>
     public static bool IsRollDue(
         Segment active, int appendBytes, Offset last, long maxTimestamp, LogConfig config, long nowMs)

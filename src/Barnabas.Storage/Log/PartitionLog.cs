@@ -5,9 +5,9 @@ namespace Barnabas.Storage;
 
 /// <summary>The log of one partition, in Kafka's file formats, with one writer and any number of readers.</summary>
 /// <remarks>
-/// Threads: methods that change the log (append, truncate, roll, retention, start offset, configuration) are called
-/// under <see cref="Gate"/>. Reads, searches and the offset properties take no lock and may be called from any thread.
-/// <see cref="Flush()"/> takes the gate only briefly and never while it syncs.
+/// Threads: all public members may be called from any thread. Those that change the log or use the producer state take
+/// <see cref="Gate"/>. Reads, searches and the offset properties take no lock. <see cref="Flush()"/> takes the gate
+/// only briefly and never while it syncs.
 /// <para>
 /// Invariants: LogStartOffset &lt;= LastStableOffset &lt;= HighWatermark &lt;= LogEndOffset; RecoveryPoint &lt;=
 /// LogEndOffset; LogStartOffset never decreases; LogEndOffset decreases only by truncation.
@@ -74,7 +74,7 @@ public sealed class PartitionLog
         before.GoOffline($"{Partition} has moved to {identity.Directory}");
     }
 
-    /// <summary>The writer's lock.</summary>
+    /// <summary>The writer's lock, for a caller that needs several steps to be atomic. Reentrant.</summary>
     public Lock Gate => _state.Gate;
 
     public LogIdentity Identity => _state.Identity;
@@ -121,7 +121,7 @@ public sealed class PartitionLog
     /// <summary>At least 1.</summary>
     public int SegmentCount => _state.Contents.Segments.All.Length;
 
-    /// <summary>The number of known idempotent producers. Under the gate.</summary>
+    /// <summary>The number of known idempotent producers. Takes no lock, so that metrics never wait.</summary>
     public int ProducerCount => _state.Contents.Producers.Count;
 
     /// <summary>Null while the log is online.</summary>
@@ -178,6 +178,8 @@ public sealed class PartitionLog
 
     internal LogContents Contents => _state.Contents;
 
+    private LogAppender Appender => new(_state, _flusher, _services);
+
     private bool HasRolled => _state.Contents.Segments.Active.BaseOffset > _flusher.RecoveryPointOfIndexes;
 
     internal LogFlusher Flusher => _flusher;
@@ -186,8 +188,8 @@ public sealed class PartitionLog
     public void Configure(LogConfig config) => _state.Config = config;
 
     /// <summary>
-    /// Appends one batch as the leader: validates it, sets offsets, epoch and timestamp in place, and writes it. Under
-    /// the gate. Allocates only if the batch is rejected or recompressed, or if the segment is rolled.
+    /// Appends one batch as the leader: validates it, sets offsets, epoch and timestamp in place, and writes it.
+    /// Allocates only if the batch is rejected, repeated or recompressed, or if the segment is rolled.
     /// </summary>
     /// <param name="records">One batch; modified in place.</param>
     /// <param name="nowMs">The wall clock, milliseconds since 1970.</param>
@@ -205,125 +207,22 @@ public sealed class PartitionLog
         in TransactionClaim claim = default,
         ExpansionBudget? budget = null)
     {
-        if (OfflineReason is { } reason)
+        lock (Gate)
         {
-            return AppendResult.Refused(ErrorCode.KafkaStorageError, reason);
+            return Appender.AppendAsLeader(records, epoch, origin, nowMs, claim, budget);
         }
-
-        LogConfig config = Config;
-        var context = new AppendContext(origin, LogEndOffset, epoch, nowMs) { Budget = budget };
-        ValidationResult valid = _services.Validator.Validate(records, config.Append, context);
-        if (valid.Error != ErrorCode.None)
-        {
-            return AppendResult.Refused(valid.Error, valid.Message, valid.RecordErrors);
-        }
-
-        ReadOnlySpan<byte> bytes = valid.Replacement is { } replacement
-            ? replacement.Span
-            : records[..valid.ValidBytes];
-        if (bytes.Length > config.SegmentBytes)
-        {
-            return AppendResult.Refused(
-                ErrorCode.RecordListTooLarge, $"{bytes.Length} bytes exceed the segment size of {config.SegmentBytes}");
-        }
-
-        try
-        {
-            LogTruncation.Complete(_state);
-            ProducerCheck check = LogWriter.CheckProducer(
-                new RecordBatch(bytes), origin, claim, _state.Contents.Producers);
-            if (check.Error != ErrorCode.None)
-            {
-                return AppendResult.Refused(check.Error, check.Message);
-            }
-
-            if (check.IsDuplicate)
-            {
-                return Duplicate(check.Original);
-            }
-
-            Store(bytes, valid.BaseOffset, valid.LastOffset, valid.MaxTimestamp, config, nowMs);
-        }
-        catch (DiskException failure)
-        {
-            _state.Contents.Producers.OnRefused(new RecordBatch(bytes));
-            return AppendResult.Refused(ErrorCode.KafkaStorageError, OnFailure(failure));
-        }
-
-        return new AppendResult
-        {
-            BaseOffset = valid.BaseOffset,
-            LastOffset = valid.LastOffset,
-            LogAppendTime = valid.LogAppendTime,
-            LogStartOffset = LogStartOffset,
-            LeaderEpoch = epoch,
-        };
     }
 
     /// <summary>
     /// Appends batches that already have their offsets and epochs: those from a leader, and those of the metadata log.
-    /// Batches with an epoch above <paramref name="currentEpoch"/> are ignored. Under the gate.
+    /// Batches with an epoch above <paramref name="currentEpoch"/> are ignored.
     /// </summary>
     public AppendResult AppendWithOffsets(ReadOnlySpan<byte> records, LeaderEpoch currentEpoch, long nowMs)
     {
-        if (OfflineReason is { } reason)
+        lock (Gate)
         {
-            return AppendResult.Refused(ErrorCode.KafkaStorageError, reason);
+            return Appender.AppendWithOffsets(records, currentEpoch, nowMs);
         }
-
-        ReplicatedRecords found = ReplicatedRecords.Inspect(records, currentEpoch);
-        if (found.Error != ErrorCode.None)
-        {
-            return AppendResult.Refused(found.Error, found.Message);
-        }
-
-        Offset next = LogEndOffset;
-        // The leader's log starts within this batch, after DeleteRecords, and this log must start at the same offset.
-        bool startsWithin = LogStartOffset == next && found.LastOffset >= next && SizeInBytes == 0;
-        if (found.BatchCount > 0 && found.FirstOffset < next && !startsWithin)
-        {
-            return AppendResult.Refused(
-                ErrorCode.OffsetOutOfRange, $"The leader sent offset {found.FirstOffset}; the log ends at {next}");
-        }
-
-        if (found.LastOffset - found.FirstOffset > int.MaxValue)
-        {
-            // No leader can have read this from one segment.
-            return AppendResult.Refused(
-                ErrorCode.CorruptMessage, $"Offsets {found.FirstOffset} to {found.LastOffset} exceed a segment");
-        }
-
-        try
-        {
-            LogTruncation.Complete(_state);
-            if (found.BatchCount > 0)
-            {
-                if (found.FirstOffset < next)
-                {
-                    LogTruncation.BeginWithin(_state, _flusher, found.FirstOffset, nowMs);
-                }
-
-                ReadOnlySpan<byte> bytes = records[..found.ValidBytes];
-                Store(bytes, found.FirstOffset, found.LastOffset, found.MaxTimestamp, Config, nowMs);
-                if (found.FirstOffset < next)
-                {
-                    LeaderEpochs.TruncateFromStart(next);
-                }
-            }
-        }
-        catch (DiskException failure)
-        {
-            return AppendResult.Refused(ErrorCode.KafkaStorageError, OnFailure(failure));
-        }
-
-        return new AppendResult
-        {
-            BaseOffset = found.FirstOffset,
-            LastOffset = found.LastOffset,
-            LogAppendTime = RecordBatch.NoTimestamp,
-            LogStartOffset = LogStartOffset,
-            LeaderEpoch = found.LastLeaderEpoch,
-        };
     }
 
     /// <summary>
@@ -358,26 +257,38 @@ public sealed class PartitionLog
     /// <summary>
     /// To be called before records of a transaction are appended, the first of them with <paramref name="sequence"/>.
     /// If the log does not know that the transaction is open, its coordinator must confirm it (KIP-890), and
-    /// <paramref name="claim"/> must be passed with the records. Under the gate.
+    /// <paramref name="claim"/> must be passed with the records.
     /// </summary>
     /// <param name="addsPartition">
     /// The request to the coordinator adds the partition to the transaction (transaction version 2).
     /// </param>
     /// <returns>None or InvalidProducerEpoch.</returns>
     public ErrorCode BeginVerification(
-        ProducerIdAndEpoch producer, int sequence, bool addsPartition, long nowMs, out TransactionClaim claim) =>
-        _state.Contents.Producers.BeginVerification(producer, sequence, addsPartition, nowMs, out claim);
+        ProducerIdAndEpoch producer, int sequence, bool addsPartition, long nowMs, out TransactionClaim claim)
+    {
+        lock (Gate)
+        {
+            return _state.Contents.Producers.BeginVerification(producer, sequence, addsPartition, nowMs, out claim);
+        }
+    }
 
-    /// <summary>The known idempotent producers, ordered by id. Under the gate.</summary>
-    public List<ActiveProducer> ListProducers() => _state.Contents.Producers.List();
+    /// <summary>False if the producer has not written here, or was forgotten.</summary>
+    public bool KnowsProducer(long producerId)
+    {
+        lock (Gate)
+        {
+            return _state.Contents.Producers.Find(producerId) is not null;
+        }
+    }
 
-    /// <summary>The open transaction with the lowest first offset; null if there is none. Under the gate.</summary>
-    public OpenTransaction? OldestTransaction => _state.Contents.Producers.OldestTransaction;
+    /// <summary>The known idempotent producers, ordered by id.</summary>
+    public List<ActiveProducer> ListProducers() => Locked(static log => log.Contents.Producers.List());
 
-    /// <summary>
-    /// The timestamp of the last record of <see cref="OldestTransaction"/>; null if there is none. Under the gate.
-    /// </summary>
-    public long? OldestTransactionTimestamp => _state.Contents.Producers.OldestTransactionTimestamp;
+    /// <summary>The open transaction with the lowest first offset; null if there is none.</summary>
+    public OpenTransaction? OldestTransaction => Locked(static log => log.Contents.Producers.OldestTransaction);
+
+    /// <summary>The timestamp of the last record of <see cref="OldestTransaction"/>; null if there is none.</summary>
+    public long? OldestTransactionTimestamp => Locked(static log => log.Contents.Producers.OldestTransactionTimestamp);
 
     /// <summary>
     /// Implements ListOffsets for a timestamp or one of <see cref="SearchedTimestamp"/>. Lock-free; may read much.
@@ -389,76 +300,76 @@ public sealed class PartitionLog
 
     /// <summary>
     /// Records that a new leader epoch begins at the end of the log, even if nothing is ever written in it: followers
-    /// ask for its start (KIP-101). Under the gate.
+    /// ask for its start (KIP-101).
     /// </summary>
     public void BeginEpoch(LeaderEpoch epoch)
     {
-        // A node that starts from a metadata snapshot applies past leader epochs, which must not remove later ones from
-        // the log (I-02).
-        if (epoch > LeaderEpochs.Latest)
+        lock (Gate)
         {
-            LeaderEpochs.Assign(epoch, LogEndOffset);
+            // A node that starts from a metadata snapshot applies past leader epochs, which must not remove later ones
+            // from the log (I-02).
+            if (epoch > LeaderEpochs.Latest)
+            {
+                LeaderEpochs.Assign(epoch, LogEndOffset);
+            }
         }
     }
 
-    /// <summary>
-    /// Sets the high watermark, limited to the bounds of the log, and returns the result. Under the gate.
-    /// </summary>
+    /// <summary>Sets the high watermark, limited to the bounds of the log, and returns the result.</summary>
     public Offset UpdateHighWatermark(Offset highWatermark)
     {
-        Offset moved = _state.Marks.MoveHighWatermark(highWatermark);
-        if (_state.Marks.HasUnstable)
+        lock (Gate)
         {
-            _state.Contents.Producers.OnHighWatermark(moved);
-            _state.PublishFirstUnstable();
-        }
+            Offset moved = _state.Marks.MoveHighWatermark(highWatermark);
+            if (_state.Marks.HasUnstable)
+            {
+                _state.Contents.Producers.OnHighWatermark(moved);
+                _state.PublishFirstUnstable();
+            }
 
-        return moved;
+            return moved;
+        }
     }
 
     /// <summary>
     /// Advances the log start offset (DeleteRecords, or a follower whose leader did). Returns OffsetOutOfRange if it is
-    /// above the high watermark; a lower offset than the current one has no effect. Under the gate.
+    /// above the high watermark; a lower offset than the current one has no effect.
     /// </summary>
     public ErrorCode AdvanceLogStartOffset(Offset offset)
     {
-        if (offset > HighWatermark)
+        lock (Gate)
         {
-            return ErrorCode.OffsetOutOfRange;
-        }
+            if (offset > HighWatermark)
+            {
+                return ErrorCode.OffsetOutOfRange;
+            }
 
-        if (offset > LogStartOffset)
-        {
-            _state.Marks.RaiseLogStart(offset);
-            LeaderEpochs.TruncateFromStart(offset);
-        }
+            if (offset > LogStartOffset)
+            {
+                _state.Marks.RaiseLogStart(offset);
+                LeaderEpochs.TruncateFromStart(offset);
+            }
 
-        return ErrorCode.None;
+            return ErrorCode.None;
+        }
     }
 
-    /// <summary>Rolls the active segment unless it is empty. Under the gate.</summary>
-    public ErrorCode Roll(long nowMs) => Guarded(log =>
-    {
-        LogTruncation.Complete(log._state);
-        if (log.Contents.Segments.Active.Size > 0)
-        {
-            log.RollAt(log.LogEndOffset, nowMs);
-        }
-    });
+    /// <summary>Rolls the active segment unless it is empty.</summary>
+    public ErrorCode Roll(long nowMs) => Change(log => log.Appender.Roll(nowMs));
 
     /// <summary>
     /// Truncates the log to this offset, because it diverges from the leader's log. An offset within a batch removes
-    /// the whole batch. Under the gate; blocks on the device.
+    /// the whole batch. Blocks on the device.
     /// </summary>
     public ErrorCode TruncateTo(Offset offset, long nowMs) =>
-        Guarded(log => LogTruncation.To(log._state, log._flusher, offset, nowMs));
+        Change(log => LogTruncation.To(log._state, log._flusher, offset, nowMs));
 
     /// <summary>
-    /// Deletes all records and continues at this offset, for example because the leader's log starts there. Under the
-    /// gate; blocks on the device.
+    /// Deletes all records and continues at this offset, for example because the leader's log starts there. Blocks on
+    /// the device.
     /// </summary>
     public ErrorCode TruncateFullyAndStartAt(Offset offset, long nowMs) =>
-        Guarded(log => LogTruncation.Restart(log._state, log._flusher, offset, nowMs));
+        Change(log => LogTruncation.Restart(log._state, log._flusher, offset, nowMs));
 
     /// <summary>
     /// Applies the retention settings. Takes the gate only briefly, and not while files are renamed. Blocks.
@@ -471,10 +382,16 @@ public sealed class PartitionLog
         return result;
     }
 
-    /// <summary>Forgets idempotent producers that have been inactive for too long (KIP-360). Under the gate.</summary>
-    public int RemoveExpiredProducers(long nowMs) => OfflineReason is null
-        ? _state.Contents.Producers.RemoveExpired(nowMs, _services.ProducerIdExpirationMs)
-        : 0;
+    /// <summary>Forgets idempotent producers that have been inactive for too long (KIP-360).</summary>
+    public int RemoveExpiredProducers(long nowMs)
+    {
+        lock (Gate)
+        {
+            return OfflineReason is null
+                ? _state.Contents.Producers.RemoveExpired(nowMs, _services.ProducerIdExpirationMs)
+                : 0;
+        }
+    }
 
     /// <summary>
     /// True if <c>flush.messages</c> or <c>flush.ms</c> require a flush. For the former it is due before the records
@@ -525,29 +442,20 @@ public sealed class PartitionLog
     /// <summary>Makes the directory of this log and its topic id durable. Blocks on the device.</summary>
     internal ErrorCode SyncNames() => Guarded(static log => log._flusher.SyncNames());
 
-    /// <summary>Writes what a restart after a clean shutdown relies on. Under the gate.</summary>
+    /// <summary>Writes what a restart after a clean shutdown relies on.</summary>
     /// <param name="sync">False if all files will be synced later together.</param>
-    internal void Seal(bool sync)
+    internal void Seal(bool sync) => Change(log =>
     {
-        if (OfflineReason is null)
+        LogTruncation.Complete(log._state);
+        LogContents contents = log.Contents;
+        contents.Segments.Active.Seal();
+        contents.Segments.Active.WriteIndexes();
+        contents.Snapshots.WritePrepared();
+        if (contents.Producers.Count > 0)
         {
-            try
-            {
-                LogTruncation.Complete(_state);
-                _state.Contents.Segments.Active.Seal();
-                _state.Contents.Segments.Active.WriteIndexes();
-                _state.Contents.Snapshots.WritePrepared();
-                if (_state.Contents.Producers.Count > 0)
-                {
-                    _state.Contents.Snapshots.Write(_state.Contents.Producers, sync);
-                }
-            }
-            catch (DiskException failure)
-            {
-                OnFailure(failure);
-            }
+            contents.Snapshots.Write(contents.Producers, sync);
         }
-    }
+    });
 
     private ErrorCode Flush(FlushScope scope) => scope switch
     {
@@ -555,6 +463,16 @@ public sealed class PartitionLog
         FlushScope.SealedSegments => Guarded(static log => log._flusher.Flush(FlushScope.SealedSegments)),
         _ => Guarded(static log => log._flusher.Flush(FlushScope.Everything)),
     };
+
+    private T Locked<T>(Func<PartitionLog, T> work)
+    {
+        lock (Gate)
+        {
+            return work(this);
+        }
+    }
+
+    private ErrorCode Change(Action<PartitionLog> work) => Locked(log => log.Guarded(work));
 
     private ErrorCode Guarded(Action<PartitionLog> work)
     {
@@ -574,37 +492,4 @@ public sealed class PartitionLog
             return ErrorCode.KafkaStorageError;
         }
     }
-
-    private void RollAt(Offset baseOffset, long nowMs) =>
-        LogWriter.RollAt(_state, _flusher, _services.Entropy, baseOffset, nowMs);
-
-    private void Store(
-        ReadOnlySpan<byte> bytes, Offset first, Offset last, long maxTimestamp, LogConfig config, long nowMs)
-    {
-        SegmentStore segments = _state.Contents.Segments;
-        if (LogWriter.IsRollDue(segments.Active, bytes.Length, last, maxTimestamp, config, nowMs))
-        {
-            // Batches from a leader may have gaps. A gap between two segments would look like lost records to recovery.
-            RollAt(last - LogEndOffset <= int.MaxValue ? LogEndOffset : first, nowMs);
-        }
-
-        _state.HasChanged = true;
-        Segment segment = segments.Active;
-        int size = LogWriter.Write(segment, bytes, _state.Contents, config);
-        // The offset before the size: see <see cref="LogEnd"/>.
-        _state.Marks.Append(last + 1, bytes.Length);
-        segment.Publish(size);
-        _state.PublishFirstUnstable();
-    }
-
-    private AppendResult Duplicate(BatchMetadata original) => new()
-    {
-        BaseOffset = new Offset(original.FirstOffset),
-        LastOffset = new Offset(original.LastOffset),
-        // Like Apache Kafka, regardless of the timestamp type.
-        LogAppendTime = original.Timestamp,
-        LogStartOffset = LogStartOffset,
-        LeaderEpoch = LeaderEpochs.EpochAt(new Offset(original.LastOffset)),
-        IsDuplicate = true,
-    };
 }

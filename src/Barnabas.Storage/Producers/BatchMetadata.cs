@@ -1,3 +1,5 @@
+using Barnabas.Records;
+
 namespace Barnabas.Storage;
 
 /// <summary>A previous batch of a producer, kept to detect duplicates.</summary>
@@ -7,4 +9,7 @@ internal readonly record struct BatchMetadata(int LastSequence, long LastOffset,
     public int FirstSequence => (LastSequence - OffsetDelta) & int.MaxValue;
 
     public long FirstOffset => LastOffset - OffsetDelta;
+
+    public static BatchMetadata Of(RecordBatch batch) =>
+        new(batch.LastSequence, batch.LastOffset.Value, batch.LastOffsetDelta, batch.MaxTimestamp);
 }

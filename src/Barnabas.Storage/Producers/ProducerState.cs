@@ -159,9 +159,7 @@ internal sealed class ProducerState
                 : null;
         }
 
-        entry.AddBatch(
-            producer.Epoch,
-            new BatchMetadata(batch.LastSequence, batch.LastOffset.Value, batch.LastOffsetDelta, batch.MaxTimestamp));
+        entry.AddBatch(producer.Epoch, BatchMetadata.Of(batch));
         if (batch.IsTransactional && entry.CurrentTransactionFirstOffset < 0)
         {
             entry.BeginTransaction(batch.BaseOffset.Value);

@@ -18,6 +18,7 @@ internal sealed class ProducerStateEntry(long producerId)
     private Batches _batches;
     private int _oldest;
     private int _count;
+    private bool _mayLackBatches;
 
     public long ProducerId { get; } = producerId;
 
@@ -36,6 +37,31 @@ internal sealed class ProducerStateEntry(long producerId)
     public int LastSequence => _count == 0 ? NoSequence : Last.LastSequence;
 
     public BatchMetadata Last => _batches[(_oldest + _count - 1) % BatchesRetained];
+
+    public BatchMetadata Oldest => _batches[_oldest];
+
+    /// <summary>How many more batches it can retain.</summary>
+    public int FreePlaces => BatchesRetained - _count;
+
+    /// <summary>True if a batch with this first sequence may be one of the last five, but was in no snapshot.</summary>
+    public bool MayHaveLost(short epoch, int sequence) =>
+        _mayLackBatches
+        && epoch == Epoch
+        && FreePlaces > 0
+        && ((Oldest.FirstSequence - sequence) & int.MaxValue) is > 0 and < int.MaxValue / 2;
+
+    /// <summary>Adds the newest of the batches before <see cref="Oldest"/>, which are ordered by offset.</summary>
+    public void Prepend(List<BatchMetadata> earlier, bool mayLackMore)
+    {
+        for (int i = earlier.Count - 1; i >= 0 && FreePlaces > 0; i--)
+        {
+            _oldest = (_oldest + BatchesRetained - 1) % BatchesRetained;
+            _batches[_oldest] = earlier[i];
+            _count++;
+        }
+
+        _mayLackBatches = mayLackMore;
+    }
 
     public bool IsInTransaction(short epoch) => CurrentTransactionFirstOffset >= 0 && epoch == Epoch;
 
@@ -85,6 +111,7 @@ internal sealed class ProducerStateEntry(long producerId)
             Epoch = epoch;
             _oldest = 0;
             _count = 0;
+            _mayLackBatches = false;
         }
     }
 
@@ -107,6 +134,7 @@ internal sealed class ProducerStateEntry(long producerId)
         if (last is { } batch)
         {
             AddBatch(epoch, batch);
+            _mayLackBatches = true;
         }
 
         LastTimestamp = timestamp;

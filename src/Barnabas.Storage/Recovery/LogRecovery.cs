@@ -259,8 +259,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
 
     private void FindEnd(Segment segment)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using (FileUse shared = segment.UseFile())
         {
             _endOffset = segment.BaseOffset;
             var scanner = new BatchScanner(
@@ -280,10 +279,6 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
                     + "but was closed");
             }
         }
-        finally
-        {
-            shared.Release();
-        }
 
         _segments.Add(segment);
     }
@@ -299,43 +294,36 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             return false;
         }
 
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        if (segment.Size < validated.Position || !validated.IsIn(shared.File))
         {
-            if (segment.Size < validated.Position || !validated.IsIn(shared.File))
-            {
-                return false;
-            }
-
-            // Loaded before the segment gets shorter: with later entries the files would be made anew from all records.
-            SegmentIndexes indexes = segment.Indexes;
-            segment.Publish(validated.Position);
-            indexes.Offsets.Truncate(validated.Position, long.MaxValue);
-            indexes.Times.TruncateToOffset(validated.EndOffset - baseOffset);
-            segment.LookUpMaxTimestamp();
-            _epochs.TruncateFromEnd(validated.EndOffset);
-            var scan = new SegmentScan(shared.File, baseOffset, indexes, _epochs, opening.Config.IndexIntervalBytes);
-            scan.Run(
-                validated.Position,
-                validated.EndOffset,
-                Offset.Zero,
-                segment.MaxTimestamp,
-                Offset.Max(segment.OffsetOfMaxTimestamp, baseOffset));
-            bool nothingFollows = scan.ValidBytes == validated.Position && scan.Damage is not null;
-            if (nothingFollows && shared.File.Length - validated.Position > RecordBatch.LogOverhead)
-            {
-                // There is no valid batch after it, so the position may be wrong rather than the file.
-                return false;
-            }
-
-            NoteScan(validated.EndOffset, scan);
-            Finish(segment, shared.File, scan, indexes, isLast: true);
-            return true;
+            return false;
         }
-        finally
+
+        // Loaded before the segment gets shorter: with later entries the files would be made anew from all records.
+        SegmentIndexes indexes = segment.Indexes;
+        segment.Publish(validated.Position);
+        indexes.Offsets.Truncate(validated.Position, long.MaxValue);
+        indexes.Times.TruncateToOffset(validated.EndOffset - baseOffset);
+        segment.LookUpMaxTimestamp();
+        _epochs.TruncateFromEnd(validated.EndOffset);
+        var scan = new SegmentScan(shared.File, baseOffset, indexes, _epochs, opening.Config.IndexIntervalBytes);
+        scan.Run(
+            validated.Position,
+            validated.EndOffset,
+            Offset.Zero,
+            segment.MaxTimestamp,
+            Offset.Max(segment.OffsetOfMaxTimestamp, baseOffset));
+        bool nothingFollows = scan.ValidBytes == validated.Position && scan.Damage is not null;
+        if (nothingFollows && shared.File.Length - validated.Position > RecordBatch.LogOverhead)
         {
-            shared.Release();
+            // There is no valid batch after it, so the position may be wrong rather than the file.
+            return false;
         }
+
+        NoteScan(validated.EndOffset, scan);
+        Finish(segment, shared.File, scan, indexes, isLast: true);
+        return true;
     }
 
     private void ScanFrom(List<Offset> bases, int first)
@@ -376,23 +364,16 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
     private bool ScanSegment(Offset baseOffset, Offset trustBelow, bool isLast)
     {
         Segment segment = OpenUnread(baseOffset);
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        var indexes = new SegmentIndexes(segment.Files);
+        var scan = new SegmentScan(shared.File, baseOffset, indexes, _epochs, opening.Config.IndexIntervalBytes)
         {
-            var indexes = new SegmentIndexes(segment.Files);
-            var scan = new SegmentScan(shared.File, baseOffset, indexes, _epochs, opening.Config.IndexIntervalBytes)
-            {
-                MayHaveGaps = opening.KafkaRanHere,
-            };
-            scan.Run(0, baseOffset, trustBelow, RecordBatch.NoTimestamp, baseOffset);
-            NoteScan(baseOffset, scan);
-            Finish(segment, shared.File, scan, indexes, isLast);
-            return scan.Damage is null;
-        }
-        finally
-        {
-            shared.Release();
-        }
+            MayHaveGaps = opening.KafkaRanHere,
+        };
+        scan.Run(0, baseOffset, trustBelow, RecordBatch.NoTimestamp, baseOffset);
+        NoteScan(baseOffset, scan);
+        Finish(segment, shared.File, scan, indexes, isLast);
+        return scan.Damage is null;
     }
 
     private void NoteScan(Offset from, SegmentScan scan)

@@ -22,8 +22,7 @@ internal static class ProducerReplay
         for (int i = Math.Max(0, SegmentStore.Floor(segments, from)); i < segments.Length; i++)
         {
             Segment segment = segments[i];
-            SharedDiskFile shared = segment.AcquireFile();
-            try
+            using (FileUse shared = segment.UseFile())
             {
                 int start = segment.Indexes.Offsets.Lookup(from - segment.BaseOffset);
                 byte[] buffer = new byte[Math.Clamp(segment.Size - start, RecordBatch.HeaderSize, BufferMax)];
@@ -43,10 +42,6 @@ internal static class ProducerReplay
                         }
                     }
                 }
-            }
-            finally
-            {
-                shared.Release();
             }
 
             if (i < segments.Length - 1)

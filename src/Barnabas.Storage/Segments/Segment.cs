@@ -11,12 +11,6 @@ internal sealed class Segment
 {
     public const long UnknownTimestamp = -2;
 
-    // Space is reserved ahead in growing steps between these limits, so that idle partitions need little and busy ones
-    // reserve rarely. Nothing is reserved for the first few records.
-    private const int ReserveFrom = 4 * 1024;
-    private const int ReserveStepMin = 64 * 1024;
-    private const int ReserveStepMax = 16 * 1024 * 1024;
-
     private readonly OpenSegments _open;
     private readonly Lock _gate = new();
     private readonly int _indexIntervalBytes;
@@ -135,6 +129,8 @@ internal sealed class Segment
         Files.Open(SegmentFileNames.Log, FileOpening.CreateOrTruncate).Dispose();
     }
 
+    public FileUse UseFile() => new(AcquireFile());
+
     /// <summary>Returns the file, which the caller must release once.</summary>
     public SharedDiskFile AcquireFile()
     {
@@ -202,10 +198,15 @@ internal sealed class Segment
     public void Write(ReadOnlySpan<byte> bytes, int segmentBytes, bool wholeAtOnce)
     {
         Reopen();
-        SharedDiskFile shared = AcquireFile();
+        using FileUse shared = UseFile();
         try
         {
-            Reserve(shared.File, _size + (long)bytes.Length, segmentBytes, wholeAtOnce);
+            if (SegmentSpace.ToReserve(_size, bytes.Length, _reserved, segmentBytes, wholeAtOnce) is { } length)
+            {
+                shared.File.Reserve(length);
+                _reserved = length;
+            }
+
             shared.File.Write(bytes, _size);
         }
         catch (DiskException failure) when (failure.Error == DiskError.NoSpace)
@@ -213,10 +214,6 @@ internal sealed class Segment
             shared.File.SetLength(_size);
             _reserved = _size;
             throw;
-        }
-        finally
-        {
-            shared.Release();
         }
     }
 
@@ -353,16 +350,11 @@ internal sealed class Segment
         Reopen();
         SegmentIndexes indexes = Indexes;
         Publish(position);
-        SharedDiskFile shared = AcquireFile();
-        try
+        using (FileUse shared = UseFile())
         {
             shared.File.SetLength(position);
             _reserved = 0;
             _lastBatchPosition = -1;
-        }
-        finally
-        {
-            shared.Release();
         }
 
         indexes.TruncateTo(position, endOffset - BaseOffset);
@@ -387,14 +379,9 @@ internal sealed class Segment
         try
         {
             WriteIndexes();
-            SharedDiskFile shared = AcquireFile();
-            try
+            using (FileUse shared = UseFile())
             {
                 FinalSync.Begin(shared.File);
-            }
-            finally
-            {
-                shared.Release();
             }
 
             Indexes.WriteOut();
@@ -431,14 +418,9 @@ internal sealed class Segment
     {
         try
         {
-            SharedDiskFile shared = AcquireFile();
-            try
+            using (FileUse shared = UseFile())
             {
                 FinalSync.Run(shared.File);
-            }
-            finally
-            {
-                shared.Release();
             }
 
             // Together with the records, so that it is complete below the recovery point.
@@ -597,39 +579,19 @@ internal sealed class Segment
 
         try
         {
-            SharedDiskFile shared = AcquireFile();
-            try
+            using FileUse shared = UseFile();
+            lock (_gate)
             {
-                lock (_gate)
+                // Another segment may have taken the name of a retired one.
+                if (_isSealed && !_retired)
                 {
-                    // Another segment may have taken the name of a retired one.
-                    if (_isSealed && !_retired)
-                    {
-                        shared.File.SetLength(_size);
-                        _reserved = 0;
-                    }
+                    shared.File.SetLength(_size);
+                    _reserved = 0;
                 }
-            }
-            finally
-            {
-                shared.Release();
             }
         }
         catch (DiskException failure) when (failure.Error == DiskError.NotFound && _retired)
         {
         }
-    }
-
-    private void Reserve(IDiskFile file, long needed, int segmentBytes, bool wholeAtOnce)
-    {
-        if (needed <= _reserved || (needed <= ReserveFrom && !wholeAtOnce))
-        {
-            return;
-        }
-
-        long step = wholeAtOnce ? segmentBytes : Math.Clamp(_size, ReserveStepMin, ReserveStepMax);
-        long target = Math.Max(needed, Math.Min(_size + step, segmentBytes));
-        file.Reserve(target);
-        _reserved = target;
     }
 }

@@ -96,8 +96,7 @@ internal static class SegmentSearch
         long timestamp = times.IsEmpty ? RecordBatch.NoTimestamp : times[^1].Timestamp;
         Offset offset = times.IsEmpty ? Offset.None : segment.BaseOffset + times[^1].RelativeOffset;
 
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using (FileUse shared = segment.UseFile())
         {
             Span<byte> buffer = stackalloc byte[LookupBuffer];
             var scanner = new BatchScanner(shared.File, buffer, start, segment.Size);
@@ -111,10 +110,6 @@ internal static class SegmentSearch
                 }
             }
         }
-        finally
-        {
-            shared.Release();
-        }
 
         return (timestamp, offset);
     }
@@ -122,24 +117,17 @@ internal static class SegmentSearch
     /// <summary>The position and checksum of the last batch; (-1, 0) if there is none.</summary>
     public static (int Position, uint Crc) LastBatch(Segment segment)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        (int Position, uint Crc) last = (-1, 0);
+        Span<byte> buffer = stackalloc byte[LookupBuffer];
+        var scanner = new BatchScanner(
+            shared.File, buffer, segment.Indexes.Offsets.LastPosition, segment.Size);
+        while (scanner.MoveNext())
         {
-            (int Position, uint Crc) last = (-1, 0);
-            Span<byte> buffer = stackalloc byte[LookupBuffer];
-            var scanner = new BatchScanner(
-                shared.File, buffer, segment.Indexes.Offsets.LastPosition, segment.Size);
-            while (scanner.MoveNext())
-            {
-                last = ((int)scanner.Position, scanner.Current.Crc);
-            }
+            last = ((int)scanner.Position, scanner.Current.Crc);
+        }
 
-            return last;
-        }
-        finally
-        {
-            shared.Release();
-        }
+        return last;
     }
 
     /// <summary>
@@ -147,41 +135,27 @@ internal static class SegmentSearch
     /// </summary>
     public static (int Position, Offset Offset) FindEnd(Segment segment, Offset offset)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        Span<byte> buffer = stackalloc byte[LookupBuffer];
+        // The last indexed batch that ends below the offset, not the one that ends with it.
+        int start = segment.Indexes.Offsets.Lookup(offset - segment.BaseOffset - 1);
+        var scanner = new BatchScanner(shared.File, buffer, start, segment.Size);
+        Offset end = segment.BaseOffset;
+        while (scanner.MoveNext() && scanner.Current.LastOffset < offset)
         {
-            Span<byte> buffer = stackalloc byte[LookupBuffer];
-            // The last indexed batch that ends below the offset, not the one that ends with it.
-            int start = segment.Indexes.Offsets.Lookup(offset - segment.BaseOffset - 1);
-            var scanner = new BatchScanner(shared.File, buffer, start, segment.Size);
-            Offset end = segment.BaseOffset;
-            while (scanner.MoveNext() && scanner.Current.LastOffset < offset)
-            {
-                end = scanner.Current.NextOffset;
-            }
+            end = scanner.Current.NextOffset;
+        }
 
-            return ((int)scanner.Position, end);
-        }
-        finally
-        {
-            shared.Release();
-        }
+        return ((int)scanner.Position, end);
     }
 
     /// <summary>The largest timestamp of the first batch; -1 if there is no batch.</summary>
     public static long FirstTimestamp(Segment segment)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
-        {
-            Span<byte> buffer = stackalloc byte[RecordBatch.HeaderSize];
-            var scanner = new BatchScanner(shared.File, buffer, 0, segment.Size);
-            return scanner.MoveNext() ? scanner.Current.MaxTimestamp : RecordBatch.NoTimestamp;
-        }
-        finally
-        {
-            shared.Release();
-        }
+        using FileUse shared = segment.UseFile();
+        Span<byte> buffer = stackalloc byte[RecordBatch.HeaderSize];
+        var scanner = new BatchScanner(shared.File, buffer, 0, segment.Size);
+        return scanner.MoveNext() ? scanner.Current.MaxTimestamp : RecordBatch.NoTimestamp;
     }
 
     private static BatchPosition At(in BatchScanner scanner)
@@ -193,27 +167,20 @@ internal static class SegmentSearch
     /// <summary>True if the indexes have all entries for the batches at the end of the segment.</summary>
     public static bool IsIndexed(Segment segment, SegmentIndexes indexes, int intervalBytes)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        ReadOnlySpan<TimeIndexEntry> times = indexes.Times.Entries;
+        long latest = times.IsEmpty ? RecordBatch.NoTimestamp : times[^1].Timestamp;
+        int last = indexes.Offsets.LastPosition;
+        var scanner = new BatchScanner(shared.File, new byte[LookupBuffer], last, segment.Size);
+        while (scanner.MoveNext())
         {
-            ReadOnlySpan<TimeIndexEntry> times = indexes.Times.Entries;
-            long latest = times.IsEmpty ? RecordBatch.NoTimestamp : times[^1].Timestamp;
-            int last = indexes.Offsets.LastPosition;
-            var scanner = new BatchScanner(shared.File, new byte[LookupBuffer], last, segment.Size);
-            while (scanner.MoveNext())
+            if (scanner.Position - last > intervalBytes || scanner.Current.MaxTimestamp > latest)
             {
-                if (scanner.Position - last > intervalBytes || scanner.Current.MaxTimestamp > latest)
-                {
-                    return false;
-                }
+                return false;
             }
+        }
 
-            return true;
-        }
-        finally
-        {
-            shared.Release();
-        }
+        return true;
     }
 
     /// <summary>
@@ -221,35 +188,28 @@ internal static class SegmentSearch
     /// </summary>
     public static void RebuildIndexes(Segment segment, SegmentIndexes indexes, int intervalBytes)
     {
-        SharedDiskFile shared = segment.AcquireFile();
-        try
+        using FileUse shared = segment.UseFile();
+        long maxTimestamp = RecordBatch.NoTimestamp;
+        Offset offsetOfMax = segment.BaseOffset;
+        byte[] buffer = new byte[Math.Clamp(segment.Size, RecordBatch.HeaderSize, ScanBufferMax)];
+        var scanner = new BatchScanner(shared.File, buffer, 0, segment.Size);
+        while (scanner.MoveNext())
         {
-            long maxTimestamp = RecordBatch.NoTimestamp;
-            Offset offsetOfMax = segment.BaseOffset;
-            byte[] buffer = new byte[Math.Clamp(segment.Size, RecordBatch.HeaderSize, ScanBufferMax)];
-            var scanner = new BatchScanner(shared.File, buffer, 0, segment.Size);
-            while (scanner.MoveNext())
+            RecordBatch batch = scanner.Current;
+            if (batch.MaxTimestamp > maxTimestamp)
             {
-                RecordBatch batch = scanner.Current;
-                if (batch.MaxTimestamp > maxTimestamp)
-                {
-                    maxTimestamp = batch.MaxTimestamp;
-                    offsetOfMax = batch.LastOffset;
-                }
-
-                indexes.Observe(
-                    segment.RelativeOf(batch.LastOffset),
-                    (int)scanner.Position,
-                    intervalBytes,
-                    maxTimestamp,
-                    segment.RelativeOf(offsetOfMax));
+                maxTimestamp = batch.MaxTimestamp;
+                offsetOfMax = batch.LastOffset;
             }
 
-            indexes.Times.AppendIfLater(maxTimestamp, segment.RelativeOf(offsetOfMax));
+            indexes.Observe(
+                segment.RelativeOf(batch.LastOffset),
+                (int)scanner.Position,
+                intervalBytes,
+                maxTimestamp,
+                segment.RelativeOf(offsetOfMax));
         }
-        finally
-        {
-            shared.Release();
-        }
+
+        indexes.Times.AppendIfLater(maxTimestamp, segment.RelativeOf(offsetOfMax));
     }
 }

@@ -117,6 +117,58 @@ public sealed class TwoBrokerTests
         Assert.Equal(0, CountProducers());
     }
 
+    /// <summary>KAFKA-15591: the retries of the first batch would be out of order for ever.</summary>
+    [Fact]
+    public void The_second_batch_does_not_overtake_a_first_one_that_came_before_the_topic()
+    {
+        ProducerIdAndEpoch producer = new(5, 0);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, Produce(leader: 2, partition: 0, producer, sequence: 0));
+        CreateTopic(partitions: 1, replicas: [2]);
+
+        Assert.True(Produce(leader: 2, partition: 0, producer, sequence: 1).IsRetriable());
+        Assert.Equal(ErrorCode.None, Produce(leader: 2, partition: 0, producer, sequence: 0));
+        Assert.Equal(ErrorCode.None, Produce(leader: 2, partition: 0, producer, sequence: 1));
+    }
+
+    [Fact]
+    public void The_second_batch_does_not_overtake_a_first_one_that_the_previous_leader_refused()
+    {
+        ProducerIdAndEpoch producer = new(5, 0);
+        CreateTopic(partitions: 1, replicas: [2, 1]);
+        Assert.Equal(ErrorCode.None, Produce(leader: 2, partition: 0));
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.True(_brokers[1].Close(TimeSpan.FromSeconds(30)));
+
+        Assert.True(Produce(leader: 1, partition: 0, producer, sequence: 1).IsRetriable());
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, producer, sequence: 0));
+    }
+
+    /// <summary>It may have been forgotten, or its topic was deleted and created again (KIP-360).</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3900)]
+    public void An_unknown_producer_may_begin_with_the_batch_that_it_sends_again(int afterMs)
+    {
+        ProducerIdAndEpoch producer = new(5, 0);
+        CreateTopic(partitions: 1, replicas: [1]);
+        _world.RunFor(TimeSpan.FromMilliseconds(afterMs));
+
+        Assert.True(Produce(leader: 1, partition: 0, producer, sequence: 7).IsRetriable());
+        _world.RunFor(TimeSpan.FromMilliseconds(200));
+        Assert.True(Produce(leader: 1, partition: 0, producer, sequence: 8).IsRetriable());
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, producer, sequence: 7));
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, producer, sequence: 8));
+    }
+
+    [Fact]
+    public void An_unknown_producer_may_begin_with_any_sequence_where_nothing_was_refused()
+    {
+        CreateTopic(partitions: 1, replicas: [1]);
+        _world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, new ProducerIdAndEpoch(5, 0), sequence: 7));
+    }
+
     [Fact]
     public void The_traffic_of_followers_is_not_that_of_consumers()
     {
@@ -193,10 +245,10 @@ public sealed class TwoBrokerTests
         _world.RunFor(TimeSpan.FromSeconds(1));
     }
 
-    private ErrorCode Produce(int leader, int partition, ProducerIdAndEpoch? producer = null)
+    private ErrorCode Produce(int leader, int partition, ProducerIdAndEpoch? producer = null, int sequence = 0)
     {
         RecordBatchTemplate template = producer is { } id
-            ? new() { Producer = id, BaseSequence = 0 }
+            ? new() { Producer = id, BaseSequence = sequence }
             : new();
         byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), template, [1], _time);
         ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };

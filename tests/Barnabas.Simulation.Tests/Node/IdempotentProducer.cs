@@ -18,7 +18,6 @@ internal sealed class IdempotentProducer : Actor
     private readonly RecordBatchBuilder _builder = new(SimulatedBroker.Codecs, 64 * 1024);
     private ProducerIdAndEpoch _id = ProducerIdAndEpoch.None;
     private bool _mayBeForgotten;
-    private bool _hasLivedOn;
     private uint _made;
     private int _left;
 
@@ -48,9 +47,6 @@ internal sealed class IdempotentProducer : Actor
 
     protected override void Begin()
     {
-        // A producer snapshot, taken at the end of a segment, contains only the last batch of a producer, not the last
-        // five: after a restart older ones are not recognised as duplicates, as in Apache Kafka.
-        _hasLivedOn = _id.ProducerId >= 0;
         foreach (Lane lane in _lanes)
         {
             lane.InFlight = 0;
@@ -86,7 +82,7 @@ internal sealed class IdempotentProducer : Actor
             Findings.Require(
                 Simulation.ProducerIds.Add(answer.ProducerId), $"producer id {answer.ProducerId} was given twice");
             _id = new ProducerIdAndEpoch(answer.ProducerId, answer.ProducerEpoch);
-            (_mayBeForgotten, _hasLivedOn) = (false, false);
+            _mayBeForgotten = false;
             Later(0, 20, Tick);
         });
     }
@@ -190,7 +186,7 @@ internal sealed class IdempotentProducer : Actor
             case ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId
                 when lane.Unfinished[0] == batch && !lane.IsBroken:
                 Findings.Require(
-                    _mayBeForgotten || (_hasLivedOn && lane.Partition.Topic.HasSmallSegments),
+                    _mayBeForgotten,
                     $"{Client.Name}: {lane.Partition.Name} refuses {batch.Values[0]:X} with {error}: {message} (I-29)");
                 StartAnew();
                 break;

@@ -20,8 +20,6 @@ internal sealed class TopicLedger
 
     public bool HasRetention { get; }
 
-    public bool HasSmallSegments => Configs.ContainsKey("segment.index.bytes");
-
     public IReadOnlyList<PartitionLedger> Partitions { get; }
 
     /// <summary>Set when the topic is created.</summary>

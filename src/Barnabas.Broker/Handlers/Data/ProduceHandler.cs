@@ -171,7 +171,7 @@ internal sealed class ProduceHandler(
         item.Result = refusal != ErrorCode.None
             ? AppendResult.Refused(refusal, null)
             : acks is >= -1 and <= 1
-                ? Append(in item, version, acks, records, time.UnixMilliseconds, budget)
+                ? Append(in item, version, acks, records, now, budget)
                 : AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
         item.IsPostponed = budget?.TakeRefusal() ?? false;
         if (item.IsPostponed)
@@ -181,6 +181,11 @@ internal sealed class ProduceHandler(
 
         if (item.Result.Error != ErrorCode.None && item.Partition is { } partition)
         {
+            if (item.Result.Error.IsRetriable())
+            {
+                partition.FirstBatches.OnRefusal(now);
+            }
+
             ErrorCode error = partition.RefusedAppends.Explain(item.Result.Error, now);
             error = error == ErrorCode.OutOfOrderSequenceNumber ? partition.RefuseAsLeader(error, now) : error;
             if (error != item.Result.Error)
@@ -273,8 +278,8 @@ internal sealed class ProduceHandler(
         return error;
     }
 
-    private static AppendResult Append(
-        in ProduceItem item, short version, short acks, Span<byte> records, long now, ExpansionBudget? budget)
+    private AppendResult Append(
+        in ProduceItem item, short version, short acks, Span<byte> records, MonotonicTime now, ExpansionBudget? budget)
     {
         if (item.Partition is not { } partition)
         {
@@ -293,8 +298,28 @@ internal sealed class ProduceHandler(
                 ErrorCode.InvalidTopicException, $"Clients cannot write to the internal topic {partition.Id.Topic}.");
         }
 
-        AppendResult result = partition.AppendAsLeader(
-            records, AppendOrigin.Client, needsMinInSync: acks == -1, now, item.Claim, budget);
+        error = CheckOrder(partition, new RecordBatch(records), now);
+        AppendResult result = error != ErrorCode.None
+            ? AppendResult.Refused(error, null)
+            : partition.AppendAsLeader(
+                records, AppendOrigin.Client, needsMinInSync: acks == -1, time.UnixMilliseconds, item.Claim, budget);
         return partition.IsRetired ? AppendResult.Refused(ErrorCode.UnknownTopicOrPartition, null) : result;
+    }
+
+    /// <summary>See <see cref="FirstBatches"/>. A transaction is aborted if one of its batches fails.</summary>
+    private static ErrorCode CheckOrder(Partition partition, RecordBatch batch, MonotonicTime now)
+    {
+        if (!batch.HasProducerId || batch.IsTransactional || batch.BaseSequence <= 0)
+        {
+            return ErrorCode.None;
+        }
+
+        // The leadership is read first, because a new leader publishes it last.
+        ErrorCode error = partition.CheckServing(LeaderEpoch.None);
+        bool mayOvertake = error == ErrorCode.None
+            && partition.FirstBatches.IsChecking(now)
+            && !partition.Log.KnowsProducer(batch.Producer.ProducerId)
+            && !partition.FirstBatches.MayBegin(batch.Producer, batch.BaseSequence, now);
+        return mayOvertake ? ErrorCode.NotLeaderOrFollower : error;
     }
 }

@@ -88,11 +88,11 @@ internal sealed class MetadataLog : IQuorumLog
     /// <summary>Reads from an offset to the end.</summary>
     public void Read(long from, Action<RecordBatch> onBatch)
     {
-        var buffer = new byte[ReadBytes];
+        byte[] buffer = [];
         long next = from;
         while (next < EndOffset)
         {
-            LogRead read = _log.Read(new Offset(next), buffer.Length, _log.LogEndOffset, atLeastOneBatch: true);
+            LogRead read = _log.Read(new Offset(next), ReadBytes, _log.LogEndOffset, atLeastOneBatch: true);
             if (!read.HasRegion)
             {
                 throw new SnapshotDamagedException(
@@ -143,12 +143,7 @@ internal sealed class MetadataLog : IQuorumLog
     public bool TryAppendFetched(ReadOnlySpan<byte> batches, int epoch, long nowMs)
     {
         long end = EndOffset;
-        AppendResult appended;
-        lock (_log.Gate)
-        {
-            appended = _log.AppendWithOffsets(batches, new LeaderEpoch(epoch), nowMs);
-        }
-
+        AppendResult appended = _log.AppendWithOffsets(batches, new LeaderEpoch(epoch), nowMs);
         if (appended.Error is not (ErrorCode.None or ErrorCode.KafkaStorageError))
         {
             return false;
@@ -175,12 +170,7 @@ internal sealed class MetadataLog : IQuorumLog
     public void Append(ReadOnlySpan<byte> batches, int epoch, long nowMs, bool durable)
     {
         long end = EndOffset;
-        AppendResult appended;
-        lock (_log.Gate)
-        {
-            appended = _log.AppendWithOffsets(batches, new LeaderEpoch(epoch), nowMs);
-        }
-
+        AppendResult appended = _log.AppendWithOffsets(batches, new LeaderEpoch(epoch), nowMs);
         RequireOrWait(appended.Error, appended.Message);
         if (durable)
         {
@@ -190,15 +180,9 @@ internal sealed class MetadataLog : IQuorumLog
 
     /// <summary>Throws a transient <see cref="DiskException"/> if that must be retried later.</summary>
     public void TruncateTo(long offset, long nowMs) =>
-        RequireOrWait(Truncate(offset, nowMs), "it cannot be truncated");
+        RequireOrWait(_log.TruncateTo(new Offset(offset), nowMs), "it cannot be truncated");
 
-    public void UpdateHighWatermark(long highWatermark)
-    {
-        lock (_log.Gate)
-        {
-            _log.UpdateHighWatermark(new Offset(highWatermark));
-        }
-    }
+    public void UpdateHighWatermark(long highWatermark) => _log.UpdateHighWatermark(new Offset(highWatermark));
 
     /// <summary>
     /// A snapshot was written by this node. It is useless if the log start has passed it in the meantime.
@@ -270,18 +254,10 @@ internal sealed class MetadataLog : IQuorumLog
         if (flushed != ErrorCode.None && _log.OfflineReason is null)
         {
             // A sync must not be retried, but this one was not attempted, because too many files were open.
-            Require(Truncate(end, nowMs));
+            Require(_log.TruncateTo(new Offset(end), nowMs));
         }
 
         RequireOrWait(flushed, null);
-    }
-
-    private ErrorCode Truncate(long offset, long nowMs)
-    {
-        lock (_log.Gate)
-        {
-            return _log.TruncateTo(new Offset(offset), nowMs);
-        }
     }
 
     private void Require(ErrorCode error)
@@ -342,13 +318,7 @@ internal sealed class MetadataLog : IQuorumLog
             && (latest.EndOffset > EndOffset || latest.Epoch > _log.LeaderEpochs.Latest.Value))
         {
             // A follower has taken over the snapshot, now or before it was stopped, and the log must follow.
-            ErrorCode error;
-            lock (_log.Gate)
-            {
-                error = _log.TruncateFullyAndStartAt(new Offset(latest.EndOffset), nowMs);
-            }
-
-            RequireOrWait(error, "it cannot be replaced");
+            RequireOrWait(_log.TruncateFullyAndStartAt(new Offset(latest.EndOffset), nowMs), "it cannot be replaced");
         }
 
         if (latest.EndOffset < StartOffset)
@@ -380,11 +350,7 @@ internal sealed class MetadataLog : IQuorumLog
 
     private void AdvanceStart(long offset, long nowMs)
     {
-        lock (_log.Gate)
-        {
-            Require(_log.AdvanceLogStartOffset(new Offset(offset)));
-        }
-
+        Require(_log.AdvanceLogStartOffset(new Offset(offset)));
         _log.DeleteOldSegments(nowMs);
     }
 }

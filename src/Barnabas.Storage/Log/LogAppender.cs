@@ -1,0 +1,198 @@
+using Barnabas.Kernel;
+using Barnabas.Records;
+
+namespace Barnabas.Storage;
+
+/// <summary>Checks batches, rolls the segment when that is due, and publishes the new end. Under the gate.</summary>
+/// <remarks>A struct, so that a log needs no further object.</remarks>
+internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServices services)
+{
+    /// <summary>See <see cref="PartitionLog.AppendAsLeader"/>.</summary>
+    public AppendResult AppendAsLeader(
+        Span<byte> records,
+        LeaderEpoch epoch,
+        AppendOrigin origin,
+        long nowMs,
+        in TransactionClaim claim,
+        ExpansionBudget? budget)
+    {
+        if (log.Health.OfflineReason is { } reason)
+        {
+            return AppendResult.Refused(ErrorCode.KafkaStorageError, reason);
+        }
+
+        LogConfig config = log.Config;
+        var context = new AppendContext(origin, log.Marks.LogEnd, epoch, nowMs) { Budget = budget };
+        ValidationResult valid = services.Validator.Validate(records, config.Append, context);
+        if (valid.Error != ErrorCode.None)
+        {
+            return AppendResult.Refused(valid.Error, valid.Message, valid.RecordErrors);
+        }
+
+        ReadOnlySpan<byte> bytes = valid.Replacement is { } replacement
+            ? replacement.Span
+            : records[..valid.ValidBytes];
+        if (bytes.Length > config.SegmentBytes)
+        {
+            return AppendResult.Refused(
+                ErrorCode.RecordListTooLarge, $"{bytes.Length} bytes exceed the segment size of {config.SegmentBytes}");
+        }
+
+        try
+        {
+            LogTruncation.Complete(log);
+            ProducerCheck check = CheckProducer(new RecordBatch(bytes), origin, claim);
+            if (check.Error != ErrorCode.None)
+            {
+                return AppendResult.Refused(check.Error, check.Message);
+            }
+
+            if (check.IsDuplicate)
+            {
+                return Duplicate(check.Original);
+            }
+
+            Store(bytes, valid.BaseOffset, valid.LastOffset, valid.MaxTimestamp, config, nowMs);
+        }
+        catch (DiskException failure)
+        {
+            log.Contents.Producers.OnRefused(new RecordBatch(bytes));
+            return AppendResult.Refused(ErrorCode.KafkaStorageError, log.Health.OnFailure(failure));
+        }
+
+        return new AppendResult
+        {
+            BaseOffset = valid.BaseOffset,
+            LastOffset = valid.LastOffset,
+            LogAppendTime = valid.LogAppendTime,
+            LogStartOffset = log.Marks.LogStart,
+            LeaderEpoch = epoch,
+        };
+    }
+
+    /// <summary>See <see cref="PartitionLog.AppendWithOffsets"/>.</summary>
+    public AppendResult AppendWithOffsets(ReadOnlySpan<byte> records, LeaderEpoch currentEpoch, long nowMs)
+    {
+        if (log.Health.OfflineReason is { } reason)
+        {
+            return AppendResult.Refused(ErrorCode.KafkaStorageError, reason);
+        }
+
+        ReplicatedRecords found = ReplicatedRecords.Inspect(records, currentEpoch);
+        if (found.Error != ErrorCode.None)
+        {
+            return AppendResult.Refused(found.Error, found.Message);
+        }
+
+        Offset next = log.Marks.LogEnd;
+        // The leader's log starts within this batch, after DeleteRecords, and this log must start at the same offset.
+        bool startsWithin =
+            log.Marks.LogStart == next && found.LastOffset >= next && log.Contents.Segments.SizeInBytes == 0;
+        if (found.BatchCount > 0 && found.FirstOffset < next && !startsWithin)
+        {
+            return AppendResult.Refused(
+                ErrorCode.OffsetOutOfRange, $"The leader sent offset {found.FirstOffset}; the log ends at {next}");
+        }
+
+        if (found.LastOffset - found.FirstOffset > int.MaxValue)
+        {
+            // No leader can have read this from one segment.
+            return AppendResult.Refused(
+                ErrorCode.CorruptMessage, $"Offsets {found.FirstOffset} to {found.LastOffset} exceed a segment");
+        }
+
+        try
+        {
+            LogTruncation.Complete(log);
+            if (found.BatchCount > 0)
+            {
+                if (found.FirstOffset < next)
+                {
+                    LogTruncation.BeginWithin(log, flusher, found.FirstOffset, nowMs);
+                }
+
+                ReadOnlySpan<byte> bytes = records[..found.ValidBytes];
+                Store(bytes, found.FirstOffset, found.LastOffset, found.MaxTimestamp, log.Config, nowMs);
+                if (found.FirstOffset < next)
+                {
+                    log.Contents.Epochs.TruncateFromStart(next);
+                }
+            }
+        }
+        catch (DiskException failure)
+        {
+            return AppendResult.Refused(ErrorCode.KafkaStorageError, log.Health.OnFailure(failure));
+        }
+
+        return new AppendResult
+        {
+            BaseOffset = found.FirstOffset,
+            LastOffset = found.LastOffset,
+            LogAppendTime = RecordBatch.NoTimestamp,
+            LogStartOffset = log.Marks.LogStart,
+            LeaderEpoch = found.LastLeaderEpoch,
+        };
+    }
+
+    /// <summary>Rolls the active segment unless it is empty.</summary>
+    public void Roll(long nowMs)
+    {
+        LogTruncation.Complete(log);
+        if (log.Contents.Segments.Active.Size > 0)
+        {
+            RollAt(log.Marks.LogEnd, nowMs);
+        }
+    }
+
+    private ProducerCheck CheckProducer(RecordBatch batch, AppendOrigin origin, in TransactionClaim claim)
+    {
+        if (!batch.HasProducerId)
+        {
+            return ProducerCheck.Accepted;
+        }
+
+        ProducerState producers = log.Contents.Producers;
+        if (origin != AppendOrigin.Client)
+        {
+            return producers.CheckCoordinatorBatch(batch, claim);
+        }
+
+        ProducerCheck check = producers.CheckClientBatch(batch, claim);
+        return check.Error == ErrorCode.OutOfOrderSequenceNumber && EarlierBatches.TryRecall(log.Contents, batch)
+            ? producers.CheckClientBatch(batch, claim)
+            : check;
+    }
+
+    private void RollAt(Offset baseOffset, long nowMs) =>
+        LogWriter.RollAt(log, flusher, services.Entropy, baseOffset, nowMs);
+
+    private void Store(
+        ReadOnlySpan<byte> bytes, Offset first, Offset last, long maxTimestamp, LogConfig config, long nowMs)
+    {
+        SegmentStore segments = log.Contents.Segments;
+        if (LogWriter.IsRollDue(segments.Active, bytes.Length, last, maxTimestamp, config, nowMs))
+        {
+            // Batches from a leader may have gaps. A gap between two segments would look like lost records to recovery.
+            RollAt(last - log.Marks.LogEnd <= int.MaxValue ? log.Marks.LogEnd : first, nowMs);
+        }
+
+        log.HasChanged = true;
+        Segment segment = segments.Active;
+        int size = LogWriter.Write(segment, bytes, log.Contents, config);
+        // The offset before the size: see <see cref="LogEnd"/>.
+        log.Marks.Append(last + 1, bytes.Length);
+        segment.Publish(size);
+        log.PublishFirstUnstable();
+    }
+
+    private AppendResult Duplicate(BatchMetadata original) => new()
+    {
+        BaseOffset = new Offset(original.FirstOffset),
+        LastOffset = new Offset(original.LastOffset),
+        // Like Apache Kafka, regardless of the timestamp type.
+        LogAppendTime = original.Timestamp,
+        LogStartOffset = log.Marks.LogStart,
+        LeaderEpoch = log.Contents.Epochs.EpochAt(new Offset(original.LastOffset)),
+        IsDuplicate = true,
+    };
+}
