@@ -29,6 +29,8 @@ class Mutant:
     find: str
     replace: str
     simulation: str = NODE
+    # Simulations without random faults that are tried instead.
+    scenario: str = ""
 
 
 def without(text):
@@ -92,12 +94,12 @@ MUTANTS = [
            "            log.Contents.Producers.OnRefused(new RecordBatch(bytes));\n",
            without("log.Contents.Producers.OnRefused(new RecordBatch(bytes));\n")),
     Mutant("second-overtakes-first", "the second batch of a producer does not overtake a first one that was refused (I-29)",
-           BROKER + "Handlers/Data/ProduceHandler.cs", "return mayOvertake ?", "return mayOvertake && !ON ?", NONE),
+           BROKER + "Handlers/Data/ProduceHandler.cs", "return mayOvertake ?", "return mayOvertake && !ON ?", NONE, "TwoBrokerTests"),
     Mutant("only-the-last-after-a-snapshot", "the last five batches are recognized after a start from a snapshot (I-29)",
            STORAGE + "Producers/ProducerStateEntry.cs", "_mayLackBatches = true;", "_mayLackBatches = !ON;"),
     Mutant("controller-without-housekeeping", "a controller writes checkpoints and removes deleted segments",
            BROKER + "Lifecycle/BrokerNode.cs", "IsBroker ? _storage.All : [_storage.Metadata]",
-           "IsBroker ? _storage.All : ON ? [] : [_storage.Metadata]", NONE),
+           "IsBroker ? _storage.All : ON ? [] : [_storage.Metadata]", NONE, "ControllerLogTests"),
     Mutant("epochs-wiped", "an older leadership wipes out no epoch of the log (I-02)",
            STORAGE + "Log/PartitionLog.cs",
            "if (epoch > LeaderEpochs.Latest)", "if (epoch > LeaderEpochs.Latest || (ON && epoch < LeaderEpochs.Latest))"),

@@ -88,6 +88,9 @@ internal sealed class Connection : IConnectionHandler
     /// <summary>When it last had a request, or sent more of a response. From any thread.</summary>
     public MonotonicTime LastActivity => _idle.LastActivity;
 
+    /// <summary>Until then, a batch may follow one for a partition that did not exist here yet.</summary>
+    public MonotonicTime FollowsRefusalUntil { get; set; }
+
     /// <summary>The transactional requests that wait for their coordinator. From any thread.</summary>
     public VerifiedProduceQueue VerifiedProduces =>
         LazyInitializer.EnsureInitialized(ref _verifiedProduces, static () => new());

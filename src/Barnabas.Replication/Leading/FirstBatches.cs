@@ -15,7 +15,7 @@ public sealed class FirstBatches
     private const int ProducersMax = 1024;
 
     /// <summary>Longer than the batches in flight take to arrive, and than clients wait before a retry.</summary>
-    private static readonly TimeSpan ChecksFor = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ChecksFor = TimeSpan.FromSeconds(5);
 
     // The first batch of each producer that was refused here. Guarded by itself.
     private Dictionary<ProducerIdAndEpoch, Refusal>? _refused;

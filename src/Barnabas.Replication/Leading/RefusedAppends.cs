@@ -16,12 +16,16 @@ public sealed class RefusedAppends
 
     private Refusal? _last;
 
+    /// <summary>True if the cause is the state of the partition, so that the next batch may be accepted.</summary>
+    public static bool IsTransient(ErrorCode error) =>
+        error is ErrorCode.KafkaStorageError or ErrorCode.NotEnoughReplicas or ErrorCode.NotLeaderOrFollower;
+
     /// <summary>Returns the error to answer for a batch that was not appended because of an error.</summary>
     public ErrorCode Explain(ErrorCode error, MonotonicTime now)
     {
         switch (error)
         {
-            case ErrorCode.KafkaStorageError or ErrorCode.NotEnoughReplicas or ErrorCode.NotLeaderOrFollower:
+            case var _ when IsTransient(error):
                 Volatile.Write(ref _last, new Refusal(error, now + ExplainsFor));
                 return error;
             case ErrorCode.OutOfOrderSequenceNumber when Volatile.Read(ref _last) is { } last && now < last.Until:

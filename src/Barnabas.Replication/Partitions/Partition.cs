@@ -301,7 +301,7 @@ public sealed class Partition
                 _epochStart = Log.LogEndOffset;
             }
 
-            if (leadership.IsLocal && !Leadership.IsLocal)
+            if (leadership.IsLocal && !Leadership.IsLocal && Leadership.Epoch != LeaderEpoch.None)
             {
                 FirstBatches.OnRefusal(now);
             }

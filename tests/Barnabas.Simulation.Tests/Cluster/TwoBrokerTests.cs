@@ -146,15 +146,16 @@ public sealed class TwoBrokerTests
     /// <summary>It may have been forgotten, or its topic was deleted and created again (KIP-360).</summary>
     [Theory]
     [InlineData(0)]
-    [InlineData(3900)]
+    [InlineData(3700)]
     public void An_unknown_producer_may_begin_with_the_batch_that_it_sends_again(int afterMs)
     {
         ProducerIdAndEpoch producer = new(5, 0);
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, Produce(leader: 1, partition: 0));
         CreateTopic(partitions: 1, replicas: [1]);
         _world.RunFor(TimeSpan.FromMilliseconds(afterMs));
 
         Assert.True(Produce(leader: 1, partition: 0, producer, sequence: 7).IsRetriable());
-        _world.RunFor(TimeSpan.FromMilliseconds(200));
+        _world.RunFor(TimeSpan.FromMilliseconds(500));
         Assert.True(Produce(leader: 1, partition: 0, producer, sequence: 8).IsRetriable());
         Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, producer, sequence: 7));
         Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, producer, sequence: 8));
@@ -164,7 +165,6 @@ public sealed class TwoBrokerTests
     public void An_unknown_producer_may_begin_with_any_sequence_where_nothing_was_refused()
     {
         CreateTopic(partitions: 1, replicas: [1]);
-        _world.RunFor(TimeSpan.FromSeconds(5));
 
         Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0, new ProducerIdAndEpoch(5, 0), sequence: 7));
     }

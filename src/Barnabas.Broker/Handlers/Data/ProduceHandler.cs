@@ -81,6 +81,7 @@ internal sealed class ProduceHandler(
         bool isPostponed = false;
         foreach (ref ProduceItem item in job.Items)
         {
+            NoteAbsence(request.Connection, item.Partition, now);
             Span<byte> records = frame.Slice(item.RecordsOffset, item.RecordsLength);
             ErrorCode error = refusal == ErrorCode.None && transaction is { } owner
                 ? BeginTransaction(ref item, owner, request, records)
@@ -181,7 +182,7 @@ internal sealed class ProduceHandler(
 
         if (item.Result.Error != ErrorCode.None && item.Partition is { } partition)
         {
-            if (item.Result.Error.IsRetriable())
+            if (RefusedAppends.IsTransient(item.Result.Error))
             {
                 partition.FirstBatches.OnRefusal(now);
             }
@@ -304,6 +305,19 @@ internal sealed class ProduceHandler(
             : partition.AppendAsLeader(
                 records, AppendOrigin.Client, needsMinInSync: acks == -1, time.UnixMilliseconds, item.Claim, budget);
         return partition.IsRetired ? AppendResult.Refused(ErrorCode.UnknownTopicOrPartition, null) : result;
+    }
+
+    /// <summary>A partition cannot remember a refusal from before it existed, so the connection does.</summary>
+    private static void NoteAbsence(Connection connection, Partition? partition, MonotonicTime now)
+    {
+        if (partition is null)
+        {
+            connection.FollowsRefusalUntil = now + FirstBatches.ChecksFor;
+        }
+        else if (now < connection.FollowsRefusalUntil)
+        {
+            partition.FirstBatches.OnRefusal(now);
+        }
     }
 
     /// <summary>See <see cref="FirstBatches"/>. A transaction is aborted if one of its batches fails.</summary>
