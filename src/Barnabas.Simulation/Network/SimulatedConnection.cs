@@ -130,7 +130,7 @@ internal sealed class SimulatedConnection : IConnection
             return source.IsEmpty ? IoResult.Done(0) : IoResult.WouldBlock;
         }
 
-        if (World.Random.OneIn(4))
+        if (World.Random.OneIn(2 * World.Options.Network.SplitOneIn))
         {
             count = 1 + World.Random.Next(count);
         }
@@ -336,7 +336,8 @@ internal sealed class SimulatedConnection : IConnection
         }
 
         int inFlight = _outgoing.InFlight;
-        _outgoing.Arrive(inFlight > 1 && World.Random.OneIn(2) ? 1 + World.Random.Next(inFlight) : inFlight);
+        bool isSplit = inFlight > 1 && World.Random.OneIn(World.Options.Network.SplitOneIn);
+        _outgoing.Arrive(isSplit ? 1 + World.Random.Next(inFlight) : inFlight);
         _peer.PlanReadable();
         if (_outgoing.InFlight > 0)
         {

@@ -10,6 +10,9 @@ public sealed record SimulatedNetworkOptions
     /// <summary>At each delivery one connection in this many breaks; 0 for never.</summary>
     public int ResetOneIn { get; init; }
 
+    /// <summary>One delivery in this many, and one send in twice as many, takes only a part of the bytes.</summary>
+    public int SplitOneIn { get; init; } = 2;
+
     /// <summary>
     /// Minimum and maximum number of bytes in flight in one direction; chosen at random per connection.
     /// </summary>

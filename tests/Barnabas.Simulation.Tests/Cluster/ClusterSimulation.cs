@@ -17,7 +17,9 @@ internal sealed class ClusterSimulation
 
     public ClusterSimulation(ulong seed, Func<ClusterPlan, ClusterPlan>? change = null)
     {
-        _world = new SimulatedWorld(seed);
+        // Messages that arrive in parts double the events of the network, so only some runs have many.
+        SimulatedNetworkOptions network = new() { SplitOneIn = seed % 8 == 0 ? 2 : 16 };
+        _world = new SimulatedWorld(seed, new SimulatedWorldOptions { Network = network });
         Findings = new Findings(_world);
         Plan = ClusterPlan.Draw(_world.Random.Split());
         Plan = change?.Invoke(Plan) ?? Plan;

@@ -148,6 +148,7 @@ internal sealed class ClusterUsers
         }
 
         _partitions.ForEach(static partition => partition.Stop());
+        _copiers.ForEach(static copier => copier.Hurry());
         _keepers.ForEach(static keeper => keeper.IsStopped = true);
         _members.ForEach(static member => member.IsStopped = true);
         _classicMembers.ForEach(static member => member.IsStopped = true);

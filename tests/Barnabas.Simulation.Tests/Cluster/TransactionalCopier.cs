@@ -27,6 +27,7 @@ internal sealed class TransactionalCopier(
     private readonly RecordBatchBuilder _builder = new(SimulatedBroker.Codecs, 4096);
     private TransactionSession? _session;
     private long _position;
+    private int _scale = 1;
 
     /// <summary>The number of transactions with a confirmed commit.</summary>
     public int Committed { get; private set; }
@@ -39,6 +40,9 @@ internal sealed class TransactionalCopier(
     private TransactionSession Session => _session ??= new(client, _id, random, findings, Begin);
 
     public void Begin() => Session.Begin(FindPosition);
+
+    /// <summary>The faults are over: the rest is copied in larger batches.</summary>
+    public void Hurry() => _scale = 20;
 
     /// <summary>The offset at which the last committed transaction of any instance ended.</summary>
     private void FindPosition()
@@ -64,7 +68,7 @@ internal sealed class TransactionalCopier(
             return;
         }
 
-        int count = Math.Min(1 + random.Next(RecordsMax), source.Seen.Count - first);
+        int count = Math.Min(_scale * (1 + random.Next(RecordsMax)), source.Seen.Count - first);
         List<(long Offset, long Value)> records = source.Seen.GetRange(first, count);
         List<TransactionBatch> batches = ToBatches(records.Select(static record => record.Value));
         long position = records[^1].Offset + 1;
@@ -87,7 +91,7 @@ internal sealed class TransactionalCopier(
         List<TransactionBatch> batches = [];
         foreach (IGrouping<int, long> place in values.GroupBy(PlaceOf))
         {
-            foreach (long[] part in place.Chunk(1 + random.Next(RecordsMax)))
+            foreach (long[] part in place.Chunk(_scale * (1 + random.Next(RecordsMax))))
             {
                 batches.Add(new TransactionBatch(
                     place.Key, part.Length, template => Values.ToBatch(_builder, template, part, time)));
