@@ -1,10 +1,10 @@
 #!/usr/bin/python3
 """A client that writes down what it did, for checker.py. One JSON array per line: time, kind, and what the kind tells.
 
-    load.py produce NAME ADDRESS TOPIC PARTITIONS RATE        an idempotent producer with acks=all
-    load.py keep    NAME ADDRESS TOPIC PARTITIONS RATE        the same, with keys whose values change, and are deleted at times
-    load.py copy    NAME ADDRESS TOPIC GROUP TARGET           consume, process, produce: exactly once, by transactions
-    load.py read    NAME ADDRESS TOPIC GROUP                  a member of a group that commits what it has read
+    load.py produce NAME ADDRESS TOPIC PARTITIONS RATE IN_FLIGHT  an idempotent producer with acks=all
+    load.py keep    NAME ADDRESS TOPIC PARTITIONS RATE IN_FLIGHT  the same, with keys whose values change, and are deleted at times
+    load.py copy    NAME ADDRESS TOPIC GROUP TARGET               consume, process, produce: exactly once, by transactions
+    load.py read    NAME ADDRESS TOPIC GROUP                      a member of a group that commits what it has read
 
 SIGTERM ends a producer when everything sent has been answered, the others when their group has committed the end of all partitions.
 """
@@ -27,7 +27,7 @@ KEYS, DELETE_EVERY = 40, 7
 class Load:
     def __init__(self, name, address):
         self.name, self.address, self.ending = name, address, False
-        self.deadline = float("inf")
+        self.deadline, self.in_flight = float("inf"), 5
         signal.signal(signal.SIGTERM, self.end)
 
     def end(self, _signal, _frame):
@@ -56,7 +56,7 @@ class Load:
     def producer(self, **more):
         """Its standard error tells which response of which broker made it raise its epoch."""
         return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True, "debug": "eos",
-                         "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000, **more})
+                         "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000, "max.in.flight": self.in_flight, **more})
 
     def consumer(self, group):
         return Consumer({"bootstrap.servers": self.address, "client.id": self.name, "group.id": group,
@@ -77,7 +77,8 @@ class Load:
         self.answer(producer.flush, 1)
         return self.producer()
 
-    def produce(self, topic, partitions, rate):
+    def produce(self, topic, partitions, rate, in_flight):
+        self.in_flight = in_flight
         producer, number, generation = self.producer(), 0, 0
         began = time.monotonic()
         while not self.ending:
@@ -96,8 +97,9 @@ class Load:
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
 
-    def keep(self, topic, partitions, rate):
+    def keep(self, topic, partitions, rate, in_flight):
         """Of `KEYS` keys one after the other gets a new value; each value has a number."""
+        self.in_flight = in_flight
         producer, number = self.producer(), 0
         began = time.monotonic()
         while not self.ending:
