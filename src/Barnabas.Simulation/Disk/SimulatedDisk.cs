@@ -40,6 +40,7 @@ public sealed class SimulatedDisk : IDisk
     private int _openFiles;
     private int _powerLosses;
     private long? _callsLeft;
+    private Func<bool>? _mayTear;
 
     /// <param name="time">The clock for file timestamps; without it all files are from 1970.</param>
     public SimulatedDisk(
@@ -87,7 +88,8 @@ public sealed class SimulatedDisk : IDisk
     /// Crashes the process in the middle of its work: after this many more modifying calls, the next one does part of
     /// its work or nothing and throws <see cref="SimulatedCrashException"/>, as do all later calls. Null cancels it.
     /// </summary>
-    public void CrashAfter(long? calls) => _callsLeft = calls;
+    /// <param name="mayTear">Asked if that call is a write; if false, it writes nothing. Null means true.</param>
+    public void CrashAfter(long? calls, Func<bool>? mayTear = null) => (_callsLeft, _mayTear) = (calls, mayTear);
 
     /// <summary>Simulates a power failure: some of the unsynced data is lost, open files and locks are gone.</summary>
     public void LosePower()
@@ -232,7 +234,7 @@ public sealed class SimulatedDisk : IDisk
 
     internal void Write(SimulatedInode inode, string path, ReadOnlySpan<byte> source, long position)
     {
-        if (_callsLeft == 0)
+        if (_callsLeft == 0 && (_mayTear?.Invoke() ?? true))
         {
             long part = Math.Min(FittingBytes(inode, position, source.Length), _random.Next(source.Length + 1));
             Resize(inode, source[..(int)part], position);

@@ -6,7 +6,8 @@ namespace Barnabas.Simulation.Tests;
 /// <remarks>
 /// Any number of nodes may be killed or disconnected. Data that was not flushed may only be lost within the limits of
 /// Kafka's guarantee (KIP-966): by fewer replicas than <c>min.insync.replicas</c> before the others have caught up, or
-/// by any number if each flushes before it acknowledges.
+/// by any number if each flushes before it acknowledges. A kill that leaves half a batch counts as such a loss: the
+/// next process cannot prove that its log is complete, so its replicas are no longer eligible.
 /// </remarks>
 internal sealed class ClusterFaults(
     SimulatedWorld world, SimulatedCluster cluster, ClusterPlan plan, ClusterOperator clusterOperator)
@@ -184,12 +185,12 @@ internal sealed class ClusterFaults(
         _crashing = victim;
         if (_random.OneIn(2))
         {
-            victim.Node.Disk.CrashAfter(_random.Next(CallsMax));
+            victim.Node.Disk.CrashAfter(_random.Next(CallsMax), MayLoseData);
             return true;
         }
 
         victim.Stop(SimulatedEnd.Kill);
-        Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax))));
+        Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax), MayLoseData)));
         return true;
     }
 
