@@ -85,14 +85,17 @@ internal sealed class ClusterSettings
         Send();
     }
 
-    /// <summary>Repeats the last changes until they are known, because a request may have been lost.</summary>
+    /// <summary>
+    /// Repeats the last changes whenever they are not known: a request may have been lost, or an older one may be late.
+    /// </summary>
     public void Insist()
     {
         if (!AreKnown)
         {
             Send();
-            _client.Later(500, 1000, Insist);
         }
+
+        _client.Later(500, 1000, Insist);
     }
 
     private static short LevelOf(MetadataImage image, string feature) => feature == MetadataVersion.FeatureName

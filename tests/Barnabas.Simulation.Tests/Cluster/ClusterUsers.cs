@@ -163,6 +163,8 @@ internal sealed class ClusterUsers
             && _cluster.Settle(() => IsBalanced(_classicMembers), "complete the last generation (I-38)")
             && _cluster.Settle(() => _settings.AreKnown, "apply the last settings")
             && (_table is null || CheckTable(_table, _slowReader!))
+            // A reassignment may have begun only after the faults ended.
+            && _cluster.Settle(_cluster.IsWhole, "complete its reassignments")
             && ReadReplicas();
     }
 

@@ -32,7 +32,11 @@ internal sealed class DeletedRecords(SimulatedCluster cluster, ClusterPlan plan,
 
         foreach (BrokerId id in cluster.Newest(topic, partition)?.Isr ?? [])
         {
-            See(id.Value, offset);
+            // What the leader knows of a broker that has not joined again is from its previous process.
+            if (cluster.Nodes[id.Value - 1].IsReady)
+            {
+                See(id.Value, offset);
+            }
         }
     }
 
