@@ -104,6 +104,14 @@ public interface IBrokerEvents : ICoordinatorEvents
     {
     }
 
+    /// <summary>
+    /// A connection was refused or closed because of a limit or an invalid request. The text names the peer and the
+    /// limit. Called at most once in ten seconds for each kind of reason.
+    /// </summary>
+    void ConnectionRefused(string reason)
+    {
+    }
+
     /// <summary>Records can be written to the metadata log again.</summary>
     void MetadataLogHasRoom();
 

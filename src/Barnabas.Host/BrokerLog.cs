@@ -12,6 +12,7 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     private readonly ILogger _topics = loggers.CreateLogger("topics");
     private readonly ILogger _groups = loggers.CreateLogger("groups");
     private readonly ILogger _cluster = loggers.CreateLogger("cluster");
+    private readonly ILogger _network = loggers.CreateLogger("network");
 
     public void PartitionOffline(TopicPartition partition, string reason) =>
         Log.PartitionOffline(_storage, partition.ToString(), reason);
@@ -60,6 +61,8 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     public void RegistrationRefused(string reason) => Log.RegistrationRefused(_topics, reason);
 
     public void PeerRefused(string reason) => Log.PeerRefused(_topics, reason);
+
+    public void ConnectionRefused(string reason) => Log.ConnectionRefused(_network, reason);
 
     public void MetadataLogHasRoom() => Log.MetadataLogHasRoom(_storage);
 

@@ -73,6 +73,9 @@ internal static partial class Log
     [LoggerMessage(33, LogLevel.Warning, "{Reason}")]
     public static partial void PeerRefused(ILogger log, string reason);
 
+    [LoggerMessage(90, LogLevel.Warning, "{Reason}")]
+    public static partial void ConnectionRefused(ILogger log, string reason);
+
     [LoggerMessage(31, LogLevel.Information, "A controller is active again")]
     public static partial void QuorumFound(ILogger log);
 

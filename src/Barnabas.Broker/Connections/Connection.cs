@@ -176,11 +176,14 @@ internal sealed class Connection : IConnectionHandler
         }
     }
 
-    /// <summary>Closes because of bytes that are not a request.</summary>
-    public void CloseMalformed()
+    /// <summary>Logs why the connection is about to be closed. From any thread.</summary>
+    public void Report(Refusal refusal) => _gate.Report(refusal, Remote);
+
+    /// <summary>Counts and logs an invalid request; the caller closes the connection. From any thread.</summary>
+    public void ReportMalformed(Refusal refusal)
     {
         Counters.BadFrames.Increment();
-        Close();
+        Report(refusal);
     }
 
     /// <summary>Closes the connection immediately; pending requests are not answered any more.</summary>
@@ -224,6 +227,7 @@ internal sealed class Connection : IConnectionHandler
         if (!IsClosed && HasStalled(Reactor.Now))
         {
             Counters.OutOfMemory.Increment();
+            Report(Refusal.OfRequestMemory(Limits.PartialBytesMax));
             Close();
         }
     }
@@ -383,16 +387,17 @@ internal sealed class Connection : IConnectionHandler
         {
             while (!IsClosed && _receiver.HasMore)
             {
-                if (MustPause())
+                if (MustPause() || (_pending.Oldest is not null && _receiver.NextApi is { } api
+                    && !_pending.TryStart(api)))
                 {
                     return true;
                 }
 
                 if (!_receiver.TryNext(out Span<byte> frame))
                 {
-                    if (_receiver.IsMalformed)
+                    if (_receiver.InvalidLength is { } length)
                     {
-                        CloseMalformed();
+                        CloseMalformed(Refusal.OfLength(length, Limits.RequestBytesMax));
                     }
 
                     return false;
@@ -424,6 +429,14 @@ internal sealed class Connection : IConnectionHandler
     {
         _gate.Partials.MakeRoom(Reactor.Now);
         Counters.OutOfMemory.Increment();
+        Report(Refusal.OfRequestMemory(Limits.PartialBytesMax));
+        Close();
+    }
+
+    /// <summary>Like Apache Kafka, because there is no error code for malformed requests.</summary>
+    private void CloseMalformed(Refusal refusal)
+    {
+        ReportMalformed(refusal);
         Close();
     }
 
@@ -433,8 +446,7 @@ internal sealed class Connection : IConnectionHandler
         if (!RequestFrame.TryRead(ref reader, out RequestFrame header)
             || _dispatcher.Find(header.Api.Key, header.Version) is not { } handler)
         {
-            // Like Apache Kafka, because there is no error code for malformed requests.
-            CloseMalformed();
+            CloseMalformed(Refusal.OfHeader(frame));
             return;
         }
 
@@ -450,7 +462,7 @@ internal sealed class Connection : IConnectionHandler
         request.BeginHandling(began);
         if (!handler.Handle(request, frame, reader.Position))
         {
-            CloseMalformed();
+            CloseMalformed(Refusal.OfBody(header.Api, header.Version));
         }
 
         if (request.IsLong)

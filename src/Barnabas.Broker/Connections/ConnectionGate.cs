@@ -1,3 +1,5 @@
+using System.Net;
+
 using Barnabas.Kernel;
 
 namespace Barnabas.Broker;
@@ -31,15 +33,17 @@ internal sealed class ConnectionGate(
     /// <summary>True if clients must not be able to shut out the connections of this listener.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>Null if refusals are only counted.</summary>
+    public RefusalLog? Refusals { get; init; }
+
     public ReactorWorkspace WorkspaceOf(IReactor reactor) => workspaces.Of(reactor);
 
     public IConnectionHandler? Accept(IConnection connection)
     {
-        if (!MayConnect(connection)
-            || quota.WaitForTurn(IsProtected, connection.Reactor.Now) is not { } wait
-            || !quota.TryEnter(connection.Remote.Address, IsProtected))
+        if (Admit(connection, out TimeSpan wait) is { } refusal)
         {
             Counters.Refused.Increment();
+            Report(refusal, connection.Remote);
             return null;
         }
 
@@ -58,6 +62,21 @@ internal sealed class ConnectionGate(
         // The listener was closed before the reactor got to this connection.
         quota.Leave(connection.Remote.Address);
         return null;
+    }
+
+    /// <summary>Logs why a connection is refused or closed. From any thread.</summary>
+    public void Report(Refusal refusal, IPEndPoint remote) =>
+        Refusals?.Report(refusal, ListenerName, remote, Counters.Now);
+
+    /// <summary>Counts a new connection, or says why it is refused.</summary>
+    /// <param name="wait">How long its first request must wait.</param>
+    private Refusal? Admit(IConnection connection, out TimeSpan wait)
+    {
+        wait = TimeSpan.Zero;
+        return MayConnect(connection)
+            ? quota.TakeTurn(IsProtected, connection.Reactor.Now, out wait)
+                ?? quota.Enter(connection.Remote.Address, IsProtected)
+            : Refusal.OfAddressQuota();
     }
 
     /// <summary><c>connection_creation_rate</c> of an address (KIP-612).</summary>

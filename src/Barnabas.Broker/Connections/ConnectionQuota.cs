@@ -38,39 +38,50 @@ internal sealed class ConnectionQuota(ConnectionLimits limits)
         MakeRoom();
     }
 
-    /// <summary>
-    /// How long a new connection must wait for <c>max.connection.creation.rate</c>; null if it must be refused.
-    /// </summary>
+    /// <summary>Applies <c>max.connection.creation.rate</c>; null unless the connection must be refused.</summary>
     /// <param name="isProtected">True if the rate does not apply, because clients could use it up.</param>
-    public TimeSpan? WaitForTurn(bool isProtected, MonotonicTime now)
+    /// <param name="wait">How long the new connection must wait.</param>
+    public Refusal? TakeTurn(bool isProtected, MonotonicTime now, out TimeSpan wait)
     {
+        wait = TimeSpan.Zero;
         int rate = _limits.CreationRateMax;
         if (rate == int.MaxValue || isProtected)
         {
-            return TimeSpan.Zero;
+            return null;
+        }
+
+        if (_creations.WaitAt(now) > WaitMax)
+        {
+            return Refusal.OfLimit("max.connection.creation.rate", rate);
         }
 
         // With a rate of 0 nobody could change it again.
-        return _creations.WaitAt(now) > WaitMax ? null : _creations.Charge(1, Math.Max(1, rate), now);
+        wait = _creations.Charge(1, Math.Max(1, rate), now);
+        return null;
     }
 
-    /// <summary>Counts a new connection; false if it must be refused.</summary>
+    /// <summary>Counts a new connection; null unless it must be refused.</summary>
     /// <param name="address">The address of the client.</param>
     /// <param name="isProtected">
     /// True if clients must not be able to take its place: it is accepted at the limit, and one of theirs is closed.
     /// </param>
-    public bool TryEnter(IPAddress address, bool isProtected = false)
+    public Refusal? Enter(IPAddress address, bool isProtected)
     {
         ConnectionLimits limits = _limits;
-        int most = limits.ConnectionsPerAddressOverrides.TryGetValue(address, out int other)
-            ? other
-            : limits.ConnectionsPerAddressMax;
+        bool isOverridden = limits.ConnectionsPerAddressOverrides.TryGetValue(address, out int other);
+        int most = isOverridden ? other : limits.ConnectionsPerAddressMax;
         lock (_lock)
         {
-            int fromAddress = _byAddress.GetValueOrDefault(address);
-            if ((_open >= limits.ConnectionsMax && !isProtected) || fromAddress >= most)
+            if (_open >= limits.ConnectionsMax && !isProtected)
             {
-                return false;
+                return Refusal.OfLimit("max.connections", limits.ConnectionsMax);
+            }
+
+            int fromAddress = _byAddress.GetValueOrDefault(address);
+            if (fromAddress >= most)
+            {
+                return Refusal.OfLimit(
+                    isOverridden ? "max.connections.per.ip.overrides" : "max.connections.per.ip", most);
             }
 
             _open++;
@@ -78,7 +89,7 @@ internal sealed class ConnectionQuota(ConnectionLimits limits)
         }
 
         MakeRoom();
-        return true;
+        return null;
     }
 
     /// <summary>Counts the end of a connection that was accepted.</summary>
@@ -114,6 +125,10 @@ internal sealed class ConnectionQuota(ConnectionLimits limits)
             longest = gate.IsProtected ? longest : gate.LongestIdle(longest);
         }
 
-        longest?.Reactor.Post(new CloseItem(longest, onlyIfStalled: false));
+        if (longest is not null)
+        {
+            longest.Report(Refusal.OfLimit("max.connections", _limits.ConnectionsMax));
+            longest.Reactor.Post(new CloseItem(longest, onlyIfStalled: false));
+        }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class LongRequest(Request request, Func<bool> handle) : WorkItem
         {
             if (!handle())
             {
-                counters.BadFrames.Increment();
+                request.Connection.ReportMalformed(Refusal.OfBody(request.Api, request.Version));
                 request.LoseLong();
             }
         }

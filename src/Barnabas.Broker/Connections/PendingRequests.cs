@@ -1,12 +1,17 @@
 using System.Diagnostics.CodeAnalysis;
 
+using Barnabas.Protocol;
+
 namespace Barnabas.Broker;
 
 /// <summary>
 /// The requests of a connection in the order of their arrival, until their responses can be sent. Belongs to the
 /// reactor of the connection.
 /// </summary>
-/// <remarks>Invariant: an unanswered request that stops reading is the newest one.</remarks>
+/// <remarks>
+/// Invariants: an unanswered request that stops reading is the newest one; if there are several requests, all of them
+/// are Produce requests.
+/// </remarks>
 internal sealed class PendingRequests
 {
     /// <summary>
@@ -16,6 +21,7 @@ internal sealed class PendingRequests
     private const int RequestBytes = 1024;
 
     private Request? _newest;
+    private bool _isNextWaiting;
 
     /// <summary>The request whose response is the next to be sent; null if there is none.</summary>
     public Request? Oldest { get; private set; }
@@ -26,7 +32,19 @@ internal sealed class PendingRequests
     public long Bytes { get; private set; }
 
     /// <summary>A request is in progress that must be answered before the next one is read.</summary>
-    public bool StopsReading => _newest is { IsAnswered: false } newest && (newest.IsLong || newest.StopsReading);
+    public bool StopsReading =>
+        _isNextWaiting || (_newest is { IsAnswered: false } newest && (newest.IsLong || newest.StopsReading));
+
+    /// <summary>
+    /// Only a Produce may start while earlier requests wait, and only behind others of its kind. Any other request
+    /// could be answered from older state than the one before it (I-47). If the request may not start, reading stops
+    /// until all earlier ones are answered.
+    /// </summary>
+    public bool TryStart(ApiKey next)
+    {
+        _isNextWaiting = Oldest is { } oldest && (next != ApiKey.Produce || oldest.Api.Key != ApiKey.Produce);
+        return !_isNextWaiting;
+    }
 
     public bool IsNewest(Request request) => ReferenceEquals(_newest, request);
 
@@ -66,6 +84,7 @@ internal sealed class PendingRequests
         if (Oldest is null)
         {
             _newest = null;
+            _isNextWaiting = false;
         }
 
         Bytes -= request.FrameBytes + RequestBytes + request.ParkedBytes;

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
@@ -55,8 +56,13 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     /// </summary>
     public bool NeedsTurn { get; private set; }
 
-    /// <summary>The last frame had an invalid length.</summary>
-    public bool IsMalformed { get; private set; }
+    /// <summary>The length that the last frame announced, if it is too small or too large; otherwise null.</summary>
+    public int? InvalidLength { get; private set; }
+
+    /// <summary>The API key of the next request of this turn; null if it has not arrived yet.</summary>
+    public ApiKey? NextApi => _end - _at >= sizeof(int) + sizeof(short)
+        ? (ApiKey)BinaryPrimitives.ReadInt16BigEndian(_bytes.AsSpan(_at + sizeof(int)))
+        : null;
 
     /// <summary>Receives bytes. False if the peer has closed the connection.</summary>
     public bool Receive(byte[] slab)
@@ -89,8 +95,13 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
 
         Span<byte> rest = _bytes.AsSpan(_at, _end - _at);
         int size = BinaryPrimitives.ReadInt32BigEndian(rest);
-        IsMalformed = size < FrameBytesMin || size > frameBytesMax;
-        if (IsMalformed || rest.Length - sizeof(int) < size)
+        if (size < FrameBytesMin || size > frameBytesMax)
+        {
+            InvalidLength = size;
+            return false;
+        }
+
+        if (rest.Length - sizeof(int) < size)
         {
             return false;
         }

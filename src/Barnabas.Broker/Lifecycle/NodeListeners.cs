@@ -19,6 +19,7 @@ internal sealed class NodeListeners
     private readonly ConnectionQuotas _quotas;
     private readonly ClientQuotas _clientQuotas;
     private readonly PartialRequests _partialRequests;
+    private readonly RefusalLog _refusals;
 
     /// <summary>
     /// Blocks while names are looked up. Throws <see cref="NetworkException"/> if one is unknown.
@@ -34,6 +35,7 @@ internal sealed class NodeListeners
         _limits = ConnectionQuotas.LimitsFrom(_configuration.Network);
         _quotas = new ConnectionQuotas(_configuration.Network, _limits, node.Peers.Resolver, node.Events);
         _partialRequests = new PartialRequests(new BufferPool(PartialsFor(_limits)));
+        _refusals = new RefusalLog(node.Events.ConnectionRefused);
     }
 
     /// <summary>Name, address and port of each open listener.</summary>
@@ -66,6 +68,7 @@ internal sealed class NodeListeners
                 endpoint.Name, _limits, quota, dispatcher, _workspaces, _partialRequests, _counters)
             {
                 Quotas = isController ? null : _clientQuotas,
+                Refusals = _refusals,
                 // On a listener that is also for clients, brokers cannot be told from them.
                 IsProtected = endpoints.Count > 1 && endpoint.Name == _configuration.InterBrokerListenerName,
             };

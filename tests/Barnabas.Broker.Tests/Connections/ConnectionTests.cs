@@ -9,7 +9,8 @@ namespace Barnabas.Broker.Tests;
 public sealed class ConnectionTests : IDisposable
 {
     private readonly TestReactor _reactor = new();
-    private readonly ScriptedHandler _handler = new();
+    private readonly ScriptedHandler _handler = new(ApiKey.Produce);
+    private readonly ScriptedHandler _other = new();
     private readonly BufferPool _partials = new(new BufferPoolOptions { TrackLeases = true, LimitBytes = 16 << 20 });
     private readonly PartialRequests _requests;
     private readonly ConnectionCounters _counters = new(TimeProvider.System);
@@ -23,6 +24,7 @@ public sealed class ConnectionTests : IDisposable
         _workspaces = new ReactorWorkspaces([_reactor], _reactor);
         _requests = new PartialRequests(_partials);
         _dispatcher.Add(_handler);
+        _dispatcher.Add(_other);
     }
 
     /// <summary>However a test ends, what the connection borrowed is given back when it closes.</summary>
@@ -44,7 +46,7 @@ public sealed class ConnectionTests : IDisposable
     public void Frames_split_into_pieces_of_any_size_are_the_same_frames(int piece)
     {
         Open();
-        byte[] stream = [.. Enumerable.Range(0, 5).SelectMany(static n => ScriptedHandler.Ask($"now:{n * 10}", n))];
+        byte[] stream = [.. Enumerable.Range(0, 5).SelectMany(static n => Ask($"now:{n * 10}", n))];
         foreach (byte[] bytes in stream.Chunk(piece))
         {
             _transport.Arrive(bytes);
@@ -56,7 +58,7 @@ public sealed class ConnectionTests : IDisposable
     [Fact]
     public void Two_frames_split_at_every_byte()
     {
-        byte[] stream = [.. ScriptedHandler.Ask("now:1", 1), .. ScriptedHandler.Ask("now:2", 2)];
+        byte[] stream = [.. Ask("now:1", 1), .. Ask("now:2", 2)];
         for (int at = 1; at < stream.Length; at++)
         {
             Open();
@@ -78,8 +80,8 @@ public sealed class ConnectionTests : IDisposable
         Open();
         byte[] stream =
         [
-            .. ScriptedHandler.Ask("now:1", 1), .. ScriptedHandler.Ask("now:1", 2, padding),
-            .. ScriptedHandler.Ask("now:1", 3), .. ScriptedHandler.Ask("now:1", 4, padding),
+            .. Ask("now:1", 1), .. Ask("now:1", 2, padding),
+            .. Ask("now:1", 3), .. Ask("now:1", 4, padding),
         ];
         foreach (byte[] bytes in stream.Chunk(10_007))
         {
@@ -93,7 +95,7 @@ public sealed class ConnectionTests : IDisposable
     public void A_frame_that_trickles_in_is_not_copied_for_each_byte()
     {
         Open();
-        byte[] frame = ScriptedHandler.Ask("now:1", 1, padding: 100_000);
+        byte[] frame = Ask("now:1", 1, padding: 100_000);
         foreach (byte[] bytes in frame.AsSpan(0, 20_000).ToArray().Chunk(1))
         {
             _transport.Arrive(bytes);
@@ -147,7 +149,7 @@ public sealed class ConnectionTests : IDisposable
         }
 
         Open();
-        _transport.Arrive(ScriptedHandler.Ask("now:1", 1, padding: 6 << 20));
+        _transport.Arrive(Ask("now:1", 1, padding: 6 << 20));
         Assert.Empty(_transport.TakeFrames());
         Pass(TimeSpan.FromMilliseconds(100));
 
@@ -160,10 +162,10 @@ public sealed class ConnectionTests : IDisposable
     public void Replies_leave_in_the_order_of_the_requests()
     {
         Open();
-        _transport.Arrive(ScriptedHandler.Ask("park", 1));
-        _transport.Arrive(ScriptedHandler.Ask("now:5", 2));
-        _transport.Arrive(ScriptedHandler.Ask("park", 3));
-        _transport.Arrive(ScriptedHandler.Ask("now:5", 4));
+        _transport.Arrive(Ask("park", 1));
+        _transport.Arrive(Ask("now:5", 2));
+        _transport.Arrive(Ask("park", 3));
+        _transport.Arrive(Ask("now:5", 4));
         Assert.Equal(4, _handler.Handled);
         Assert.Empty(_transport.TakeFrames());
 
@@ -173,13 +175,40 @@ public sealed class ConnectionTests : IDisposable
         AssertReplies(1, 2, 3, 4);
     }
 
+    [Theory]
+    [InlineData(ApiKey.Produce, ApiKey.ListGroups, 0)]
+    [InlineData(ApiKey.ListGroups, ApiKey.Produce, 0)]
+    [InlineData(ApiKey.ListGroups, ApiKey.ListGroups, 0)]
+    [InlineData(ApiKey.ListGroups, ApiKey.Produce, 400_000)]
+    public void Other_requests_start_when_those_before_them_are_answered(ApiKey first, ApiKey second, int padding)
+    {
+        byte[] waiting = ScriptedHandler.Ask("park", 1, api: first);
+        byte[] stream = [.. waiting, .. ScriptedHandler.Ask("now:5", 2, padding, second), .. Ask("now:5", 3)];
+        // The key of the second request arrives with the first one, in parts, or later.
+        for (int at = waiting.Length; at < waiting.Length + 8; at++)
+        {
+            Open();
+            int before = _handler.Handled + _other.Handled;
+            _transport.Arrive(stream.AsSpan(0, at));
+            _transport.Arrive(stream.AsSpan(at));
+            _reactor.Run();
+            Assert.Equal(before + 1, _handler.Handled + _other.Handled);
+
+            (first == ApiKey.Produce ? _handler : _other).Parked[^1].Answer(1);
+            Pass(TimeSpan.FromMilliseconds(100));
+            AssertReplies(1, 2, 3);
+            _connection.Close();
+            _transport.Settle();
+        }
+    }
+
     [Fact]
     public void Replies_to_requests_that_waited_for_the_same_leave_together()
     {
         Open();
         for (int n = 0; n < 3; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask("park", n));
+            _transport.Arrive(Ask("park", n));
         }
 
         _handler.Parked.ForEach(static parked => parked.Answer(1));
@@ -197,7 +226,7 @@ public sealed class ConnectionTests : IDisposable
         _transport.SendMax = most;
         for (int n = 0; n < 5; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask("now:700", n));
+            _transport.Arrive(Ask("now:700", n));
         }
 
         AssertReplies(0, 1, 2, 3, 4);
@@ -208,8 +237,8 @@ public sealed class ConnectionTests : IDisposable
     {
         Open();
         _transport.Window = 100;
-        _transport.Arrive(ScriptedHandler.Ask("now:700", 1));
-        _transport.Arrive(ScriptedHandler.Ask("now:10", 2));
+        _transport.Arrive(Ask("now:700", 1));
+        _transport.Arrive(Ask("now:10", 2));
         Assert.True(_transport.WantsWritable);
         Assert.Empty(_transport.TakeFrames());
         _transport.Take(650);
@@ -227,7 +256,7 @@ public sealed class ConnectionTests : IDisposable
         _transport.Window = 0;
         for (int n = 0; n < 50; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask("now:1000", n));
+            _transport.Arrive(Ask("now:1000", n));
         }
 
         Assert.InRange(_handler.Handled, 10, 11);
@@ -243,7 +272,7 @@ public sealed class ConnectionTests : IDisposable
         Open(new ConnectionLimits { OutboundBytesMax = 10_000 });
         _transport.Window = 0;
         // All of it lies in the slab at once.
-        _transport.Arrive([.. Enumerable.Range(0, 500).SelectMany(static n => ScriptedHandler.Ask("now:1000", n))]);
+        _transport.Arrive([.. Enumerable.Range(0, 500).SelectMany(static n => Ask("now:1000", n))]);
         Assert.InRange(_handler.Handled, 10, 11);
         _transport.Take(1 << 20);
         AssertReplies([.. Enumerable.Range(0, 500)]);
@@ -253,10 +282,10 @@ public sealed class ConnectionTests : IDisposable
     public void Replies_behind_one_that_waits_are_bounded_too()
     {
         Open(new ConnectionLimits { OutboundBytesMax = 10_000 });
-        _transport.Arrive(ScriptedHandler.Ask("park", 0));
+        _transport.Arrive(Ask("park", 0));
         for (int n = 1; n < 50; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask("now:1000", n));
+            _transport.Arrive(Ask("now:1000", n));
         }
 
         Assert.InRange(_handler.Handled, 11, 12);
@@ -274,7 +303,7 @@ public sealed class ConnectionTests : IDisposable
         Open(new ConnectionLimits { InFlightBytesMax = 64 * 1024 });
         for (int n = 0; n < 1_000; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask("park", n));
+            _transport.Arrive(Ask("park", n));
         }
 
         Assert.InRange(_handler.Handled, 50, 64);
@@ -297,7 +326,7 @@ public sealed class ConnectionTests : IDisposable
         Open(new ConnectionLimits { InFlightBytesMax = 1_500_000 });
         for (int n = 0; n < 10; n++)
         {
-            _transport.Arrive(ScriptedHandler.Ask(what, n));
+            _transport.Arrive(Ask(what, n));
         }
 
         for (int n = 0; n < 10; n++)
@@ -317,10 +346,10 @@ public sealed class ConnectionTests : IDisposable
     public void Frames_kept_while_reading_stopped_are_handled_when_it_goes_on(int padding)
     {
         Open(new ConnectionLimits { InFlightBytesMax = 2_000 });
-        _transport.Arrive(ScriptedHandler.Ask("park", 1));
-        _transport.Arrive(ScriptedHandler.Ask("park", 2, 1_000));
+        _transport.Arrive(Ask("park", 1));
+        _transport.Arrive(Ask("park", 2, 1_000));
         // The limit is reached now; what comes is received once more and then kept.
-        foreach (byte[] bytes in ScriptedHandler.Ask("now:1", 3, padding).Chunk(100_000))
+        foreach (byte[] bytes in Ask("now:1", 3, padding).Chunk(100_000))
         {
             _transport.Arrive(bytes);
         }
@@ -340,7 +369,7 @@ public sealed class ConnectionTests : IDisposable
         Open();
         _transport.Arrive(
         [
-            .. ScriptedHandler.Ask("now:1", 1), .. ScriptedHandler.Ask("bad", 2), .. ScriptedHandler.Ask("now:1", 3),
+            .. Ask("now:1", 1), .. Ask("bad", 2), .. Ask("now:1", 3),
         ]);
         Assert.True(_transport.IsClosed);
         Assert.Equal(2, _handler.Handled);
@@ -351,7 +380,7 @@ public sealed class ConnectionTests : IDisposable
     public void A_handler_that_throws_ends_its_connection()
     {
         Open();
-        Assert.Throws<InvalidOperationException>(() => _transport.Arrive(ScriptedHandler.Ask("throw", 1)));
+        Assert.Throws<InvalidOperationException>(() => _transport.Arrive(Ask("throw", 1)));
         Assert.True(_connection.IsClosed);
         Assert.True(_transport.IsClosed);
     }
@@ -360,7 +389,7 @@ public sealed class ConnectionTests : IDisposable
     public void A_handler_that_throws_when_reading_goes_on_ends_its_connection()
     {
         Open(new ConnectionLimits { InFlightBytesMax = 1_000 });
-        _transport.Arrive([.. ScriptedHandler.Ask("park", 1), .. ScriptedHandler.Ask("throw", 2)]);
+        _transport.Arrive([.. Ask("park", 1), .. Ask("throw", 2)]);
         Assert.Equal(1, _handler.Handled);
         _handler.Parked[0].Answer(1);
         Assert.Throws<InvalidOperationException>(_reactor.Run);
@@ -373,7 +402,7 @@ public sealed class ConnectionTests : IDisposable
     public void A_later_reply_that_cannot_be_written_ends_its_connection(bool fromElsewhere)
     {
         Open();
-        _transport.Arrive(ScriptedHandler.Ask("park", 1));
+        _transport.Arrive(Ask("park", 1));
         Request request = _handler.Parked[0].Request;
         // There is no version 4 of this one.
         OffsetDeleteResponse response = new();
@@ -399,11 +428,11 @@ public sealed class ConnectionTests : IDisposable
     {
         Open();
         _transport.Window = 10;
-        _transport.Arrive(ScriptedHandler.Ask("now:500", 1));
-        _transport.Arrive(ScriptedHandler.Ask("park", 2));
-        _transport.Arrive(ScriptedHandler.Ask("now:5", 3));
-        _transport.Arrive(ScriptedHandler.Ask("park", 4));
-        _transport.Arrive(ScriptedHandler.Ask("now:5", 5).AsSpan(0, 9));
+        _transport.Arrive(Ask("now:500", 1));
+        _transport.Arrive(Ask("park", 2));
+        _transport.Arrive(Ask("now:5", 3));
+        _transport.Arrive(Ask("park", 4));
+        _transport.Arrive(Ask("now:5", 5).AsSpan(0, 9));
         if (byPeer)
         {
             _transport.EndByPeer();
@@ -423,7 +452,7 @@ public sealed class ConnectionTests : IDisposable
     public void An_answer_after_the_end_goes_nowhere()
     {
         Open();
-        _transport.Arrive(ScriptedHandler.Ask("park", 1));
+        _transport.Arrive(Ask("park", 1));
         Request request = _handler.Parked[0].Request;
         request.Parked = null;
         _connection.Close();
@@ -439,10 +468,10 @@ public sealed class ConnectionTests : IDisposable
     {
         Open(new ConnectionLimits { IdleMax = TimeSpan.FromSeconds(10) });
         _reactor.Advance(TimeSpan.FromSeconds(6));
-        _transport.Arrive(ScriptedHandler.Ask("now:1", 1));
+        _transport.Arrive(Ask("now:1", 1));
         _reactor.Advance(TimeSpan.FromSeconds(6));
         Assert.False(_connection.IsClosed);
-        _transport.Arrive(ScriptedHandler.Ask("park", 2));
+        _transport.Arrive(Ask("park", 2));
         _reactor.Advance(TimeSpan.FromMinutes(5));
         Assert.False(_connection.IsClosed);
         _handler.Parked[0].Answer(1);
@@ -456,7 +485,7 @@ public sealed class ConnectionTests : IDisposable
     public void M2_a_frame_that_never_ends_does_not_keep_a_connection_alive()
     {
         Open(new ConnectionLimits { IdleMax = TimeSpan.FromSeconds(10) });
-        byte[] frame = ScriptedHandler.Ask("now:1", 1, padding: 1_000);
+        byte[] frame = Ask("now:1", 1, padding: 1_000);
         for (int second = 0; second < 25 && !_connection.IsClosed; second++)
         {
             _transport.Arrive(frame.AsSpan(second, 1));
@@ -470,7 +499,7 @@ public sealed class ConnectionTests : IDisposable
     public void A_large_request_may_take_longer_to_arrive_than_a_connection_may_be_idle()
     {
         Open(new ConnectionLimits { IdleMax = TimeSpan.FromSeconds(10) });
-        byte[] frame = ScriptedHandler.Ask("now:1", 1, padding: 500_000);
+        byte[] frame = Ask("now:1", 1, padding: 500_000);
         for (int at = 0; at < frame.Length; at += 10_000)
         {
             Assert.False(_connection.IsClosed);
@@ -499,7 +528,7 @@ public sealed class ConnectionTests : IDisposable
         }
 
         // Two are allowed at once, and then one each half a second.
-        _transport.Arrive(ScriptedHandler.Ask("now:1", 1));
+        _transport.Arrive(Ask("now:1", 1));
         Assert.Empty(_transport.TakeFrames());
         _reactor.Advance(TimeSpan.FromMilliseconds(400));
         Assert.Empty(_transport.TakeFrames());
@@ -517,6 +546,10 @@ public sealed class ConnectionTests : IDisposable
         open.Add((Connection)gate.Accept(new ScriptedTransport(_reactor))!);
         open.ForEach(static connection => connection.Close());
     }
+
+    /// <summary>A Produce, because only these may start while others wait.</summary>
+    private static byte[] Ask(string what, int correlationId, int padding = 0) =>
+        ScriptedHandler.Ask(what, correlationId, padding, ApiKey.Produce);
 
     private void Open(ConnectionLimits? limits = null)
     {

@@ -8,15 +8,16 @@ namespace Barnabas.Broker.Tests;
 /// Serves ListGroups: answers with as many bytes as the request asks for, or parks it until the test answers. The body
 /// is one states filter: "now:N", "park", "hold:N", "alone", "bad" or "throw".
 /// </summary>
-internal sealed class ScriptedHandler : RequestHandler
+/// <param name="api">Produce for requests that may start behind one that waits; their bodies stay the same.</param>
+internal sealed class ScriptedHandler(ApiKey api = ApiKey.ListGroups) : RequestHandler
 {
     public List<ParkedRequest> Parked { get; } = [];
 
     public int Handled { get; private set; }
 
-    public override ApiKey Api => ApiKey.ListGroups;
+    public override ApiKey Api => api;
 
-    public static byte[] Ask(string what, int correlationId = 7, int padding = 0)
+    public static byte[] Ask(string what, int correlationId = 7, int padding = 0, ApiKey api = ApiKey.ListGroups)
     {
         ListGroupsRequest request = new() { StatesFilter = [what] };
         for (int left = padding; left > 0; left -= 30_000)
@@ -24,7 +25,7 @@ internal sealed class ScriptedHandler : RequestHandler
             request.StatesFilter.Add(new string('p', Math.Min(left, 30_000)));
         }
 
-        return Wire.Frame(request, 4, correlationId);
+        return Wire.Frame((short)api, 4, Wire.Body(request, 4), correlationId);
     }
 
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)

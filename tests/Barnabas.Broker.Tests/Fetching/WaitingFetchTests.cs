@@ -33,6 +33,25 @@ public sealed class WaitingFetchTests
         Assert.True(disk.SegmentReads > before);
     }
 
+    /// <summary>A client that saw the end of a log go back would compute a negative lag.</summary>
+    [Fact]
+    public void A_request_behind_a_waiting_fetch_sees_what_the_fetch_saw()
+    {
+        using TestNode node = TestNode.Start(reactors: 1);
+        node.CreateTopic("a");
+        using RawConnection producer = node.Connect();
+        using RawConnection consumer = node.Connect();
+        ListOffsetsRequest latest = new() { ReplicaId = -1 };
+        latest.Topics.Add(new() { Name = "a", Partitions = [new() { Timestamp = -1, CurrentLeaderEpoch = -1 }] });
+        consumer.Send([.. Wire.Frame(Wire.Fetch("a", 0, maxWaitMs: 60_000), 12), .. Wire.Frame(latest, 7)]);
+        Assert.True(SpinWait.SpinUntil(() => node.Broker.Traffic.FetchesParked.Value > 0, TimeSpan.FromSeconds(30)));
+
+        Produce(producer, "first");
+
+        Assert.Equal(1, Wire.Decode<FetchResponse>(consumer.Receive()!, 12).Responses[0].Partitions[0].HighWatermark);
+        Assert.Equal(1, Wire.Decode<ListOffsetsResponse>(consumer.Receive()!, 7).Topics[0].Partitions[0].Offset);
+    }
+
     /// <summary>Requests of a session are short, but each waits for all its partitions.</summary>
     [Fact]
     public void A_connection_is_not_read_from_while_its_fetches_hold_much_memory()

@@ -150,22 +150,23 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void A_produce_behind_a_waiting_fetch_is_appended_at_once_and_answered_in_its_turn()
+    public void A_produce_behind_a_waiting_fetch_is_appended_and_answered_in_its_turn()
     {
         using TestNode node = TestNode.Start();
         node.CreateTopic("t");
         node.CreateTopic("other");
         using RawConnection connection = node.Connect();
-        // Waits for records that nobody writes.
-        connection.Send(Wire.Frame(Wire.Fetch("other", 0, maxWaitMs: 1_500), 11, correlationId: 1));
-        connection.Send(Wire.Frame(Wire.Produce("t", TestBatch.Of("a")), 9, correlationId: 2));
-        connection.Send(Wire.Frame(new ApiVersionsRequest(), 0, correlationId: 3));
+        connection.Send(
+        [
+            .. Wire.Frame(Wire.Fetch("other", 0, maxWaitMs: 60_000), 11, correlationId: 1),
+            .. Wire.Frame(Wire.Produce("t", TestBatch.Of("a")), 9, correlationId: 2),
+            .. Wire.Frame(new ApiVersionsRequest(), 0, correlationId: 3),
+        ]);
+        WaitUntil(() => node.Broker.Traffic.FetchesParked.Value == 1);
 
-        using RawConnection reader = node.Connect();
-        Stopwatch clock = Stopwatch.StartNew();
-        FetchResponse seen = reader.Ask<FetchResponse>(Wire.Fetch("t", 0, maxWaitMs: 10_000), 11);
-        Assert.NotNull(seen.Responses[0].Partitions[0].Records);
-        Assert.True(clock.Elapsed < TimeSpan.FromSeconds(1), $"appended only after {clock.Elapsed}");
+        using RawConnection other = node.Connect();
+        Assert.Equal(0, other.Ask<FetchResponse>(Wire.Fetch("t", 0), 11).Responses[0].Partitions[0].HighWatermark);
+        other.Ask<ProduceResponse>(Wire.Produce("other", TestBatch.Of("wakes")), 9);
 
         Wire.Decode<FetchResponse>(connection.Receive()!, 11, 1);
         ProduceResponse produced = Wire.Decode<ProduceResponse>(connection.Receive()!, 9, 2);

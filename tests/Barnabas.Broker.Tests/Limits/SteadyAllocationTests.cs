@@ -94,10 +94,10 @@ public sealed class SteadyAllocationTests : IDisposable
         fetch = Wire.Frame(request, 12);
         offsetAt = fetch.AsSpan().IndexOf(BitConverter.GetBytes(0x1122334455667788L).Reverse().ToArray());
         byte[] produce = Wire.Frame(Wire.Produce("t", TestBatch.Of("a")), 9);
-        byte[] both = [.. fetch, .. produce];
         _node.AssertAllocatesNothing(
-            both,
-            n => System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(both.AsSpan(offsetAt), n));
+            fetch,
+            n => System.Buffers.Binary.BinaryPrimitives.WriteInt64BigEndian(fetch.AsSpan(offsetAt), n),
+            wakeWith: produce);
     }
 
     private void Produce(int batches)

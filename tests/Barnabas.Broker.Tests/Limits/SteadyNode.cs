@@ -28,7 +28,9 @@ internal sealed class SteadyNode : IDisposable
 
     private readonly LogDirectories _directories;
     private readonly ReusedBytes _arriving = new();
+    private readonly ScriptedTransport _otherTransport;
     private Connection? _connection;
+    private Connection? _other;
 
     public SteadyNode()
     {
@@ -40,6 +42,7 @@ internal sealed class SteadyNode : IDisposable
         LogDirectories.Format(disk, _folder, TestNode.ClusterId, 1, Uuid.Random(_platform.Seams.Entropy));
         _directories = LogDirectories.Open(new LogDirectoriesOptions([_folder], 1), services);
         Transport = new ScriptedTransport(Reactor);
+        _otherTransport = new ScriptedTransport(Reactor) { Source = _arriving };
     }
 
     public TestReactor Reactor { get; } = new();
@@ -81,16 +84,19 @@ internal sealed class SteadyNode : IDisposable
             new ConnectionCounters(TimeProvider.System));
         _connection = (Connection)gate.Accept(Transport)!;
         Transport.Handler = _connection;
+        _other = (Connection)gate.Accept(_otherTransport)!;
+        _otherTransport.Handler = _other;
     }
 
     /// <summary>Sends the same frame again and again; <paramref name="change"/> may alter it before each.</summary>
-    public void AssertAllocatesNothing(byte[] frame, Action<int>? change = null)
+    /// <param name="wakeWith">Sent on another connection while the frame waits.</param>
+    public void AssertAllocatesNothing(byte[] frame, Action<int>? change = null, byte[]? wakeWith = null)
     {
         Transport.Source = _arriving;
         int done = 0;
         for (; done < WarmUp; done++)
         {
-            Once(frame, done, change);
+            Once(frame, done, change, wakeWith);
         }
 
         // A small object that the runtime or a pool makes once, late, is no cost of a request; one that comes with a
@@ -101,7 +107,7 @@ internal sealed class SteadyNode : IDisposable
             long before = GC.GetAllocatedBytesForCurrentThread();
             for (int end = done + Measured; done < end; done++)
             {
-                Once(frame, done, change);
+                Once(frame, done, change, wakeWith);
             }
 
             allocated = GC.GetAllocatedBytesForCurrentThread() - before;
@@ -115,18 +121,28 @@ internal sealed class SteadyNode : IDisposable
     public void Dispose()
     {
         _connection?.Close();
+        _other?.Close();
         _directories.All[0].Close(-1);
         _directories.All[0].Dispose();
         _platform.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
-    private void Once(byte[] frame, int number, Action<int>? change)
+    private void Once(byte[] frame, int number, Action<int>? change, byte[]? wakeWith)
     {
         change?.Invoke(number);
         _arriving.Set(frame);
         _connection!.OnReadable();
         Reactor.Run();
+        if (wakeWith is not null)
+        {
+            Assert.True(Transport.Sent.IsEmpty);
+            _arriving.Set(wakeWith);
+            _other!.OnReadable();
+            Reactor.Run();
+            _otherTransport.ForgetSent();
+        }
+
         if (Transport.Sent.IsEmpty)
         {
             AwaitReply();

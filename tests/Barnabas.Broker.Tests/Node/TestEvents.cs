@@ -10,6 +10,7 @@ internal sealed class TestEvents : IBrokerEvents
 {
     private readonly ConcurrentQueue<string> _faults = new();
     private readonly ConcurrentQueue<string> _refusedPeers = new();
+    private readonly ConcurrentQueue<string> _refusedConnections = new();
     private readonly ConcurrentQueue<string> _offline = new();
     private readonly ConcurrentQueue<string> _metadataRoom = new();
     private readonly ConcurrentQueue<string> _creations = new();
@@ -24,6 +25,8 @@ internal sealed class TestEvents : IBrokerEvents
 
     /// <summary>What was said of nodes that this one turned away.</summary>
     public IReadOnlyList<string> RefusedPeers => [.. _refusedPeers];
+
+    public IReadOnlyList<string> RefusedConnections => [.. _refusedConnections];
 
     /// <summary>Partitions and directories that went offline, with the reason.</summary>
     public IReadOnlyList<string> Offline => [.. _offline];
@@ -56,6 +59,8 @@ internal sealed class TestEvents : IBrokerEvents
     public void OnFault(string mailbox, Exception fault) => _faults.Enqueue($"{mailbox}: {fault}");
 
     public void PeerRefused(string reason) => _refusedPeers.Enqueue(reason);
+
+    public void ConnectionRefused(string reason) => _refusedConnections.Enqueue(reason);
 
     public void PartitionOffline(TopicPartition partition, string reason) => _offline.Enqueue($"{partition}: {reason}");
 
