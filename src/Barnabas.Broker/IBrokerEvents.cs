@@ -24,6 +24,16 @@ public interface IBrokerEvents : ICoordinatorEvents
     /// </summary>
     void LogCutOff(TopicPartition partition, string what);
 
+    /// <summary>A damaged checkpoint file was replaced at startup. The text names it and what follows.</summary>
+    void CheckpointRebuilt(string what)
+    {
+    }
+
+    /// <summary>A timestamp in the future keeps retention from deleting a segment. Called once per segment.</summary>
+    void RetentionBlocked(TopicPartition partition, string what)
+    {
+    }
+
     /// <summary>A log was compacted.</summary>
     void LogCompacted(CompactionReport report);
 

@@ -23,6 +23,11 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     public void LogCutOff(TopicPartition partition, string what) =>
         Log.LogCutOff(_storage, partition.ToString(), what);
 
+    public void CheckpointRebuilt(string what) => Log.CheckpointRebuilt(_storage, what);
+
+    public void RetentionBlocked(TopicPartition partition, string what) =>
+        Log.RetentionBlocked(_storage, partition.ToString(), what);
+
     public void ReplicaMoved(TopicPartition partition, string from, string to) =>
         Log.ReplicaMoved(_storage, partition.ToString(), from, to);
 

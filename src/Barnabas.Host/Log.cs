@@ -108,6 +108,12 @@ internal static partial class Log
     public static partial void DirectoryOpened(
         ILogger log, string path, int partitions, string directoryId, string clusterId);
 
+    [LoggerMessage(70, LogLevel.Warning, "A damaged checkpoint was rebuilt. {What}")]
+    public static partial void CheckpointRebuilt(ILogger log, string what);
+
+    [LoggerMessage(71, LogLevel.Warning, "Retention of partition {Partition} is blocked. {What}")]
+    public static partial void RetentionBlocked(ILogger log, string partition, string what);
+
     [LoggerMessage(26, LogLevel.Information, "{Change}")]
     public static partial void MetadataChanged(ILogger log, string change);
 

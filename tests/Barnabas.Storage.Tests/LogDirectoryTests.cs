@@ -519,11 +519,11 @@ public sealed class LogDirectoryTests
     }
 
     [Fact]
-    public void A_checkpoint_that_makes_no_sense_takes_its_directory_out_of_service()
+    public void Log_start_offsets_that_make_no_sense_take_their_directory_out_of_service()
     {
         var test = new TestLog();
         test.Directory.CheckpointOffsets();
-        using (IDiskFile file = test.Disk.Open("/data/recovery-point-offset-checkpoint", FileOpening.CreateOrTruncate))
+        using (IDiskFile file = test.Disk.Open("/data/log-start-offset-checkpoint", FileOpening.CreateOrTruncate))
         {
             file.Write(Encoding.ASCII.GetBytes("0\n1\nnonsense\n"), 0);
         }

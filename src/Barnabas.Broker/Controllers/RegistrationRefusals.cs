@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
 
@@ -8,13 +9,38 @@ internal sealed class RegistrationRefusals(int node, string clusterId, TimeSpan 
 {
     private ErrorCode _last;
     private MonotonicTime _since;
+    private bool _isReported;
+
+    /// <summary><c>broker.session.timeout.ms</c>.</summary>
+    public TimeSpan SessionTimeout { get; init; }
+
+    /// <summary>The ids of this broker's log directories.</summary>
+    public IReadOnlyList<Uuid> Directories { get; init; } = [];
+
+    /// <summary>Called with a message when the broker begins to wait for the session of its last process.</summary>
+    public Action<string>? Waits { get; init; }
 
     /// <summary>Returns the message for the operator, once per reason, and whether the node has to stop.</summary>
-    public (string? News, bool IsFinal) On(ErrorCode error, MonotonicTime now)
+    public (string? News, bool IsFinal) On(ErrorCode error, MonotonicTime now, MetadataImage image)
     {
         bool isNew = error != _last;
         _last = error;
         _since = isNew ? now : _since;
+        _isReported &= !isNew;
+        // A new controller grants the session once more.
+        if (error == ErrorCode.DuplicateBrokerRegistration
+            && now - _since < 2 * SessionTimeout
+            && now - _since < patience
+            && MayBeLastProcess(image))
+        {
+            if (isNew)
+            {
+                Waits?.Invoke($"Waiting for the controller to end the session of the last process of broker {node}");
+            }
+
+            return (null, false);
+        }
+
         string? reason = error switch
         {
             // No controller has decided yet.
@@ -28,6 +54,17 @@ internal sealed class RegistrationRefusals(int node, string clusterId, TimeSpan 
             _ => $"{error}",
         };
         bool isFinal = reason is not null && (error == ErrorCode.InconsistentClusterId || now - _since >= patience);
-        return (isNew || isFinal ? reason : null, isFinal);
+        bool isNews = !_isReported || isFinal;
+        _isReported = true;
+        return (isNews ? reason : null, isFinal);
     }
+
+    /// <summary>
+    /// False if the registered broker has other log directories. Ours are locked, so a broker that had them has ended,
+    /// unless they were copied; then its session does not expire.
+    /// </summary>
+    private bool MayBeLastProcess(MetadataImage image) =>
+        !image.TryGetBroker(new BrokerId(node), out BrokerRegistration? registered)
+        || registered.LogDirectories.IsEmpty
+        || registered.LogDirectories.Any(Directories.Contains);
 }

@@ -125,6 +125,8 @@ public sealed class BrokerNode
             directory.WentOffline += OnDirectoryOffline;
             directory.FoundDamage += _events.RecordsDamaged;
             directory.TailTruncated += _events.LogCutOff;
+            directory.RetentionBlocked += _events.RetentionBlocked;
+            directory.RebuiltCheckpoints.ToList().ForEach(_events.CheckpointRebuilt);
         }
 
         foreach ((string path, string reason) in _storage.Directories.Unusable)
@@ -134,7 +136,12 @@ public sealed class BrokerNode
 
         int id = _configuration.NodeId;
         string clusterId = _storage.Directories.ClusterId;
-        _refusals = new RegistrationRefusals(id, clusterId, _configuration.Quorum.RegistrationPatience);
+        _refusals = new RegistrationRefusals(id, clusterId, _configuration.Quorum.RegistrationPatience)
+        {
+            SessionTimeout = _configuration.Quorum.BrokerSessionTimeout,
+            Directories = [.. _storage.Directories.All.Select(static directory => directory.Id)],
+            Waits = _events.ClusterChanged,
+        };
         _quorum = new MetadataQuorum(
             QuorumSetup.From(_configuration, clusterId, _incarnation),
             _seams,
@@ -355,7 +362,7 @@ public sealed class BrokerNode
 
     private void OnRefused(ErrorCode error)
     {
-        (string? news, bool isFinal) = _refusals!.On(error, _quorum!.Mailbox.Now);
+        (string? news, bool isFinal) = _refusals!.On(error, _quorum!.Mailbox.Now, _quorum.Image);
         if (isFinal)
         {
             Fail($"The controller refuses this broker: {news}.");

@@ -309,7 +309,17 @@ internal sealed class MetadataApplier : IMetadataSubscriber
         TopicInForce inForce = InForce(image, id.Topic);
         Partition opened;
         Uuid assigned = wanted.DirectoryOf(_cluster.Self);
-        if (OpenLog(id, topicId, assigned, inForce.Config) is not var (directory, result))
+        if (TieredTopics.Contains(image, id.Topic))
+        {
+            opened = Partition.Offline(id, topicId, _parts.Brokers, TieredTopics.OfflineReason);
+            _events.PartitionOffline(id, TieredTopics.OfflineReason);
+            if (assigned != DirectoryId.Lost && image.Version is { HasDirectoryAssignment: true })
+            {
+                // So that the controller elects another replica.
+                _assignments.Add(new TopicIdPartition(topicId, id.Partition), DirectoryId.Lost);
+            }
+        }
+        else if (OpenLog(id, topicId, assigned, inForce.Config) is not var (directory, result))
         {
             opened = Partition.Offline(
                 id, topicId, _parts.Brokers, $"It may lie in the log directory {assigned}, which is offline.");
@@ -412,17 +422,38 @@ internal sealed class MetadataApplier : IMetadataSubscriber
         }
     }
 
-    private void Remove(List<Partition> partitions)
+    /// <summary>Takes a replica offline or back online, because remote storage was turned on or off.</summary>
+    private void Reopen(MetadataImage image, Partition partition)
     {
-        foreach (Partition partition in partitions)
+        if (image.FindPartition(new TopicIdPartition(partition.TopicId, partition.Id.Partition)) is not { } wanted
+            || !wanted.Replicas.Contains(_cluster.Self))
         {
-            Coordinators.OnGone(partition);
-            _parts.Fetchers.Leave(partition);
-            partition.Retire();
-            _moves.Cancel(partition);
-            _parts.Flushes.Forget(partition);
+            return;
         }
 
+        _topics.Remove(partition);
+        Retire(partition);
+        if (partition.IsOnline)
+        {
+            TieredTopics.Freeze(partition.Log);
+        }
+
+        ApplyPartition(image, partition.Id.Topic, partition.TopicId, partition.Id.Partition, wanted);
+        Coordinators.OnApplied(partition.Id.Topic);
+    }
+
+    private void Retire(Partition partition)
+    {
+        Coordinators.OnGone(partition);
+        _parts.Fetchers.Leave(partition);
+        partition.Retire();
+        _moves.Cancel(partition);
+        _parts.Flushes.Forget(partition);
+    }
+
+    private void Remove(List<Partition> partitions)
+    {
+        partitions.ForEach(Retire);
         List<TopicPartition> ids = partitions.ConvertAll(static partition => partition.Id);
         foreach (LogDirectory directory in _directories.All)
         {
@@ -458,8 +489,14 @@ internal sealed class MetadataApplier : IMetadataSubscriber
     private void Configure(MetadataImage image, LocalTopic topic)
     {
         TopicInForce inForce = InForce(image, topic.Name);
+        bool isTiered = TieredTopics.Contains(image, topic.Name);
         for (int number = 0; number < topic.PartitionCount; number++)
         {
+            if (topic.Find(number) is { } before && isTiered != (before.OfflineReason == TieredTopics.OfflineReason))
+            {
+                Reopen(image, before);
+            }
+
             if (topic.Find(number) is { } partition)
             {
                 Configure(partition, inForce);

@@ -26,6 +26,12 @@ public interface IDisk
         using IDiskFile file = Open(path, FileOpening.CreateOrKeep);
     }
 
+    /// <summary>
+    /// False if the owner and the mode of a file keep this process from opening it in this way; for a directory, from
+    /// listing it or changing its names. True if that is unknown, and for other failures, which the access reports.
+    /// </summary>
+    bool IsPermitted(string path, FileOpening opening) => true;
+
     bool FileExists(string path);
 
     bool DirectoryExists(string path);

@@ -22,6 +22,10 @@ public sealed class LinuxDisk : IDisk
     private const int CurrentDirectory = -100;
     private const uint UserAndGroup = 8 | 16;
 
+    // R_OK and W_OK.
+    private const int MayRead = 4;
+    private const int MayWrite = 2;
+
     // rw-r--r--, as for files created by the JVM.
     private const int FileMode = 0b110_100_100;
     private const int DirectoryMode = 0b111_111_111;
@@ -45,7 +49,7 @@ public sealed class LinuxDisk : IDisk
             FileOpening.CreateOrKeep => ReadWrite | Create,
             _ => ReadWrite | Create | Empty,
         };
-        return new LinuxFile(path, OpenHandle(path, flags));
+        return new LinuxFile(path, OpenHandle(path, flags)) { IsReadOnly = flags == ReadOnly };
     }
 
     public void CreateForOwner(string path)
@@ -64,6 +68,35 @@ public sealed class LinuxDisk : IDisk
         {
             DeleteFile(path);
             throw;
+        }
+    }
+
+    public bool IsPermitted(string path, FileOpening opening)
+    {
+        bool isRead = opening == FileOpening.Read;
+        if (Libc.CheckAccess(CurrentDirectory, path, isRead ? MayRead : MayRead | MayWrite, 0) == 0
+            || Errno.Last != Errno.AccessDenied)
+        {
+            return true;
+        }
+
+        // That check ignores capabilities such as CAP_DAC_OVERRIDE. AT_EACCESS would not, but sandboxes often forbid
+        // it. So only a real attempt counts as a refusal.
+        bool isDirectory = Directory.Exists(path);
+        string probe = isDirectory && !isRead ? $"{path}/permission.tmp" : path;
+        try
+        {
+            OpenHandle(probe, isRead ? ReadOnly : ReadWrite | (isDirectory ? Create : 0)).Dispose();
+            if (probe != path)
+            {
+                DeleteFile(probe);
+            }
+
+            return true;
+        }
+        catch (DiskException failure)
+        {
+            return failure.Error != DiskError.NotPermitted;
         }
     }
 

@@ -27,6 +27,9 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     /// <summary>For sendfile.</summary>
     public SafeFileHandle Handle { get; } = handle;
 
+    /// <summary>A segment that may not be written is opened for reading instead.</summary>
+    public bool IsReadOnly { get; init; }
+
     public long Length
     {
         get
@@ -102,6 +105,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public void Write(ReadOnlySpan<byte> source, long position)
     {
+        RequireWritable();
         fixed (byte* start = source)
         {
             int done = 0;
@@ -121,6 +125,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public void SetLength(long length)
     {
+        RequireWritable();
         while (Libc.Truncate(Handle, length) < 0)
         {
             ThrowUnlessInterrupted("ftruncate");
@@ -134,6 +139,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             return;
         }
 
+        RequireWritable();
         while (Libc.Allocate(Handle, KeepSize, 0, length) < 0)
         {
             if (Errno.Last is Errno.NotSupported or Errno.NotImplemented)
@@ -222,6 +228,16 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
         byte scratch;
         IoVector vector = new() { Start = &scratch, Count = 1 };
         return Libc.ReadVectorAt(Handle, &vector, 1, position, NoWait) >= 0 || Errno.Last != Errno.TryAgain;
+    }
+
+    // The kernel would report a bad file descriptor or an invalid argument.
+    private void RequireWritable()
+    {
+        if (IsReadOnly)
+        {
+            throw new DiskException(
+                DiskError.NotPermitted, Path, "writing failed: Permission denied, or the file system is read-only");
+        }
     }
 
     private void ThrowUnlessInterrupted(string call)

@@ -30,7 +30,7 @@ internal static class LeaderEpochCheckpoint
                 || !int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int epoch)
                 || !long.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out long offset))
             {
-                throw new CheckpointFormatException($"{name}: malformed line '{line}'");
+                throw new CheckpointFormatException($"{name}: malformed line {CheckpointText.Quote(line)}");
             }
 
             entries.Add(new EpochEntry(new LeaderEpoch(epoch), new Offset(offset)));

@@ -40,7 +40,7 @@ internal static class OffsetCheckpoint
                 || !int.TryParse(words[1], NumberStyles.None, culture, out int partition)
                 || !long.TryParse(words[2], NumberStyles.AllowLeadingSign, culture, out long offset))
             {
-                throw new CheckpointFormatException($"{name}: malformed line '{line}'");
+                throw new CheckpointFormatException($"{name}: malformed line {CheckpointText.Quote(line)}");
             }
 
             offsets[new TopicPartition(words[0], partition)] = new Offset(offset);

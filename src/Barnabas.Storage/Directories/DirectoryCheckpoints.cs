@@ -39,10 +39,12 @@ internal sealed class DirectoryCheckpoints(
 
         lock (_offsets)
         {
+            Offset recoveryPoint = found.RecoveryPoints.GetValueOrDefault(partition, Offset.Zero);
             return opening with
             {
                 LogStartOffset = found.LogStartOffsets.GetValueOrDefault(partition, Offset.Zero),
-                RecoveryPoint = found.RecoveryPoints.GetValueOrDefault(partition, Offset.Zero),
+                RecoveryPoint = Offset.Max(recoveryPoint, Offset.Zero),
+                IsRecoveryPointLost = recoveryPoint == FoundCheckpoints.LostRecoveryPoint,
                 HighWatermark = found.HighWatermarks.GetValueOrDefault(partition, Offset.Zero),
             };
         }

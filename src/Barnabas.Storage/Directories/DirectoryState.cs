@@ -46,6 +46,9 @@ internal sealed record DirectoryState
     /// <summary>The ends of the last compactions.</summary>
     public Dictionary<TopicPartition, Offset> CleanerPositions { get; init; } = [];
 
+    /// <summary>A message for each checkpoint file that was damaged and has been replaced.</summary>
+    public IReadOnlyList<string> Rebuilt { get; init; } = [];
+
     /// <summary>Empty unless it was written since the machine was booted, or by the session in the marker.</summary>
     public ValidatedPositions Validated { get; init; } = ValidatedPositions.None;
 
@@ -63,6 +66,7 @@ internal sealed record DirectoryState
         // Apache Kafka creates the first file when it starts, and writes the second as soon as it has a partition.
         bool kafkaRanLast = disk.FileExists($"{path}/{OffsetCheckpoint.CleanerPositions}")
             && !CheckpointText.IsMarked(AtomicFile.TryRead(disk, $"{path}/{OffsetCheckpoint.HighWatermarks}"));
+        var checkpoints = new FoundCheckpoints(disk, path);
         var state = new DirectoryState
         {
             Path = path,
@@ -70,10 +74,11 @@ internal sealed record DirectoryState
             Marker = parsed,
             IntactBrokerEpoch = parsed?.BrokerEpoch ?? BrokerEpochFile.Read(disk, path),
             LastIncarnation = IncarnationFile.Read(disk, path),
-            RecoveryPoints = ReadOffsets(disk, path, OffsetCheckpoint.RecoveryPoints),
-            HighWatermarks = ReadOffsets(disk, path, OffsetCheckpoint.HighWatermarks),
-            LogStartOffsets = ReadOffsets(disk, path, OffsetCheckpoint.LogStartOffsets),
-            CleanerPositions = ReadOffsets(disk, path, OffsetCheckpoint.CleanerPositions),
+            RecoveryPoints = checkpoints.RecoveryPoints,
+            HighWatermarks = checkpoints.HighWatermarks,
+            LogStartOffsets = checkpoints.LogStartOffsets,
+            CleanerPositions = checkpoints.CleanerPositions,
+            Rebuilt = checkpoints.Rebuild(),
             KafkaRanHere = kafkaRanLast && parsed is null,
             Validated = belongs ? validated : ValidatedPositions.None,
         };
@@ -84,11 +89,6 @@ internal sealed record DirectoryState
 
         return state;
     }
-
-    private static Dictionary<TopicPartition, Offset> ReadOffsets(IDisk disk, string path, string name) =>
-        AtomicFile.TryRead(disk, $"{path}/{name}") is { } content
-            ? OffsetCheckpoint.Parse(content, $"{path}/{name}")
-            : [];
 
     private void Classify(IDisk disk, string name)
     {

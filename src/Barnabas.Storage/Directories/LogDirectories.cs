@@ -228,6 +228,12 @@ public sealed class LogDirectories
     {
         try
         {
+            if (FilePermissions.OfDirectory(services.Disk, path) is { } denied)
+            {
+                unusable[path] = denied;
+                return null;
+            }
+
             if (meta is null || meta.DirectoryId.IsZero || meta.Version == 0)
             {
                 // A directory added to a node that is formatted already, or one from before directories had ids.

@@ -26,6 +26,7 @@ public sealed class LogDirectory : IDisposable
     private readonly LogOpener _opener;
     private readonly FutureLogs _futures;
     private readonly DirectoryShutdown _shutdown;
+    private readonly BlockedRetention _blocked = new();
     private long? _unwrittenEpoch;
     private bool _isCordoned;
 
@@ -81,6 +82,16 @@ public sealed class LogDirectory : IDisposable
         add => _opener.TailTruncated += value;
         remove => _opener.TailTruncated -= value;
     }
+
+    /// <summary>Raised once per segment whose timestamp in the future keeps retention from deleting it.</summary>
+    public event Action<TopicPartition, string>? RetentionBlocked
+    {
+        add => _blocked.Found += value;
+        remove => _blocked.Found -= value;
+    }
+
+    /// <summary>A message for each damaged checkpoint file that was replaced at startup.</summary>
+    public IReadOnlyList<string> RebuiltCheckpoints => _found.Rebuilt;
 
     public string Path => _found.Path;
 
@@ -239,8 +250,10 @@ public sealed class LogDirectory : IDisposable
     {
         foreach (PartitionLog log in OpenLogs.Where(static log => !log.IsBeingCompacted))
         {
-            log.DeleteOldSegments(nowMs);
+            _blocked.Add(log, log.DeleteOldSegments(nowMs), nowMs);
         }
+
+        _blocked.EndRound();
     }
 
     /// <summary>Removes files and directories whose delay has passed, and returns how many. Blocks.</summary>

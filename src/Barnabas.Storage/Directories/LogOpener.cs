@@ -57,7 +57,7 @@ internal sealed class LogOpener(
             checkpoints.DoubtLastBroker();
         }
 
-        IReadOnlyList<string> names = isNew ? Create(identity) : services.Disk.List(path);
+        IReadOnlyList<string> names = isNew ? Create(identity) : ListPermitted(path);
         LogOpening opening = checkpoints.Complete(
             new LogOpening
             {
@@ -79,7 +79,7 @@ internal sealed class LogOpener(
 
         // The file with the topic id is synced soon after it was created. Only a crash before that leaves it
         // incomplete.
-        bool mayBeUnfinished = !WasCleanShutdown && opening.RecoveryPoint == Offset.Zero;
+        bool mayBeUnfinished = !WasCleanShutdown && opening is { RecoveryPoint.Value: 0, IsRecoveryPointLost: false };
         if (!isNew && TopicIdCheck.FindMismatch(services.Disk, path, names, topicId, mayBeUnfinished) is { } other)
         {
             return LogOpenResult.Failed(ErrorCode.InconsistentTopicId, other);
@@ -90,6 +90,12 @@ internal sealed class LogOpener(
         {
             LastValidated = opening.Validated,
         };
+        if (opening.IsRecoveryPointLost)
+        {
+            // Before a checkpoint sees this log: it must not write zero in place of the lost recovery point.
+            log.Flusher.Flush(FlushScope.Everything);
+        }
+
         // The log may have been created just before the process was killed.
         logs.Add(log, isNew, isPerhapsCreated: !isNew && mayBeUnfinished);
         if (health.OfflineReason is { } reason)
@@ -107,6 +113,14 @@ internal sealed class LogOpener(
         }
 
         return LogOpenResult.Opened(log);
+    }
+
+    private IReadOnlyList<string> ListPermitted(string path)
+    {
+        string? denied = FilePermissions.OfDirectory(services.Disk, path);
+        IReadOnlyList<string> names = denied is null ? services.Disk.List(path) : [];
+        denied ??= FilePermissions.OfSegments(services.Disk, path, names);
+        return denied is null ? names : throw new LogDamagedException(denied);
     }
 
     /// <summary>True if the log ends where the last process has closed it.</summary>

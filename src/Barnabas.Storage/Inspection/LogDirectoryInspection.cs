@@ -33,6 +33,15 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     /// </summary>
     public bool MayChange { get; init; }
 
+    /// <summary>
+    /// <see cref="Run"/> replaces damaged offset checkpoints, also the log start offsets, which a start refuses to do
+    /// because deleted records may be readable again. Needs <see cref="MayChange"/>.
+    /// </summary>
+    public bool RepairsCheckpoints { get; init; }
+
+    /// <summary>The paths of the checkpoints that <see cref="Run"/> has replaced.</summary>
+    public IReadOnlyList<string> RepairedCheckpoints { get; private set; } = [];
+
     /// <summary>True if a node is using the directory; its latest writes may then look incomplete.</summary>
     public bool IsInUse()
     {
@@ -77,11 +86,13 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     }
 
     /// <summary>Writes the files anew that follow from the records and are wrong. Returns their paths.</summary>
-    public IReadOnlyList<string> Repair(PartitionReport report)
+    public IReadOnlyList<string> Repair(PartitionReport report) => Rewrite(report.Findings, report.Path);
+
+    private List<string> Rewrite(IReadOnlyList<Finding> findings, string directory)
     {
         Invariant.That(_held is not null);
         List<string> repaired = [];
-        foreach (Finding found in report.Findings)
+        foreach (Finding found in findings)
         {
             if (found.Content is { } content)
             {
@@ -102,7 +113,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
 
         if (repaired.Count > 0)
         {
-            disk.SyncDirectory(report.Path);
+            disk.SyncDirectory(directory);
         }
 
         return repaired;
@@ -132,10 +143,8 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     private IEnumerable<PartitionReport> InspectAll()
     {
         CheckIdentity();
-        _recoveryPoints = ReadOffsets(OffsetCheckpoint.RecoveryPoints);
-        _logStarts = ReadOffsets(OffsetCheckpoint.LogStartOffsets);
-        ReadOffsets(OffsetCheckpoint.HighWatermarks);
-        _cleaned = ReadOffsets(OffsetCheckpoint.CleanerPositions);
+        ReadCheckpoints();
+        RepairedCheckpoints = RepairsCheckpoints ? Rewrite(_findings, path) : [];
         ReadValidatedPositions();
         foreach (string name in disk.List(path))
         {
@@ -230,17 +239,14 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
         _validated = found.BootId.Length > 0 && found.BootId == disk.BootId ? found : ValidatedPositions.None;
     }
 
-    private Dictionary<TopicPartition, Offset> ReadOffsets(string name)
+    private void ReadCheckpoints()
     {
-        string file = $"{path}/{name}";
-        try
+        var found = new FoundCheckpoints(disk, path);
+        (_recoveryPoints, _logStarts, _cleaned) = (found.RecoveryPoints, found.LogStartOffsets, found.CleanerPositions);
+        foreach (DamagedCheckpoint file in found.Damaged)
         {
-            return AtomicFile.TryRead(disk, file) is { } content ? OffsetCheckpoint.Parse(content, name) : [];
-        }
-        catch (CheckpointFormatException damage)
-        {
-            _findings.Add(new Finding(FindingKind.Damage, file, damage.Message));
-            return [];
+            FindingKind kind = file.IsDerivable ? FindingKind.Derived : FindingKind.Damage;
+            _findings.Add(new Finding(kind, $"{path}/{file.Name}", file.What) { Content = file.Replacement });
         }
     }
 }

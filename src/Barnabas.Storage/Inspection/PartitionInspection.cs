@@ -120,6 +120,11 @@ internal sealed class PartitionInspection(
             return new Offset(long.MaxValue);
         }
 
+        if (recoveryPoint == FoundCheckpoints.LostRecoveryPoint)
+        {
+            return all.Segments.LastOrDefault();
+        }
+
         if (Validated is not { } validated
             || all.HasTruncationMark
             || all.Segments is not [.., var last]

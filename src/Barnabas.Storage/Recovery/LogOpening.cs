@@ -21,6 +21,14 @@ internal sealed record LogOpening
     /// <summary>All records below it were synced. From the checkpoint; zero if it is not there.</summary>
     public Offset RecoveryPoint { get; init; }
 
+    /// <summary>
+    /// The checkpoint was damaged, so any record may have been synced: only the last segment may be truncated.
+    /// </summary>
+    public bool IsRecoveryPointLost { get; init; }
+
+    /// <summary>The log may have gaps from compaction above <see cref="RecoveryPoint"/>.</summary>
+    public bool MayHaveGaps => KafkaRanHere || IsRecoveryPointLost;
+
     /// <summary>From the checkpoint; zero if it is not there.</summary>
     public Offset HighWatermark { get; init; }
 

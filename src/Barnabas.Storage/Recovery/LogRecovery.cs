@@ -336,7 +336,9 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         {
             if (i > first && !Follows(bases[i]))
             {
-                RemoveFrom(bases, i, $"segment {bases[i]} does not follow offset {_endOffset}");
+                string gap = $"segment {bases[i]} does not follow offset {_endOffset}";
+                RequireRecoveryPoint(gap);
+                RemoveFrom(bases, i, gap);
                 return;
             }
 
@@ -356,7 +358,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         // checkpoints says up to where. In other logs, a gap between segments means that the end of the previous one is
         // lost.
         bool synced = baseOffset <= opening.RecoveryPoint || opening.CleanShutdown;
-        bool mayBeCompacted = opening.Config.Append.IsCompacted && opening.KafkaRanHere;
+        bool mayBeCompacted = opening.Config.Append.IsCompacted && opening.MayHaveGaps;
         return baseOffset == _endOffset || (baseOffset > _endOffset && (synced || mayBeCompacted));
     }
 
@@ -368,7 +370,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         var indexes = new SegmentIndexes(segment.Files);
         var scan = new SegmentScan(shared.File, baseOffset, indexes, _epochs, opening.Config.IndexIntervalBytes)
         {
-            MayHaveGaps = opening.KafkaRanHere,
+            MayHaveGaps = opening.MayHaveGaps,
         };
         scan.Run(0, baseOffset, trustBelow, RecordBatch.NoTimestamp, baseOffset);
         NoteScan(baseOffset, scan);
@@ -390,6 +392,11 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         {
             RequireSynced($"at byte {scan.ValidBytes} of segment {segment.BaseOffset} {scan.Damage}, and the log ends");
             _reason = $"Segment {segment.BaseOffset}, byte {scan.ValidBytes}: {scan.Damage}";
+            if (!isLast)
+            {
+                RequireRecoveryPoint(_reason);
+            }
+
             _bytesCut += file.Length - scan.ValidBytes;
             // Synced, because otherwise the removed bytes could reappear after another power failure, when consumers
             // have already read the records that replaced them.
@@ -416,6 +423,16 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         }
 
         RequireValidated(what);
+    }
+
+    private void RequireRecoveryPoint(string what)
+    {
+        if (opening.IsRecoveryPointLost)
+        {
+            throw Damaged(
+                $"{what}. {OffsetCheckpoint.RecoveryPoints} was damaged, so the later segments may have been flushed. "
+                + "Nothing was deleted. To truncate the log there, change the partition's offset in that file to 0");
+        }
     }
 
     private void RequireValidated(string what)

@@ -9,6 +9,12 @@ namespace Barnabas.Storage;
 /// </remarks>
 internal static class Retention
 {
+    /// <summary>
+    /// The default of <c>message.timestamp.after.max.ms</c>. A timestamp that is less ahead is reported only if it
+    /// more than doubles the retention.
+    /// </summary>
+    private const long ClockSkewMaxMs = 3_600_000;
+
     /// <summary>How many of the oldest segments are to be deleted, and why.</summary>
     /// <param name="segments">All segments, the oldest first.</param>
     /// <param name="largestTimestamp">
@@ -44,11 +50,15 @@ internal static class Retention
             }
 
             RetentionReason due = ReasonFor(segment, isLast, config, logStartOffset, excess);
-            if (due == RetentionReason.None
-                && config is { CleanupDelete: true, RetentionMs: >= 0 }
-                && nowMs - largestTimestamp(count) > config.RetentionMs)
+            if (due == RetentionReason.None && config is { CleanupDelete: true, RetentionMs: >= 0 })
             {
-                due = RetentionReason.Time;
+                long timestamp = largestTimestamp(count);
+                if (timestamp - nowMs > Math.Min(config.RetentionMs, ClockSkewMaxMs))
+                {
+                    return new RetentionResult(count, reason) { FutureTimestamp = timestamp };
+                }
+
+                due = nowMs - timestamp > config.RetentionMs ? RetentionReason.Time : due;
             }
 
             if (due == RetentionReason.None)

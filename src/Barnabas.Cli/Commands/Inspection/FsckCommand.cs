@@ -20,7 +20,7 @@ internal sealed class FsckCommand
     };
 
     private readonly Option<bool> _repair = SharedOptions.Flag(
-        "--repair", "Replace damaged files that follow from records: indexes, epochs, producer snapshots");
+        "--repair", "Replace damaged files that follow from records: indexes, epochs, snapshots, checkpoints");
 
     private readonly Option<OutputFormat> _output = SharedOptions.Output();
 
@@ -73,6 +73,7 @@ internal sealed class FsckCommand
         LogDirectoryInspection inspection = new(disk, directory)
         {
             MayChange = parsed.GetValue(_repair) || parsed.GetValue(_setAside),
+            RepairsCheckpoints = parsed.GetValue(_repair),
             Progress = (partition, read, total) =>
             {
                 cancellation.ThrowIfCancellationRequested();
@@ -100,7 +101,8 @@ internal sealed class FsckCommand
         }
 
         damaged += inspection.Findings.Count(static finding => finding.Kind != FindingKind.Note);
-        printer.Print(directory, inspection.Findings, partitions, damaged);
+        damaged -= inspection.RepairedCheckpoints.Count;
+        printer.Print(directory, inspection.Findings, inspection.RepairedCheckpoints, partitions, damaged);
         return damaged;
     }
 

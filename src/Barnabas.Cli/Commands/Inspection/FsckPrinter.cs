@@ -42,11 +42,7 @@ internal sealed class FsckPrinter(OutputFormat format)
             $"{report.Partition}: offsets {report.StartOffset} to {report.EndOffset}, {report.Segments} segments, "
             + $"{report.Bytes} bytes"));
         Print(report.Findings);
-        foreach (string file in treatment.Repaired)
-        {
-            Console.Out.WriteLine($"  repaired {file}");
-        }
-
+        PrintRepaired(treatment.Repaired);
         if (treatment.SetAside is { } path)
         {
             Console.Out.WriteLine($"  set aside as {path}");
@@ -56,9 +52,11 @@ internal sealed class FsckPrinter(OutputFormat format)
     /// <summary>The directory, after all of its partitions.</summary>
     /// <param name="directory">Its path.</param>
     /// <param name="findings">Those that belong to no partition.</param>
+    /// <param name="repaired">The files among them that were replaced.</param>
     /// <param name="partitions">How many there are.</param>
     /// <param name="damaged">How many findings of damage are left.</param>
-    public void Print(string directory, IReadOnlyList<Finding> findings, int partitions, int damaged)
+    public void Print(
+        string directory, IReadOnlyList<Finding> findings, IReadOnlyList<string> repaired, int partitions, int damaged)
     {
         EndProgress();
         if (format == OutputFormat.Json)
@@ -70,12 +68,14 @@ internal sealed class FsckPrinter(OutputFormat format)
                 json.WriteNumber("partitions", partitions);
                 json.WriteNumber("damaged", damaged);
                 Write(json, findings);
+                WriteRepaired(json, repaired);
                 json.WriteEndObject();
             }));
             return;
         }
 
         Print(findings);
+        PrintRepaired(repaired);
         Console.Out.WriteLine(
             damaged == 0
                 ? $"{directory}: {partitions} partitions, no damage"
@@ -107,13 +107,7 @@ internal sealed class FsckPrinter(OutputFormat format)
         json.WriteNumber("segments", report.Segments);
         json.WriteNumber("bytes", report.Bytes);
         Write(json, report.Findings);
-        json.WriteStartArray("repaired");
-        foreach (string file in treatment.Repaired)
-        {
-            json.WriteStringValue(file);
-        }
-
-        json.WriteEndArray();
+        WriteRepaired(json, treatment.Repaired);
         json.WriteString("setAside", treatment.SetAside);
         json.WriteEndObject();
     });
@@ -133,6 +127,25 @@ internal sealed class FsckPrinter(OutputFormat format)
             json.WriteString("path", finding.Path);
             json.WriteString("what", finding.What);
             json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+
+    private static void PrintRepaired(IReadOnlyList<string> files)
+    {
+        foreach (string file in files)
+        {
+            Console.Out.WriteLine($"  repaired {file}");
+        }
+    }
+
+    private static void WriteRepaired(Utf8JsonWriter json, IReadOnlyList<string> files)
+    {
+        json.WriteStartArray("repaired");
+        foreach (string file in files)
+        {
+            json.WriteStringValue(file);
         }
 
         json.WriteEndArray();
