@@ -14,7 +14,10 @@ public sealed class InterfaceTests
         IEnumerable<string?> known = contract.GetInterfaces().Append(contract)
             .SelectMany(static type => type.GetMethods()).Select(static method => method.ToString());
         IEnumerable<string?> members = client.GetMethods(BindingFlags.Public | BindingFlags.Instance)
-            .Where(static method => method.DeclaringType != typeof(object)).Select(static method => method.ToString());
+            .Where(static method => method.DeclaringType != typeof(object))
+            // Obsolete members are for programs that are older than the interfaces.
+            .Where(static method => !method.IsDefined(typeof(ObsoleteAttribute)))
+            .Select(static method => method.ToString());
         Assert.Empty(members.Except(known));
     }
 }

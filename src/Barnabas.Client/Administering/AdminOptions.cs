@@ -50,4 +50,14 @@ public sealed record AdminOptions : ClientOptions
         };
         return options with { IgnoredProperties = reader.Complete() };
     }
+
+    /// <summary>The former name of <see cref="From"/>.</summary>
+    [Obsolete("Use From, and IgnoredProperties of its result.")]
+    public static AdminOptions FromProperties(
+        IReadOnlyDictionary<string, string> properties, out IReadOnlyList<string> withoutEffect)
+    {
+        AdminOptions options = From(properties);
+        withoutEffect = options.IgnoredProperties;
+        return options;
+    }
 }

@@ -125,7 +125,7 @@ public interface IKafkaAdmin : IAsyncDisposable, IDisposable
     Task<IReadOnlyList<ConfigResource>> ListConfigResourcesAsync(
         IReadOnlyCollection<ConfigResourceType>? types = null, CancellationToken cancellation = default);
 
-    /// <inheritdoc cref="KafkaAdmin.ListGroupsAsync"/>
+    /// <summary>Lists the groups of these types and states; null or empty for all.</summary>
     Task<IReadOnlyList<GroupListing>> ListGroupsAsync(
         IReadOnlyCollection<string>? types = null,
         IReadOnlyCollection<string>? states = null,

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Kernel;
 
 namespace Barnabas.Client;
@@ -20,6 +21,12 @@ public sealed partial class KafkaAdmin
         IReadOnlyCollection<string>? states = null,
         CancellationToken cancellation = default) =>
         _groups.ListAsync(types ?? [], states ?? [], cancellation);
+
+    /// <summary>Lists all groups.</summary>
+    [Obsolete("Use ListGroupsAsync(cancellation: token).")]
+    [OverloadResolutionPriority(-1)]
+    public Task<IReadOnlyList<GroupListing>> ListGroupsAsync(CancellationToken cancellation) =>
+        _groups.ListAsync([], [], cancellation);
 
     /// <summary>Describes a group of any type with its members.</summary>
     /// <exception cref="KafkaException">

@@ -66,6 +66,14 @@ public sealed record ConsumerOptions : ClientOptions
     /// </summary>
     public AutoOffsetReset AutoOffsetReset { get; init; } = AutoOffsetReset.Latest;
 
+    /// <summary>The former name of <see cref="AutoOffsetReset"/>.</summary>
+    [Obsolete("Use AutoOffsetReset.")]
+    public OffsetReset OffsetReset
+    {
+        get => (OffsetReset)AutoOffsetReset;
+        init => AutoOffsetReset = (AutoOffsetReset)value;
+    }
+
     /// <summary>
     /// The maximum record age for <see cref="AutoOffsetReset.ByDuration"/>; in properties,
     /// <c>auto.offset.reset=by_duration:PT24H</c>. Must not be negative.
@@ -244,6 +252,16 @@ public sealed record ConsumerOptions : ClientOptions
         };
         options = WithClassicOptions(options, reader) with { IgnoredProperties = reader.Complete() };
         options.Validate();
+        return options;
+    }
+
+    /// <summary>The former name of <see cref="From"/>.</summary>
+    [Obsolete("Use From, and IgnoredProperties of its result.")]
+    public static ConsumerOptions FromProperties(
+        IReadOnlyDictionary<string, string> properties, out IReadOnlyList<string> withoutEffect)
+    {
+        ConsumerOptions options = From(properties);
+        withoutEffect = options.IgnoredProperties;
         return options;
     }
 

@@ -24,6 +24,14 @@ public sealed class BrokerList : IReadOnlyList<BrokerAddress>
     /// <exception cref="ClientOptionException">An element is not <c>host:port</c>.</exception>
     public static implicit operator BrokerList(string text) => Parse(text);
 
+    /// <summary>Copies an array of addresses.</summary>
+    [Obsolete("Use a collection expression: [.. addresses].")]
+    public static implicit operator BrokerList(BrokerAddress[] brokers) => Create(brokers);
+
+    /// <summary>Copies a list of addresses.</summary>
+    [Obsolete("Use a collection expression: [.. addresses].")]
+    public static implicit operator BrokerList(List<BrokerAddress> brokers) => new([.. brokers]);
+
     /// <summary>Creates a list of addresses.</summary>
     public static BrokerList Create(ReadOnlySpan<BrokerAddress> brokers) => new([.. brokers]);
 

@@ -198,6 +198,16 @@ public sealed record ProducerOptions : ClientOptions
         return options;
     }
 
+    /// <summary>The former name of <see cref="From"/>.</summary>
+    [Obsolete("Use From, and IgnoredProperties of its result.")]
+    public static ProducerOptions FromProperties(
+        IReadOnlyDictionary<string, string> properties, out IReadOnlyList<string> withoutEffect)
+    {
+        ProducerOptions options = From(properties);
+        withoutEffect = options.IgnoredProperties;
+        return options;
+    }
+
     /// <summary>Checks the range of each option and the rules between options.</summary>
     internal override void Validate()
     {

@@ -40,4 +40,11 @@ public readonly record struct RecordBytes
 
     /// <summary>Wraps bytes without copying them.</summary>
     public static implicit operator RecordBytes(Memory<byte> bytes) => new((ReadOnlyMemory<byte>)bytes);
+
+    // There can be no conversion in the other direction: beside that from an array, "Key = null" would be ambiguous.
+
+    /// <summary>The bytes; null for null.</summary>
+    [Obsolete("Use IsNull and Memory.")]
+    public static implicit operator ReadOnlyMemory<byte>?(RecordBytes bytes) =>
+        bytes.IsNull ? default(ReadOnlyMemory<byte>?) : bytes.Memory;
 }
