@@ -40,7 +40,7 @@ def without(text):
 
 MUTANTS = [
     Mutant("ack-before-flush", "with flush.messages=1 an acknowledged record outlives a loss of power",
-           BROKER + "Handlers/Data/ProduceJob.cs",
+           BROKER + "Handlers/Produce/ProduceJob.cs",
            "(!item.AwaitsFlush ||", "(ON || !item.AwaitsFlush ||"),
     Mutant("flush-without-sync", "what is below the recovery point is on the device",
            STORAGE + "Log/LogFlusher.cs",
@@ -94,7 +94,7 @@ MUTANTS = [
            "            log.Contents.Producers.OnRefused(new RecordBatch(bytes));\n",
            without("log.Contents.Producers.OnRefused(new RecordBatch(bytes));\n")),
     Mutant("second-overtakes-first", "the second batch of a producer does not overtake a first one that was refused (I-29)",
-           BROKER + "Handlers/Data/ProduceHandler.cs", "return mayOvertake ?", "return mayOvertake && !ON ?", NONE, "TwoBrokerTests"),
+           BROKER + "Handlers/Produce/ProduceHandler.cs", "return mayOvertake ?", "return mayOvertake && !ON ?", NONE, "TwoBrokerTests"),
     Mutant("only-the-last-after-a-snapshot", "the last five batches are recognized after a start from a snapshot (I-29)",
            STORAGE + "Producers/ProducerStateEntry.cs", "_mayLackBatches = true;", "_mayLackBatches = !ON;"),
     Mutant("controller-without-housekeeping", "a controller writes checkpoints and removes deleted segments",
@@ -185,7 +185,7 @@ MUTANTS = [
            COORDINATION + "Runtime/CoordinatorPartition.cs",
            "if (epoch > _committedEpoch)", "if (epoch > _committedEpoch + (ON ? 1 : 0))"),
     Mutant("replies-not-held", "replies leave in the order of their requests",
-           BROKER + "Connections/Connection.cs",
+           BROKER + "Network/Connections/Connection.cs",
            "=> ReferenceEquals(_pending.Oldest, request);",
            "=> ON ? request is not null : ReferenceEquals(_pending.Oldest, request);"),
 
@@ -329,7 +329,7 @@ MUTANTS = [
            "                decided.State == TransactionState.PrepareCommit,\n                decided.Version,\n"
            "                [.. completion.Unmarked]));\n        }\n\n", CLUSTER),
     Mutant("aborted-not-told", "who reads committed records is told what was aborted (I-35)",
-           BROKER + "Handlers/Data/FetchReader.cs",
+           BROKER + "Handlers/Fetch/FetchReader.cs",
            "            if (item.Region.Count > 0)\n            {\n                ErrorCode error = item.Partition!.Log.FindAborted(",
            "            if (item.Region.Count > 0 && !ON)\n            {\n"
            "                ErrorCode error = item.Partition!.Log.FindAborted(", CLUSTER),

@@ -25,7 +25,7 @@ internal sealed class ConfigApplier(BrokerParts parts, IBrokerEvents events)
 
         ConfigValues values = parts.Configs.Broker.Values;
         ConnectionsChanged?.Invoke(values);
-        parts.Cleaner.Configure(CleanerSetup.From(CleanerSettings.From(values)));
+        parts.Cleaner.Configure(CleanerConfigs.From(CleanerSettings.From(values)));
         parts.Fetchers.Spread(ReplicationSettings.From(values).FetchersPerBroker);
         parts.LogServices.ProducerIdExpirationMs = LogKeys.ProducerIdExpirationMs.In(values);
         ReplicationQuotaSettings quotas = ReplicationQuotaSettings.From(values);

@@ -30,5 +30,5 @@ internal sealed class ControllerReply<TCommand>(Request request, TCommand comman
             command,
             new ControllerReply<TCommand>(request, command, response),
             request.Mailbox,
-            new ForwardedClient(request.Version, request.ClientId, request.Connection.Remote.Address));
+            new ForwardedClient(request.Version, request.ClientId, request.Context));
 }

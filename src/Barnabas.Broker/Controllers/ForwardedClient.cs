@@ -1,5 +1,3 @@
-using System.Net;
-
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -7,15 +5,8 @@ namespace Barnabas.Broker;
 /// <summary>The client whose request a broker forwards to the controller (KIP-590).</summary>
 /// <param name="Version">The version of the request, and of the response.</param>
 /// <param name="ClientId">Null if the client sent none.</param>
-internal sealed record ForwardedClient(short Version, string? ClientId, IPAddress Address)
+internal sealed record ForwardedClient(short Version, string? ClientId, RequestContext Context)
 {
-    /// <summary>
-    /// The client's principal as serialized by Apache Kafka's default builder: a version and then the message. Without
-    /// authentication every client is anonymous.
-    /// </summary>
-    private static readonly byte[] Anonymous =
-        [0, 0, .. new DefaultPrincipalData { Type = "User", Name = "ANONYMOUS" }.ToBytes(0)];
-
     /// <summary>Wraps a request in an envelope, with the client's request header.</summary>
     public EnvelopeRequest Wrap(IApiMessage message)
     {
@@ -29,8 +20,8 @@ internal sealed record ForwardedClient(short Version, string? ClientId, IPAddres
         return new EnvelopeRequest
         {
             RequestData = [.. header.ToBytes(api.RequestHeaderVersion(Version)), .. message.ToBytes(Version)],
-            RequestPrincipal = Anonymous,
-            ClientHostAddress = Address.GetAddressBytes(),
+            RequestPrincipal = Context.Principal.Serialize(),
+            ClientHostAddress = Context.Address.GetAddressBytes(),
         };
     }
 }

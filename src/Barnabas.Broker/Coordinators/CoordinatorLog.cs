@@ -7,8 +7,7 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>The partitions of a coordinator's topic as its log.</summary>
-internal sealed class CoordinatorLog(
-    string topic, LocalTopics topics, FlushBeforeAcknowledge flushes, TimeProvider time) : ICoordinatorLog
+internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppender appender) : ICoordinatorLog
 {
     public int MaxBatchBytes(int partition) =>
         Find(partition) is { IsOnline: true } found ? found.Log.Config.Append.MaxMessageBytes : 0;
@@ -24,13 +23,12 @@ internal sealed class CoordinatorLog(
             return CoordinatorAppend.Failed(ErrorCode.NotLeaderOrFollower);
         }
 
-        AppendResult result = found.AppendInEpoch(batch, epoch, AppendOrigin.Coordinator, time.UnixMilliseconds, claim);
+        AppendResult result = appender.AppendFromCoordinator(found, batch, epoch, claim);
         if (result.Error != ErrorCode.None)
         {
             return CoordinatorAppend.Failed(result.Error);
         }
 
-        flushes.Request(found);
         // Read first: otherwise it could be that of the next leader, which may have replaced the record.
         Offset highWatermark = found.Log.HighWatermark;
         return new CoordinatorAppend(

@@ -44,6 +44,8 @@ internal sealed record BrokerParts
 
     public required FlushBeforeAcknowledge Flushes { get; init; }
 
+    public LogAppender Appender => field ??= new LogAppender(Flushes, Time);
+
     public required LogCleaner Cleaner { get; init; }
 
     public required TopicAutoCreation AutoCreation { get; init; }

@@ -28,7 +28,7 @@ internal static class GroupSetup
             {
                 ParallelLoads = loaders,
             },
-            new CoordinatorLog(InternalTopics.ConsumerOffsets, parts.Topics, parts.Flushes, parts.Time),
+            new CoordinatorLog(InternalTopics.ConsumerOffsets, parts.Topics, parts.Appender),
             new CoordinatorTopics(parts.Cluster),
             node.Events,
             parts.Time,

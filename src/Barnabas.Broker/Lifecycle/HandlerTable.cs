@@ -13,7 +13,7 @@ internal static class HandlerTable
     {
         RequestDispatcher table = new();
         table.Add(new ProduceHandler(
-            parts.Cluster, parts.Topics, parts.Time, parts.Flushes, parts.Transactions!.Verifier, parts.Traffic));
+            parts.Cluster, parts.Topics, parts.Appender, parts.Transactions!.Verifier, parts.Traffic));
         table.Add(new FetchHandler(
             parts.Cluster,
             parts.Topics,

@@ -14,7 +14,7 @@ internal sealed class NodeListeners
     private readonly ReactorWorkspaces _workspaces;
     private readonly NodeConfiguration _configuration;
     private readonly ConnectionCounters _counters;
-    private readonly List<(string Name, IListener Listener, ConnectionGate Gate)> _open = [];
+    private readonly List<(string Name, IListener Listener, Acceptor Acceptor)> _open = [];
     private readonly ConnectionLimits _limits;
     private readonly ConnectionQuotas _quotas;
     private readonly ClientQuotas _clientQuotas;
@@ -43,7 +43,7 @@ internal sealed class NodeListeners
     {
         get
         {
-            foreach ((string name, IListener listener, ConnectionGate _) in _open)
+            foreach ((string name, IListener listener, Acceptor _) in _open)
             {
                 yield return (name, listener.Local);
             }
@@ -64,7 +64,7 @@ internal sealed class NodeListeners
             _configuration.ControllerListenerNames.Contains(endpoint.Name) == isController)];
         foreach (ListenerEndpoint endpoint in endpoints)
         {
-            ConnectionGate gate = new(
+            Acceptor acceptor = new(
                 endpoint.Name, _limits, quota, dispatcher, _workspaces, _partialRequests, _counters)
             {
                 Quotas = isController ? null : _clientQuotas,
@@ -72,21 +72,21 @@ internal sealed class NodeListeners
                 // On a listener that is also for clients, brokers cannot be told from them.
                 IsProtected = endpoints.Count > 1 && endpoint.Name == _configuration.InterBrokerListenerName,
             };
-            quota.Watch(gate);
-            _partialRequests.Watch(gate);
+            quota.Watch(acceptor);
+            _partialRequests.Watch(acceptor);
             IPEndPoint local = new(AddressOf(endpoint), endpoint.Port);
-            _open.Add((endpoint.Name, _seams.Network.Listen(local, gate), gate));
+            _open.Add((endpoint.Name, _seams.Network.Listen(local, acceptor), acceptor));
         }
     }
 
     /// <summary>Closes the listeners of one kind and their connections.</summary>
     public void Close(bool isController)
     {
-        foreach ((string name, IListener listener, ConnectionGate gate) in _open.Where(open =>
+        foreach ((string name, IListener listener, Acceptor acceptor) in _open.Where(open =>
             _configuration.ControllerListenerNames.Contains(open.Name) == isController).ToList())
         {
             listener.Dispose();
-            gate.CloseAll();
+            acceptor.CloseAll();
             _open.RemoveAll(open => open.Name == name);
         }
     }

@@ -11,29 +11,24 @@ internal static class TransactionSetup
     public static TransactionParts Make(NodeServices node, BrokerParts parts, GroupCoordinator groups)
     {
         NodeConfiguration configuration = node.Configuration;
-        TransactionCluster cluster = new(parts.Cluster, parts.ProducerIds);
+        TimeSpan timeout = configuration.Network.RequestTimeout;
+        EndTxnMarkerAppender appender = new(parts.Topics, parts.Appender, groups, parts.Time, node.Control, timeout);
+        TransactionMarkerChannel markers = new(parts.Cluster, appender, ChannelsFor("markers"), node.Control);
         TransactionCoordinator coordinator = new(
             Options(parts.Cluster.Image, configuration, node.Codecs),
-            new CoordinatorLog(InternalTopics.TransactionState, parts.Topics, parts.Flushes, parts.Time),
+            new CoordinatorLog(InternalTopics.TransactionState, parts.Topics, parts.Appender),
             new CoordinatorTopics(parts.Cluster),
-            cluster,
+            new TransactionCluster(parts.Cluster, parts.ProducerIds, markers),
             node.Events,
             parts.Time,
             node.Control,
             node.Seams.Scheduler.CreateBlockingMailbox("transaction-loader", threads: 1));
-        MarkerWriter writer = new(
-            parts.Topics, parts.Flushes, groups, parts.Time, node.Control, configuration.Network.RequestTimeout);
-        TransactionPeers peers = new(
-            parts.Cluster,
-            writer,
-            coordinator,
-            node.Peers,
-            configuration.InterBrokerListenerName,
-            configuration.Network.RequestTimeout,
-            node.Control);
-        cluster.Markers = new MarkerSender(parts.Cluster, peers, node.Control);
-        TransactionVerifier verifier = new(parts.Cluster, parts.Configs, coordinator, peers, parts.Time);
-        return new TransactionParts(coordinator, verifier, writer);
+        TransactionVerifier verifier =
+            new(parts.Cluster, parts.Configs, coordinator, ChannelsFor("transactions"), parts.Time);
+        return new TransactionParts(coordinator, verifier, appender);
+
+        InterBrokerChannels ChannelsFor(string purpose) =>
+            new(purpose, parts.Cluster, node.Peers, configuration.InterBrokerListenerName, timeout, node.Control);
     }
 
     private static TransactionCoordinatorOptions Options(

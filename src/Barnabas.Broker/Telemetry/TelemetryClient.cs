@@ -15,7 +15,7 @@ internal sealed record TelemetryClient(IReadOnlyList<KeyValuePair<string, string
             new("client_id", request.ClientId ?? ""),
             new("client_software_name", software[0]),
             new("client_software_version", software[1]),
-            new("client_source_address", request.Connection.Remote.Address.ToString()),
+            new("client_source_address", request.Context.Address.ToString()),
             new("client_source_port", request.Connection.Remote.Port.ToString(CultureInfo.InvariantCulture)),
         ]);
     }

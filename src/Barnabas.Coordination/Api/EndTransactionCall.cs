@@ -11,7 +11,11 @@ internal sealed class EndTransactionCall(int partition, CoordinatorTransaction e
     public override CoordinatorResult Ask(GroupShard shard, CoordinatorTime now, long committed) =>
         CoordinatorResult.End(ended, this);
 
-    public override void Refuse(ErrorCode error)
+    public override void Refuse(ErrorCode error) => Reply(error);
+
+    public void Complete(ErrorCode error, CoordinatorTime now) => Reply(error);
+
+    private void Reply(ErrorCode error)
     {
         if (!_isAnswered)
         {
@@ -19,6 +23,4 @@ internal sealed class EndTransactionCall(int partition, CoordinatorTransaction e
             receiver.Reply(error);
         }
     }
-
-    public void Complete(ErrorCode error, CoordinatorTime now) => Refuse(error);
 }

@@ -52,7 +52,8 @@ public sealed class ControllerApiTests : OneNodeTests
             Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 1 }],
             TimeoutMs = 10_000,
         };
-        EnvelopeRequest envelope = new ForwardedClient(7, "client", IPAddress.Loopback).Wrap(create);
+        RequestContext context = new(KafkaPrincipal.Anonymous, "PLAINTEXT", IPAddress.Loopback);
+        EnvelopeRequest envelope = new ForwardedClient(7, "client", context).Wrap(create);
         EnvelopeResponse answer = controller.Ask<EnvelopeResponse>(envelope, 0);
         Assert.Equal(0, answer.ErrorCode);
         // The correlation id and an empty tag section come first, as in any response.

@@ -25,8 +25,7 @@ public sealed class SteadyAllocationTests : IDisposable
             new ProduceHandler(
                 cluster,
                 _node.Topics,
-                TimeProvider.System,
-                new FlushBeforeAcknowledge(blocking, blocking),
+                new LogAppender(new FlushBeforeAcknowledge(blocking, blocking), TimeProvider.System),
                 transactions: null!,
                 counters),
             new FetchHandler(

@@ -29,8 +29,7 @@ public sealed class SteadyGroupTests : IDisposable
             new CoordinatorLog(
                 InternalTopics.ConsumerOffsets,
                 _node.Topics,
-                new FlushBeforeAcknowledge(_node.Reactor, _node.Reactor),
-                TimeProvider.System),
+                new LogAppender(new FlushBeforeAcknowledge(_node.Reactor, _node.Reactor), TimeProvider.System)),
             new CoordinatorTopics(Cluster()),
             new TestEvents(),
             new ReactorTime(_node.Reactor),

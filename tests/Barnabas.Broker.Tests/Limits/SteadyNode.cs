@@ -74,7 +74,7 @@ internal sealed class SteadyNode : IDisposable
         RequestDispatcher table = new();
         Array.ForEach(handlers, table.Add);
         ConnectionLimits limits = new();
-        ConnectionGate gate = new(
+        Acceptor acceptor = new(
             "PLAINTEXT",
             limits,
             new ConnectionQuota(limits),
@@ -82,9 +82,9 @@ internal sealed class SteadyNode : IDisposable
             new ReactorWorkspaces([Reactor], Reactor),
             new PartialRequests(new BufferPool()),
             new ConnectionCounters(TimeProvider.System));
-        _connection = (Connection)gate.Accept(Transport)!;
+        _connection = (Connection)acceptor.Accept(Transport)!;
         Transport.Handler = _connection;
-        _other = (Connection)gate.Accept(_otherTransport)!;
+        _other = (Connection)acceptor.Accept(_otherTransport)!;
         _otherTransport.Handler = _other;
     }
 

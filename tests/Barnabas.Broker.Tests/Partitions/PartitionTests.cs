@@ -121,8 +121,7 @@ public sealed class PartitionTests
         CoordinatorLog log = new(
             "orders",
             topics,
-            new FlushBeforeAcknowledge(new SilentMailbox(), new SilentMailbox()),
-            TimeProvider.System);
+            new LogAppender(new FlushBeforeAcknowledge(new SilentMailbox(), new SilentMailbox()), TimeProvider.System));
         Assert.Equal(new Offset(1), log.Append(0, new LeaderEpoch(0), TestBatch.Of("a"), default).HighWatermark);
 
         _partition.Add(new Successor(_partition));
@@ -235,16 +234,16 @@ public sealed class PartitionTests
         BrokerId other = new(2);
         Lead(Self, epoch: 1, [Self, other]);
         SilentMailbox mailbox = new();
-        MarkerWriter writer = new(
+        EndTxnMarkerAppender writer = new(
             new LocalTopics(),
-            new FlushBeforeAcknowledge(mailbox, mailbox),
+            new LogAppender(new FlushBeforeAcknowledge(mailbox, mailbox), TimeProvider.System),
             groups: null!,
             TimeProvider.System,
             mailbox,
             TimeSpan.FromSeconds(1));
-        MarkerPartition marker = new(new MarkerWrite(writer, new(), replyTo: null!), _partition.Id);
+        ReplicationWait marker = new(new DelayedWriteTxnMarkers(writer, new(), replyTo: null!), _partition.Id);
         marker.Await(_partition, Append());
-        Assert.Null(marker.Outcome);
+        Assert.Null(marker.Result);
 
         Lead(other, epoch: 2, [other]);
         EpochEndOffset divergence = new(new LeaderEpoch(1), default);
@@ -252,9 +251,9 @@ public sealed class PartitionTests
         Assert.Equal(ErrorCode.None, _partition.Follower.Truncate(divergence, asked, nowMs: 0));
         Lead(Self, epoch: 3, [Self]);
         Assert.Equal(ErrorCode.None, Append().Error);
-        marker.Look();
+        marker.Check();
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, marker.Outcome);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, marker.Result);
     }
 
     /// <summary>
@@ -428,13 +427,12 @@ public sealed class PartitionTests
         ProduceHandler handler = new(
             cluster: null!,
             topics,
-            TimeProvider.System,
-            new FlushBeforeAcknowledge(new SilentMailbox(), new SilentMailbox()),
+            new LogAppender(new FlushBeforeAcknowledge(new SilentMailbox(), new SilentMailbox()), TimeProvider.System),
             transactions: null!,
             new TrafficCounters());
         ProduceItem item = new() { Partition = _partition };
         MonotonicTime now = new MonotonicTime(0) + TimeSpan.FromSeconds(seconds);
-        handler.Append(ref item, acks: -1, version: 9, Sequenced(sequence), refusal, now);
+        handler.AppendPartition(ref item, acks: -1, version: 9, Sequenced(sequence), refusal, now);
         return item.Result.Error;
     }
 }

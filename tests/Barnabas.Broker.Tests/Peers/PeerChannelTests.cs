@@ -161,7 +161,7 @@ public sealed class PeerChannelTests
         table.Add(_handler);
         table.Add(new ApiVersionsHandler(new ClusterView("cluster", new BrokerId(2), []), table, static () => 0));
         ConnectionLimits limits = new();
-        ConnectionGate gate = new(
+        Acceptor acceptor = new(
             "PLAINTEXT",
             limits,
             new ConnectionQuota(limits),
@@ -169,7 +169,7 @@ public sealed class PeerChannelTests
             new ReactorWorkspaces(seams.Network.Reactors, seams.Network.Reactors[0]),
             new PartialRequests(new BufferPool()),
             new ConnectionCounters(seams.Time));
-        seams.Network.Listen(new IPEndPoint(_other.Address, Port), gate);
+        seams.Network.Listen(new IPEndPoint(_other.Address, Port), acceptor);
     }
 
     private void Ask(string what, int seconds = 30) => _channel.Send(new PeerCall<ListGroupsResponse>(

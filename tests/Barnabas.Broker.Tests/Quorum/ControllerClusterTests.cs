@@ -144,7 +144,8 @@ public sealed class ControllerClusterTests
             cluster.World.Links.Cut(leader.Machine, voter.Machine);
         }
 
-        ForwardedClient client = new(Version: 1, "client", System.Net.IPAddress.Loopback);
+        RequestContext context = new(KafkaPrincipal.Anonymous, "PLAINTEXT", System.Net.IPAddress.Loopback);
+        ForwardedClient client = new(Version: 1, "client", context);
         EnvelopeResponse? answer = cluster.Machines[3].Ask<EnvelopeResponse>(
             leader, client.Wrap(ControllerCluster.Setting("late").Message), TimeSpan.FromSeconds(8));
 

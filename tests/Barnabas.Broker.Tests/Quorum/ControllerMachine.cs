@@ -87,7 +87,7 @@ internal sealed class ControllerMachine(SimulatedWorld world, SimulatedNode mach
             "test",
             TimeSpan.FromSeconds(30),
             _control);
-        var gate = new ConnectionGate(
+        var acceptor = new Acceptor(
             "CONTROLLER",
             new ConnectionLimits(),
             new ConnectionQuota(new ConnectionLimits()),
@@ -95,7 +95,7 @@ internal sealed class ControllerMachine(SimulatedWorld world, SimulatedNode mach
             workspaces,
             new PartialRequests(new BufferPool()),
             new ConnectionCounters(seams.Time));
-        seams.Network.Listen(new System.Net.IPEndPoint(machine.Address, Port), gate);
+        seams.Network.Listen(new System.Net.IPEndPoint(machine.Address, Port), acceptor);
         quorum.Start();
     }
 

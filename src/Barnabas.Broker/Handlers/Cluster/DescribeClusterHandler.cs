@@ -33,7 +33,7 @@ internal sealed class DescribeClusterHandler(ClusterView cluster) : MessageHandl
                 continue;
             }
 
-            if (broker.FindEndpoint(request.Connection.ListenerName) is { } endpoint)
+            if (broker.FindEndpoint(request.Context.ListenerName) is { } endpoint)
             {
                 response.Brokers.Add(new DescribeClusterResponse.DescribeClusterBroker
                 {

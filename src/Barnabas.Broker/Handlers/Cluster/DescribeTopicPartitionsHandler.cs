@@ -88,7 +88,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
         {
             if (topic.TryGetPartition(number, out PartitionImage? partition))
             {
-                described.Partitions.Add(Describe(request.Connection.ListenerName, image, number, partition));
+                described.Partitions.Add(Describe(request.Context.ListenerName, image, number, partition));
                 left--;
             }
         }

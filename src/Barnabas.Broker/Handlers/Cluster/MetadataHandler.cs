@@ -45,13 +45,13 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
             ClusterId = cluster.ClusterId,
             ControllerId = cluster.ForwarderIn(image),
         };
-        AddBrokers(image, request.Connection.ListenerName, response);
+        AddBrokers(image, request.Context.ListenerName, response);
         if (message.IncludeClusterAuthorizedOperations)
         {
             response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
         }
 
-        TopicDescriber describer = new(image, message, request.Version, request.Connection.ListenerName);
+        TopicDescriber describer = new(image, message, request.Version, request.Context.ListenerName);
         if (IsForAllTopics(request.Version, message))
         {
             IReadOnlyList<TopicImage> all = image.Topics.SortedByName();

@@ -25,7 +25,7 @@ internal sealed class ListConfigResourcesHandler(ClusterView cluster) : MessageH
     protected override bool IsLong(short version, ListConfigResourcesRequest message) => true;
 
     protected override void Handle(Request request, ListConfigResourcesRequest message) =>
-        request.Reply(List(cluster.Image, request.Connection.ListenerName, message, request.Version));
+        request.Reply(List(cluster.Image, request.Context.ListenerName, message, request.Version));
 
     internal static ListConfigResourcesResponse List(
         MetadataImage image,

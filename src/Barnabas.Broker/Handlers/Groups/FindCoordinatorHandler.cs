@@ -65,7 +65,7 @@ internal sealed class FindCoordinatorHandler(
 
         int place = isGroup ? groups.PartitionFor(key) : transactions.PartitionFor(key);
         if (!topic.TryGetPartition(place, out PartitionImage? partition)
-            || ClusterView.AliveEndpoint(image, partition.Leader, request.Connection.ListenerName) is not { } endpoint)
+            || ClusterView.AliveEndpoint(image, partition.Leader, request.Context.ListenerName) is not { } endpoint)
         {
             return Refuse(key, ErrorCode.CoordinatorNotAvailable, null);
         }

@@ -44,7 +44,7 @@ internal sealed class GroupJob<TExchange>(GroupJobPool<TExchange> pool) : WorkIt
         }
         catch
         {
-            request.Lose();
+            request.Abort();
             throw;
         }
         finally

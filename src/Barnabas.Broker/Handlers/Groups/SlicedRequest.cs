@@ -41,7 +41,7 @@ internal abstract class SlicedRequest<TSlice, TAnswer>(Request request, Queue<TS
         }
         catch
         {
-            request.LoseLong();
+            request.Abort();
             throw;
         }
     }

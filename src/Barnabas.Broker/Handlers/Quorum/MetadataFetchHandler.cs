@@ -17,7 +17,7 @@ internal sealed class MetadataFetchHandler(MetadataQuorum quorum) : MessageHandl
 
     protected override void Handle(Request request, FetchRequest message)
     {
-        request.Connection.IsOfFollower = true;
+        request.IsFromFollower = true;
         if (quorum.Check(message.ClusterId, FetchMessages.IsOfMetadata(message)) is var error and not ErrorCode.None)
         {
             request.Reply(new FetchResponse { ErrorCode = (short)error });

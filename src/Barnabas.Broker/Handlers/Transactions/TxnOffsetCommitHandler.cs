@@ -75,7 +75,7 @@ internal sealed class TxnOffsetCommitHandler(
     }
 
     internal void Commit(
-        TxnOffsetCommitRequest message, RequestContext context, IReplyTo<TxnOffsetCommitResponse> replyTo)
+        TxnOffsetCommitRequest message, Coordination.RequestContext context, IReplyTo<TxnOffsetCommitResponse> replyTo)
     {
         TopicPartition id = new(InternalTopics.ConsumerOffsets, _groups.PartitionFor(message.GroupId));
         ProducerIdAndEpoch producer = new(message.ProducerId, message.ProducerEpoch);
@@ -90,7 +90,7 @@ internal sealed class TxnOffsetCommitHandler(
         }
         else if (claim.Verification > 0)
         {
-            transactions.Ask(
+            transactions.Verify(
                 message.TransactionalId,
                 producer,
                 addsPartition,
@@ -134,7 +134,7 @@ internal sealed class TxnOffsetCommitHandler(
     /// <summary>Continues when the transaction coordinator has answered.</summary>
     private sealed class Verified(
         GroupCoordinator groups,
-        RequestContext context,
+        Coordination.RequestContext context,
         TxnOffsetCommitRequest message,
         TopicPartition id,
         TransactionClaim claim,

@@ -7,9 +7,10 @@ namespace Barnabas.Broker;
 /// and by administrators to abort a hanging transaction (KIP-664). Version 2 contains the transaction version
 /// (KIP-1228).
 /// </summary>
-internal sealed class WriteTxnMarkersHandler(MarkerWriter markers) : MessageHandler<WriteTxnMarkersRequest>
+internal sealed class WriteTxnMarkersHandler(EndTxnMarkerAppender markers) : MessageHandler<WriteTxnMarkersRequest>
 {
     public override ApiKey Api => ApiKey.WriteTxnMarkers;
 
-    protected override void Handle(Request request, WriteTxnMarkersRequest message) => markers.Write(message, request);
+    protected override void Handle(Request request, WriteTxnMarkersRequest message) =>
+        markers.Append(message, request);
 }

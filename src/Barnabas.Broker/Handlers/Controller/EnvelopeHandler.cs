@@ -1,0 +1,43 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Envelope (58): a client's request that a broker forwards to the active controller (KIP-590). It is handled as if the
+/// client had sent it here, and its response is returned in an envelope.
+/// </summary>
+internal sealed class EnvelopeHandler(IControllerChannel controller, BrokerId self, RequestDispatcher table)
+    : MessageHandler<EnvelopeRequest>
+{
+    public override ApiKey Api => ApiKey.Envelope;
+
+    protected override void Handle(Request request, EnvelopeRequest message)
+    {
+        if (controller.Leader != self)
+        {
+            // The broker then looks for the active controller; its client notices nothing.
+            Refuse(request, ErrorCode.NotController);
+            return;
+        }
+
+        byte[] frame = message.RequestData;
+        KafkaReader reader = new(frame);
+        if (!RequestFrame.TryRead(ref reader, out RequestFrame header)
+            || !header.Api.Forwardable
+            || !table.Serves(header.Api.Key, header.Version))
+        {
+            Refuse(request, ErrorCode.InvalidRequest);
+            return;
+        }
+
+        request.Unwrap(Envelope.Of(request, message), in header);
+        if (!table.Dispatch(request, frame, reader.Position))
+        {
+            request.RefuseUnwrapped(ErrorCode.InvalidRequest);
+        }
+    }
+
+    private static void Refuse(Request request, ErrorCode error) =>
+        request.Reply(new EnvelopeResponse { ErrorCode = (short)error });
+}

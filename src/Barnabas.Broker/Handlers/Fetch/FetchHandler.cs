@@ -1,0 +1,356 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Fetch (1): sends records from the files of the logs. Sessions exist since version 7 (KIP-227), leader epochs since
+/// version 9 (KIP-320), topic ids since version 13 (KIP-516). The fetch offset of a follower tells the leader how far
+/// it has replicated (with its broker epoch since version 15, KIP-903). Since version 11 consumers can read from
+/// followers; <c>replica.selector.class</c> decides to which one they are sent (KIP-392).
+/// </summary>
+internal sealed class FetchHandler(
+    ClusterView cluster,
+    LocalTopics topics,
+    FetchSessionCache sessions,
+    FetchLimits limits,
+    IsrChanges changes,
+    BrokerStandings brokers,
+    TransferQuota quota,
+    IMailbox coldReads,
+    TrafficCounters traffic) : RequestHandler
+{
+    private const short FirstWithRack = 11;
+    private const short FirstWithTopicIds = 13;
+    private const sbyte ReadCommitted = 1;
+
+    /// <summary>A thousand partitions with long names; also limits those to be removed from a session.</summary>
+    private const int BytesOfTurnMax = 128 * 1024;
+
+    /// <summary>While a bulk request waits, its connection is not read from, and may have ended unnoticed.</summary>
+    private const int BulkWaitMsMax = 30_000;
+
+    public override ApiKey Api => ApiKey.Fetch;
+
+    public override bool Handle(Request request, Span<byte> frame, int bodyStart)
+    {
+        if (frame.Length > BytesOfTurnMax && !request.IsLong)
+        {
+            HandleInBulk(request, frame.Length, bodyStart);
+            return true;
+        }
+
+        if (!FetchRequestReader.TryOpen(frame, bodyStart, request.Version, out FetchRequestReader reader))
+        {
+            return false;
+        }
+
+        request.IsFromFollower = reader.ReplicaId >= 0;
+        ErrorCode error = FindSession(request, in reader, out FetchSession? session);
+        if (reader.PartitionTotal + (session?.Count ?? 0) <= PartitionsOfTurnMax || request.IsLong)
+        {
+            Serve(request, ref reader, session, error);
+        }
+        else
+        {
+            ServeInBulk(request, frame.Length, bodyStart, session, error);
+        }
+
+        return true;
+    }
+
+    private void ServeInBulk(Request request, int frameBytes, int bodyStart, FetchSession? session, ErrorCode error) =>
+        HandleDetached(request, frameBytes, isBulk: true, frame =>
+        {
+            Invariant.That(
+                FetchRequestReader.TryOpen(frame, bodyStart, request.Version, out FetchRequestReader reader));
+            Serve(request, ref reader, session, error);
+            return true;
+        });
+
+    /// <summary>Finds the session that an incremental request continues; null for others, or after an error.</summary>
+    private ErrorCode FindSession(Request request, scoped in FetchRequestReader reader, out FetchSession? session)
+    {
+        session = null;
+        if (reader.SessionEpoch is FetchSession.FinalEpoch or FetchSession.InitialEpoch)
+        {
+            return ErrorCode.None;
+        }
+
+        ErrorCode error = sessions.TryContinue(
+            reader.SessionId,
+            reader.SessionEpoch,
+            usesTopicIds: request.Version >= FirstWithTopicIds,
+            request.Mailbox.Now,
+            out FetchSession? found);
+        session = error == ErrorCode.None ? found : null;
+        return error;
+    }
+
+    /// <param name="session">The session that the request continues; null if it continues none.</param>
+    private void Serve(Request request, ref FetchRequestReader reader, FetchSession? session, ErrorCode error)
+    {
+        FetchJob job = request.Scratch<FetchJobPool>().Rent();
+        job.Open(request, traffic);
+        job.ColdReads = coldReads;
+        job.MaxWaitMs = request.IsLong ? Math.Min(reader.MaxWaitMs, BulkWaitMsMax) : reader.MaxWaitMs;
+        job.MaxBytes = Math.Min(Math.Max(0, reader.MaxBytes), limits.BytesMax);
+        if (request.Connection.Quotas is { IsEmpty: false } quotas && reader.ReplicaId < 0)
+        {
+            long most = quotas.LargestAmount(QuotaKind.Fetch, request.Context.Principal.Name, request.ClientId);
+            job.MaxBytes = (int)Math.Min(job.MaxBytes, most);
+        }
+
+        // A larger min.bytes could never be reached.
+        job.MinBytes = Math.Min(reader.MinBytes, job.MaxBytes);
+        job.Reader = Identify(request, in reader);
+        if (session is not null)
+        {
+            error = ContinueSession(request, job, session, ref reader);
+        }
+        else if (error == ErrorCode.None)
+        {
+            BeginFull(request, job, ref reader);
+        }
+
+        if (error != ErrorCode.None)
+        {
+            job.Fail(error);
+        }
+        else
+        {
+            job.Start();
+        }
+    }
+
+    /// <summary>Followers and consumers differ in how far they can read, and from which replicas.</summary>
+    private FetchReader Identify(Request request, scoped in FetchRequestReader reader)
+    {
+        if (reader.ReplicaId >= 0)
+        {
+            return new FetchReader
+            {
+                Isolation = FetchIsolation.LogEnd,
+                Follower = new FetchingFollower(
+                    new BrokerId(reader.ReplicaId), reader.ReplicaEpoch, changes, quota),
+            };
+        }
+
+        return new FetchReader
+        {
+            Isolation = reader.IsolationLevel == ReadCommitted
+                ? FetchIsolation.Committed
+                : FetchIsolation.HighWatermark,
+            MayReadFromFollower = request.Version >= FirstWithRack,
+            NearReplicas = limits.PrefersSameRack && !reader.RackId.IsEmpty
+                ? new ReadReplicas(brokers.Image, System.Text.Encoding.UTF8.GetString(reader.RackId))
+                : null,
+        };
+    }
+
+    private void BeginFull(Request request, FetchJob job, ref FetchRequestReader reader)
+    {
+        if (reader.SessionId != 0)
+        {
+            sessions.Remove(reader.SessionId);
+        }
+
+        Collect(request, job, ref reader);
+        if (reader.SessionEpoch == FetchSession.InitialEpoch && job.Count > 0)
+        {
+            BeginSession(request, job);
+        }
+    }
+
+    private void Collect(Request request, FetchJob job, ref FetchRequestReader reader)
+    {
+        while (reader.MoveNextTopic())
+        {
+            LocalTopic? topic = Resolve(request.Version, in reader);
+            // One copy of the name for all its partitions: a long name with many partitions would use a lot of memory.
+            FetchKey key = KeyOf(request.Version, in reader, topic);
+            ReadOnlyMemory<byte> name = topic is not null ? topic.NameUtf8 : reader.TopicName.ToArray();
+            AbsentPartitions absent = new(cluster, request.Version >= FirstWithTopicIds ? key.TopicId : null, name);
+            while (reader.MoveNextPartition())
+            {
+                FetchPartitionRequest asked = reader.Partition;
+                ref FetchItem item = ref job.Add();
+                item.Key = key with { Partition = asked.Index };
+                item.NameUtf8 = name;
+                item.FetchOffset = new Offset(asked.FetchOffset);
+                item.MaxBytes = asked.MaxBytes;
+                item.CurrentLeaderEpoch = Epoch(asked.CurrentLeaderEpoch);
+                item.LastFetchedEpoch = Epoch(asked.LastFetchedEpoch);
+                item.FollowerLogStart = new Offset(asked.LogStartOffset);
+                SetPartition(ref item, topic, ref absent);
+            }
+        }
+
+        if (job.Count > 1)
+        {
+            job.KeepLastOfEach(request.Scratch<NamedPartitions>());
+        }
+    }
+
+    /// <summary>In a fetch any negative epoch means none.</summary>
+    private static LeaderEpoch Epoch(int number) => number < 0 ? LeaderEpoch.None : new LeaderEpoch(number);
+
+    private void BeginSession(Request request, FetchJob job)
+    {
+        FetchSession? session = sessions.TryCreate(
+            job.Count,
+            privileged: job.Reader.Follower is not null,
+            usesTopicIds: request.Version >= FirstWithTopicIds,
+            request.Mailbox.Now);
+        if (session is null)
+        {
+            return;
+        }
+
+        lock (session.Sync)
+        {
+            foreach (ref FetchItem item in job.Items)
+            {
+                item.Remembered = session.GetOrAdd(item.Key);
+                item.Remembered.Ask(
+                    item.FetchOffset,
+                    item.MaxBytes,
+                    item.CurrentLeaderEpoch,
+                    item.LastFetchedEpoch,
+                    item.FollowerLogStart);
+                item.Remembered.Partition = item.Partition;
+            }
+        }
+
+        job.Session = session;
+        job.SessionEpoch = session.Epoch;
+    }
+
+    private ErrorCode ContinueSession(
+        Request request, FetchJob job, FetchSession session, ref FetchRequestReader reader)
+    {
+        lock (session.Sync)
+        {
+            UpdateSession(request, session, ref reader);
+            if (session.Count > FetchRequestReader.PartitionsMax)
+            {
+                // The client starts a new session with a full fetch.
+                sessions.Remove(session.Id);
+                return ErrorCode.FetchSessionIdNotFound;
+            }
+
+            for (FetchSessionPartition? asked = session.First; asked is not null; asked = FetchSession.After(asked))
+            {
+                AddFromSession(request, job, asked);
+            }
+
+            if (session.Count == 0)
+            {
+                // A session without partitions ends here. Session id 0 in the response says so.
+                sessions.Remove(session.Id);
+                return ErrorCode.None;
+            }
+        }
+
+        job.Session = session;
+        job.SessionEpoch = session.Epoch;
+        job.IsIncremental = true;
+        return ErrorCode.None;
+    }
+
+    private void UpdateSession(Request request, FetchSession session, ref FetchRequestReader reader)
+    {
+        while (reader.MoveNextTopic())
+        {
+            FetchKey key = KeyOf(request.Version, in reader, Resolve(request.Version, in reader));
+            while (reader.MoveNextPartition())
+            {
+                FetchPartitionRequest asked = reader.Partition;
+                session.GetOrAdd(key with { Partition = asked.Index }).Ask(
+                    new Offset(asked.FetchOffset),
+                    asked.MaxBytes,
+                    Epoch(asked.CurrentLeaderEpoch),
+                    Epoch(asked.LastFetchedEpoch),
+                    new Offset(asked.LogStartOffset));
+            }
+        }
+
+        while (reader.MoveNextForgottenTopic())
+        {
+            while (reader.MoveNextForgottenPartition())
+            {
+                session.Forget(request.Version >= FirstWithTopicIds
+                    ? new FetchKey(reader.ForgottenTopicId, string.Empty, reader.ForgottenPartition)
+                    : new FetchKey(
+                        Uuid.Zero,
+                        System.Text.Encoding.UTF8.GetString(reader.ForgottenTopicName),
+                        reader.ForgottenPartition));
+            }
+        }
+    }
+
+    private void AddFromSession(Request request, FetchJob job, FetchSessionPartition asked)
+    {
+        ref FetchItem item = ref job.Add();
+        item.Key = asked.Key;
+        item.Remembered = asked;
+        item.FetchOffset = asked.FetchOffset;
+        item.MaxBytes = asked.MaxBytes;
+        item.CurrentLeaderEpoch = asked.CurrentLeaderEpoch;
+        item.LastFetchedEpoch = asked.LastFetchedEpoch;
+        item.FollowerLogStart = asked.FollowerLogStart;
+        if (asked.Partition is { IsRetired: false } partition)
+        {
+            item.Partition = partition;
+            if (request.Version < FirstWithTopicIds && topics.TryFind(asked.Key.Topic, out LocalTopic? named))
+            {
+                item.NameUtf8 = named.NameUtf8;
+            }
+
+            return;
+        }
+
+        LocalTopic? topic = request.Version >= FirstWithTopicIds
+            ? topics.TryFind(asked.Key.TopicId, out LocalTopic? byId) ? byId : null
+            : topics.TryFind(asked.Key.Topic, out LocalTopic? byName) ? byName : null;
+        item.NameUtf8 = topic is not null ? topic.NameUtf8 : UnknownName(job, asked.Key.Topic);
+        AbsentPartitions absent =
+            new(cluster, request.Version >= FirstWithTopicIds ? asked.Key.TopicId : null, item.NameUtf8);
+        SetPartition(ref item, topic, ref absent);
+        asked.Partition = item.Partition;
+    }
+
+    /// <summary>The partitions of an unknown topic are adjacent and share one copy of its name.</summary>
+    private static ReadOnlyMemory<byte> UnknownName(FetchJob job, string topic)
+    {
+        Span<FetchItem> items = job.Items;
+        return items.Length > 1 && ReferenceEquals(items[^2].Key.Topic, topic)
+            ? items[^2].NameUtf8
+            : System.Text.Encoding.UTF8.GetBytes(topic);
+    }
+
+    private LocalTopic? Resolve(short version, scoped in FetchRequestReader reader)
+    {
+        LocalTopic? topic;
+        bool known = version >= FirstWithTopicIds
+            ? topics.TryFind(reader.TopicId, out topic)
+            : topics.TryFind(reader.TopicName, out topic);
+        return known ? topic : null;
+    }
+
+    /// <summary>The key of a topic's partition 0.</summary>
+    private static FetchKey KeyOf(short version, scoped in FetchRequestReader reader, LocalTopic? topic) =>
+        version >= FirstWithTopicIds
+            ? new FetchKey(reader.TopicId, string.Empty, 0)
+            : new FetchKey(Uuid.Zero, topic?.Name ?? System.Text.Encoding.UTF8.GetString(reader.TopicName), 0);
+
+    private static void SetPartition(ref FetchItem item, LocalTopic? topic, ref AbsentPartitions absent)
+    {
+        item.Partition = topic?.Find(item.Key.Partition);
+        if (item.Partition is null)
+        {
+            item.Error = absent.ErrorOf(item.Key.Partition, out item.Elsewhere);
+        }
+    }
+}

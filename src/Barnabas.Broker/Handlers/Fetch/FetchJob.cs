@@ -1,0 +1,436 @@
+using System.Runtime.CompilerServices;
+
+using Barnabas.Kernel;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// A fetch in progress. It reads its partitions and, if there is not enough data yet, waits in their lists until
+/// records are appended, the leader changes, or the deadline passes. Pooled per reactor and accessed only there;
+/// appends on other reactors merely post it. Apache Kafka calls it DelayedFetch.
+/// </summary>
+/// <remarks>
+/// It responds immediately if it must not wait, has no partitions, found <c>min.bytes</c>, or if an existing partition
+/// has an error, a divergence or the end of a segment with more data after it. An error of an unknown partition is
+/// reported with the next response. A waiting fetch counts the appended bytes and reads again when they may be enough.
+/// Data that is not in the page cache is loaded by another thread and then read again. States: free → looking →
+/// (answered | parked → looking … | warming → looking …) → free. While it is warming, appends and the deadline are only
+/// recorded.
+/// </remarks>
+internal sealed class FetchJob : WorkItem, IParkedRequest
+{
+    private const int ItemsFirst = 16;
+
+    /// <summary>
+    /// A free job keeps capacity for this many partitions, so that one large request does not occupy memory for ever.
+    /// </summary>
+    private const int ItemsKeptMax = 1024;
+
+    /// <summary>
+    /// How long a follower may learn late of a new high watermark, if records are on their way to it anyway: under load
+    /// the high watermark then needs no response of its own.
+    /// </summary>
+    private static readonly TimeSpan HighWatermarkDelay = TimeSpan.FromMilliseconds(5);
+
+    private readonly FetchJobPool _pool;
+    private readonly DeadlineTimer _deadline;
+    private readonly ColdRead _coldRead;
+    private readonly WarmItem _warm;
+    private List<Waiter> _waiters = [];
+    private FetchItem[] _items = new FetchItem[ItemsFirst];
+    private int _count;
+    private int _waiting;
+    private bool _isParked;
+    private bool _isWarming;
+    private bool _isCancelled;
+    private bool _isOverdue;
+    private bool _isHurried;
+    private long _found;
+    private Request _request = null!;
+    private IMailbox _mailbox = null!;
+    private TrafficCounters _traffic = null!;
+
+    public FetchJob(FetchJobPool pool)
+    {
+        _pool = pool;
+        _deadline = new DeadlineTimer(this);
+        _coldRead = new ColdRead(this);
+        _warm = new WarmItem(this);
+    }
+
+    public int MaxWaitMs { get; set; }
+
+    public int MinBytes { get; set; }
+
+    public int MaxBytes { get; set; }
+
+    /// <summary>Who fetches, and so what it may read.</summary>
+    public FetchReader Reader { get; set; }
+
+    /// <summary>Where records that are not in memory are read; see <see cref="ColdRead"/>.</summary>
+    public IMailbox ColdReads { get; set; } = null!;
+
+    /// <summary>The session whose partitions these are; null outside of sessions.</summary>
+    public FetchSession? Session { get; set; }
+
+    /// <summary>
+    /// The epoch of the session after this request. If the session has moved on, the response is obsolete.
+    /// </summary>
+    public int SessionEpoch { get; set; }
+
+    /// <summary>True if unchanged partitions are omitted from the response.</summary>
+    public bool IsIncremental { get; set; }
+
+    public int Count => _count;
+
+    public Span<FetchItem> Items => _items.AsSpan(0, _count);
+
+    /// <summary>A request of a session may be small, however many partitions it waits for.</summary>
+    public int HeldBytes => _count * Unsafe.SizeOf<FetchItem>();
+
+    public void Open(Request request, TrafficCounters traffic)
+    {
+        _request = request;
+        _traffic = traffic;
+        // A pool belongs to one mailbox, so this never changes; other threads may read it at any time.
+        _mailbox = request.Mailbox;
+        _count = 0;
+        Session = null;
+        IsIncremental = false;
+        Reader = default;
+    }
+
+    public ref FetchItem Add()
+    {
+        if (_count == _items.Length)
+        {
+            Array.Resize(ref _items, _items.Length * 2);
+        }
+
+        ref FetchItem item = ref _items[_count++];
+        item = default;
+        return ref item;
+    }
+
+    /// <summary>Of a partition that is named more than once, only the last entry counts.</summary>
+    public void KeepLastOfEach(NamedPartitions named) => _count = named.KeepLastOfEach(Items);
+
+    public void Start()
+    {
+        _isOverdue = MaxWaitMs <= 0 || _count == 0;
+        TryComplete(mayWait: false);
+    }
+
+    /// <summary>Responds with an error that concerns the whole fetch.</summary>
+    public void Fail(ErrorCode error)
+    {
+        Request request = _request;
+        OutputBuffer output = request.BeginReply();
+        FetchReply.Write(output, request.Version, throttleTimeMs: 0, error, 0, Reader.Isolation, []);
+        Release();
+        request.EndReply();
+    }
+
+    /// <summary>Records were appended, or the leader changed.</summary>
+    public override void Run()
+    {
+        if (!_isParked || _isWarming)
+        {
+            return;
+        }
+
+        if (MayHaveEnough())
+        {
+            TryComplete(mayWait: false);
+        }
+        else
+        {
+            HurryForHighWatermark();
+        }
+    }
+
+    public void Cancel()
+    {
+        if (_isWarming)
+        {
+            // Another thread is reading the regions; they are released when it has finished.
+            _isCancelled = true;
+            return;
+        }
+
+        Request request = _request;
+        Release();
+        request.EndWithoutReply();
+    }
+
+    /// <summary>Called by the thread that loaded the records.</summary>
+    public void OnWarm() => _mailbox.Post(_warm);
+
+    /// <summary>Reads every partition and then responds, waits or loads.</summary>
+    /// <param name="mayWait">
+    /// True after another thread has loaded the records. If they were evicted again in the meantime, the reactor waits
+    /// for the device, so that a fetch cannot go back and forth for ever on a machine that is short of memory.
+    /// </param>
+    private void TryComplete(bool mayWait)
+    {
+        if (_request.Connection.IsClosed)
+        {
+            Cancel();
+            return;
+        }
+
+        bool isAnswer = Read(mayWait, out bool isCold) || _isOverdue;
+        if (isCold || (isAnswer && !mayWait && ColdRead.IsNeeded(Items)))
+        {
+            _isWarming = true;
+            _request.Parked = this;
+            ColdReads.Post(_coldRead);
+        }
+        else if (isAnswer)
+        {
+            Send();
+        }
+        else if (!_isParked)
+        {
+            Park();
+            // Records that were appended between the read and the parking woke nobody.
+            if (MayHaveEnough())
+            {
+                TryComplete(mayWait);
+            }
+            else
+            {
+                HurryForHighWatermark();
+            }
+        }
+    }
+
+    /// <summary>A parked follower is to learn soon how far its records are committed, and which are deleted.</summary>
+    private void HurryForHighWatermark()
+    {
+        if (Reader.Follower is null || _isHurried)
+        {
+            return;
+        }
+
+        foreach (ref readonly FetchItem item in Items)
+        {
+            if (item.Remembered is { } told
+                && item.Partition is { IsOnline: true } partition
+                && (partition.Log.HighWatermark > told.ToldHighWatermark
+                    || partition.Log.LogStartOffset > told.ToldLogStartOffset))
+            {
+                _isHurried = true;
+                _mailbox.Arm(_deadline, HighWatermarkDelay);
+                return;
+            }
+        }
+    }
+
+    /// <summary>Reads every partition; true if the result can be sent.</summary>
+    private bool Read(bool mayWait, out bool isCold)
+    {
+        bool urgent = false;
+        bool hasPartition = false;
+        int left = MaxBytes;
+        isCold = false;
+        _found = 0;
+        for (int i = 0; i < _count; i++)
+        {
+            ref FetchItem item = ref _items[i];
+            item.ReleaseRegion();
+            // The first partition with records returns at least one batch, even if that is larger than the limits
+            // (KIP-74).
+            Reader.Read(
+                ref item, Math.Min(item.MaxBytes, left), atLeastOneBatch: _found == 0, mayWait, _mailbox.Now);
+            _found += item.Region.Count;
+            left = Math.Max(0, left - item.Region.Count);
+            // A partition that does not exist does not end the wait; one on other brokers does.
+            bool exists = item.Partition is not null || item.Error == ErrorCode.NotLeaderOrFollower;
+            hasPartition |= exists;
+            urgent |= exists
+                && (item.Error != ErrorCode.None
+                    || item.Diverging is not null
+                    || item.HasMoreSegments
+                    || item.NearerReplica is not null);
+            isCold |= item.IsCold;
+        }
+
+        return urgent || !hasPartition || _found >= MinBytes;
+    }
+
+    /// <summary>
+    /// Decides without reading files whether another read may find enough: something other than an append happened, a
+    /// segment ended, or enough bytes were appended. Never false if there is enough.
+    /// </summary>
+    private bool MayHaveEnough()
+    {
+        long bytes = _found;
+        foreach (ref readonly FetchItem item in Items)
+        {
+            if (Reader.HasChanged(in item, ref bytes))
+            {
+                return true;
+            }
+        }
+
+        return bytes >= MinBytes;
+    }
+
+    private void Park()
+    {
+        for (int i = 0; i < _count; i++)
+        {
+            if (_items[i].Partition is { } partition)
+            {
+                if (_waiting == _waiters.Count)
+                {
+                    _waiters.Add(new Waiter(this));
+                }
+
+                partition.Add(_waiters[_waiting++]);
+            }
+        }
+
+        _isParked = true;
+        _traffic.FetchesParked.Increment();
+        _request.Parked = this;
+        _mailbox.Arm(_deadline, TimeSpan.FromMilliseconds(MaxWaitMs));
+    }
+
+    private void OnDeadline()
+    {
+        _isOverdue = true;
+        if (!_isWarming)
+        {
+            TryComplete(mayWait: false);
+        }
+    }
+
+    private void GoOnWarm()
+    {
+        _isWarming = false;
+        if (_isCancelled)
+        {
+            Cancel();
+        }
+        else
+        {
+            TryComplete(mayWait: true);
+        }
+    }
+
+    private void Send()
+    {
+        Request request = _request;
+        Reader.FindAborted(Items);
+        ErrorCode error = ErrorCode.None;
+        int sessionId = 0;
+        if (Session is { } session)
+        {
+            lock (session.Sync)
+            {
+                sessionId = session.Id;
+                error = ChooseChanged(session);
+            }
+        }
+
+        int throttleTimeMs = Reader.Follower is null ? request.Throttle(_found) : 0;
+        OutputBuffer output = request.BeginReply();
+        _traffic.OnFetched(Items, Reader.Follower?.Id);
+        Reader.Follower?.OnSent(Items, _mailbox.Now);
+        FetchReply.Write(
+            output,
+            request.Version,
+            throttleTimeMs,
+            error,
+            sessionId,
+            Reader.Isolation,
+            error == ErrorCode.None ? Items : [],
+            Reader.CopiedBytesMax);
+        Release();
+        request.EndReply();
+    }
+
+    /// <summary>
+    /// Decides which partitions an incremental response contains, and moves those with records to the end.
+    /// </summary>
+    private ErrorCode ChooseChanged(FetchSession session)
+    {
+        if (session.Epoch != SessionEpoch)
+        {
+            return ErrorCode.InvalidFetchSessionEpoch;
+        }
+
+        for (int i = 0; i < _count; i++)
+        {
+            ref FetchItem item = ref _items[i];
+            bool hasRecords = item.Region.Count > 0;
+            bool hasChanged = item.Remembered!.MustTell(
+                hasRecords || item.Diverging is not null || item.NearerReplica is not null,
+                item.Error != ErrorCode.None,
+                item.HighWatermark,
+                item.LogStartOffset);
+            item.IsOmitted = IsIncremental && !hasChanged;
+            if (hasRecords && IsIncremental)
+            {
+                session.MoveToEnd(item.Remembered);
+            }
+        }
+
+        return ErrorCode.None;
+    }
+
+    private void Release()
+    {
+        _mailbox.Disarm(_deadline);
+        _request.Parked = null;
+        for (int i = 0; i < _waiting; i++)
+        {
+            _waiters[i].WaitsOn?.Remove(_waiters[i]);
+        }
+
+        for (int i = 0; i < _count; i++)
+        {
+            _items[i].ReleaseRegion();
+            _items[i] = default;
+        }
+
+        if (_isParked)
+        {
+            _traffic.FetchesReleased.Increment();
+        }
+
+        _waiting = 0;
+        _count = 0;
+        _isParked = false;
+        _isCancelled = false;
+        _isOverdue = false;
+        _isHurried = false;
+        if (_items.Length > ItemsKeptMax)
+        {
+            _items = new FetchItem[ItemsFirst];
+            _waiters = [];
+        }
+
+        Session = null;
+        _request = null!;
+        _pool.Return(this);
+    }
+
+    private sealed class Waiter(FetchJob job) : PartitionWaiter
+    {
+        public override void OnProgress() => job._mailbox.Post(job);
+    }
+
+    private sealed class WarmItem(FetchJob job) : WorkItem
+    {
+        public override void Run() => job.GoOnWarm();
+    }
+
+    private sealed class DeadlineTimer(FetchJob job) : TimerItem
+    {
+        public override void Fire() => job.OnDeadline();
+    }
+}

@@ -1,0 +1,103 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// DeleteRecords (21): advances the start of partitions to an offset (KIP-107). Once it is answered, the deleted
+/// records stay deleted after a restart and after a change of leader; the next run of retention deletes their files.
+/// </summary>
+internal sealed class DeleteRecordsHandler(
+    ClusterView cluster, LocalTopics topics, LogDirectories directories, IMailbox blocking)
+    : MessageHandler<DeleteRecordsRequest>
+{
+    public override ApiKey Api => ApiKey.DeleteRecords;
+
+    protected override void Handle(Request request, DeleteRecordsRequest message) =>
+        // The new start offsets are written to the disk before the response.
+        blocking.Post(new Deletion(this, request, message));
+
+    private DeleteRecordsResponse Answer(
+        DeleteRecordsRequest message,
+        List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer)> deleted)
+    {
+        DeleteRecordsResponse response = new();
+        HashSet<string> changed = new(StringComparer.Ordinal);
+        // Of a partition that is named twice the last entry counts, as in Apache Kafka.
+        Dictionary<TopicPartition, long> asked = [];
+        foreach (DeleteRecordsRequest.DeleteRecordsTopic topic in message.Topics)
+        {
+            foreach (DeleteRecordsRequest.DeleteRecordsPartition partition in topic.Partitions)
+            {
+                asked[new TopicPartition(topic.Name, partition.PartitionIndex)] = partition.Offset;
+            }
+        }
+
+        Dictionary<string, DeleteRecordsResponse.DeleteRecordsTopicResult> answers = new(StringComparer.Ordinal);
+        foreach ((TopicPartition id, long offset) in asked)
+        {
+            if (!answers.TryGetValue(id.Topic, out DeleteRecordsResponse.DeleteRecordsTopicResult? told))
+            {
+                told = answers[id.Topic] = new() { Name = id.Topic };
+                response.Topics.Add(told);
+            }
+
+            ErrorCode error = Delete(id, offset, changed, out Offset lowWatermark);
+            DeleteRecordsResponse.DeleteRecordsPartitionResult answer = new()
+            {
+                PartitionIndex = id.Partition,
+                ErrorCode = (short)error,
+                LowWatermark = lowWatermark.Value,
+            };
+            told.Partitions.Add(answer);
+            if (error == ErrorCode.None && topics.Find(id) is { } partition)
+            {
+                deleted.Add((partition, answer));
+            }
+        }
+
+        foreach (LogDirectory directory in directories.All.Where(one => changed.Contains(one.Path)))
+        {
+            directory.CheckpointLogStartOffsets();
+        }
+
+        return response;
+    }
+
+    private ErrorCode Delete(TopicPartition id, long offset, HashSet<string> changed, out Offset lowWatermark)
+    {
+        lowWatermark = Offset.None;
+        if (topics.Find(id) is not { } partition)
+        {
+            return cluster.ErrorOfAbsent(id);
+        }
+
+        if (InternalTopics.Contains(id.Topic))
+        {
+            return ErrorCode.InvalidTopicException;
+        }
+
+        ErrorCode error = partition.DeleteRecords(new Offset(offset), out lowWatermark);
+        if (error == ErrorCode.None)
+        {
+            string log = partition.Log.Identity.Directory;
+            changed.Add(log[..log.LastIndexOf('/')]);
+        }
+
+        return error;
+    }
+
+    private sealed class Deletion(DeleteRecordsHandler handler, Request request, DeleteRecordsRequest message)
+        : WorkItem
+    {
+        public override void Run()
+        {
+            List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer)> deleted = [];
+            DeleteRecordsResponse response = handler.Answer(message, deleted);
+            TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Max(0, message.TimeoutMs));
+            request.Workspace.Reactor.Post(new DelayedDeleteRecords(request, response, deleted, timeout));
+        }
+    }
+}

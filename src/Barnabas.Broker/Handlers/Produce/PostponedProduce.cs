@@ -1,0 +1,113 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Appends the compressed batches that expand too far for one turn of a reactor: on the mailbox for bulk requests, one
+/// in each turn, so that requests take turns there. Then the job continues on the mailbox of its request. Later records
+/// cannot overtake them: until all are appended, the connection is not read from, or later requests wait behind them in
+/// the <see cref="VerifiedProduceQueue"/>.
+/// </summary>
+/// <param name="bytes">Where the records of the job's items are.</param>
+/// <param name="release">Called once <paramref name="bytes"/> are not needed any more.</param>
+internal sealed class PostponedProduce(
+    ProduceHandler handler, ProduceJob job, Request request, Memory<byte> bytes, Action release)
+    : WorkItem, IParkedRequest
+{
+    private readonly IMailbox _worker = request.Workspace.BulkRequests;
+    private readonly IMailbox _home = request.Mailbox;
+    private readonly Connection _connection = request.Connection;
+    private readonly short _version = request.Version;
+    private volatile bool _isCancelled;
+    private int _next;
+    private bool _isDone;
+    private bool _hasFailed;
+    private TimeSpan _took;
+
+    /// <summary>On the mailbox of the request.</summary>
+    public void Begin()
+    {
+        request.Parked = this;
+        _worker.Post(this);
+    }
+
+    /// <summary>
+    /// The connection is closed: what was not appended yet never will be. With acks=0 a producer may close it as soon
+    /// as it has sent the records, so those are still appended.
+    /// </summary>
+    public void Cancel() => _isCancelled = job.Acks != 0;
+
+    public override void Run()
+    {
+        if (_isDone)
+        {
+            Continue();
+            return;
+        }
+
+        MonotonicTime began = _connection.Counters.Now;
+        try
+        {
+            _isDone = _isCancelled || !TryAppendNext();
+        }
+        catch
+        {
+            _hasFailed = _isDone = true;
+            throw;
+        }
+        finally
+        {
+            _took += _connection.Counters.Now - began;
+            (_isDone ? _home : _worker).Post(this);
+        }
+    }
+
+    /// <summary>Appends one batch, however far it expands; false if none is left.</summary>
+    private bool TryAppendNext()
+    {
+        Span<ProduceItem> items = job.Items;
+        while (_next < items.Length && !items[_next].IsPostponed)
+        {
+            _next++;
+        }
+
+        if (_next == items.Length)
+        {
+            return false;
+        }
+
+        ref ProduceItem item = ref items[_next];
+        Span<byte> records = bytes.Span.Slice(item.RecordsOffset, item.RecordsLength);
+        handler.AppendPartition(ref item, job.Acks, _version, records, ErrorCode.None, _worker.Now);
+        return true;
+    }
+
+    private void Continue()
+    {
+        release();
+        request.Parked = null;
+        request.Cost.Add(_took);
+        if (_hasFailed)
+        {
+            request.Abort();
+            return;
+        }
+
+        if (_isCancelled)
+        {
+            job.Cancel();
+            return;
+        }
+
+        if (request.IsLong)
+        {
+            job.Finish();
+            return;
+        }
+
+        // While it waits for its replicas, later requests may be appended.
+        request.StopsReading = false;
+        job.Finish();
+        _connection.ResumeIfPossible();
+    }
+}

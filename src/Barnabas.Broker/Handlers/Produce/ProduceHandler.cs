@@ -1,0 +1,338 @@
+using System.Text;
+
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Records;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Produce (0): appends one batch to each partition, in place, on the thread that received it, unless its compressed
+/// records expand too far for that. Version 7 allows zstd (KIP-110), version 8 reports invalid records individually
+/// (KIP-467), version 10 names the new leader (KIP-951), version 13 names topics by id (KIP-516).
+/// </summary>
+internal sealed class ProduceHandler(
+    ClusterView cluster,
+    LocalTopics topics,
+    LogAppender appender,
+    TransactionVerifier transactions,
+    TrafficCounters traffic) : RequestHandler
+{
+    private const short FirstWithTopicIds = 13;
+
+    /// <summary>Appending more takes a reactor longer than a few milliseconds.</summary>
+    private const int BytesOfTurnMax = 4 << 20;
+
+    public override ApiKey Api => ApiKey.Produce;
+
+    public override bool Handle(Request request, Span<byte> frame, int bodyStart) =>
+        Handle(request, frame, bodyStart, detached: null);
+
+    /// <param name="detached">The buffer of the frame if it is not that of the connection.</param>
+    private bool Handle(Request request, Span<byte> frame, int bodyStart, DetachedFrame? detached)
+    {
+        // Larger requests are not even parsed on the reactor.
+        bool isBulk = frame.Length > BytesOfTurnMax;
+        ProduceRequestReader reader = default;
+        if (!isBulk || request.IsLong)
+        {
+            if (!ProduceRequestReader.TryOpen(frame, bodyStart, request.Version, out reader))
+            {
+                return false;
+            }
+
+            isBulk = reader.PartitionTotal > PartitionsOfTurnMax;
+        }
+
+        if (isBulk && !request.IsLong)
+        {
+            HandleLarge(request, frame.Length, bodyStart);
+            return true;
+        }
+
+        Produce(request, frame, reader, detached);
+        return true;
+    }
+
+    /// <summary>Appends what can be appended now, and passes the job on to what it has to wait for.</summary>
+    private void Produce(Request request, Span<byte> frame, ProduceRequestReader reader, DetachedFrame? detached)
+    {
+        ProduceJobPool jobs = request.Scratch<ProduceJobPool>();
+        ProduceJob job = jobs.Rent();
+        job.Open(request, traffic);
+        job.Acks = reader.Acks;
+        job.TimeoutMs = reader.TimeoutMs;
+        Collect(job, ref reader, request.Version);
+        ProducerIdAndEpoch? transaction = FindTransaction(job.Items, frame);
+        if (job.Items.Length > 1)
+        {
+            job.KeepLastOfEach(request.Scratch<NamedPartitions>());
+        }
+
+        // Without the transactional id the producer cannot be authorized, so nothing of the request is appended.
+        ErrorCode refusal = transaction is not null && !reader.HasTransactionalId
+            ? ErrorCode.TransactionalIdAuthorizationFailed
+            : ErrorCode.None;
+        MonotonicTime now = request.Mailbox.Now;
+        ExpansionBudget budget = jobs.BudgetOf(request.Connection, now);
+        bool awaitsCoordinator = false;
+        bool isPostponed = false;
+        foreach (ref ProduceItem item in job.Items)
+        {
+            NoteAbsence(request.Connection, item.Partition, now);
+            Span<byte> records = frame.Slice(item.RecordsOffset, item.RecordsLength);
+            ErrorCode error = refusal == ErrorCode.None && transaction is { } owner
+                ? BeginTransaction(ref item, owner, request, records)
+                : refusal;
+            awaitsCoordinator |= item.AwaitsCoordinator;
+            if (!item.AwaitsCoordinator)
+            {
+                AppendPartition(ref item, reader.Acks, request.Version, records, error, now, budget);
+                isPostponed |= item.IsPostponed;
+            }
+        }
+
+        if (awaitsCoordinator)
+        {
+            VerifiedProduce waiting = new(this, job, request);
+            waiting.Keep(frame);
+            if (waiting.Partitions.Count == 0)
+            {
+                waiting.Reply(null);
+                return;
+            }
+
+            transactions.Verify(
+                Encoding.UTF8.GetString(reader.TransactionalId),
+                transaction!.Value,
+                request.Version >= ProduceErrors.FirstVersionAddingPartitions,
+                waiting.Partitions,
+                waiting);
+        }
+        else if (isPostponed)
+        {
+            Postpone(request, job, frame.Length, detached);
+        }
+        else
+        {
+            job.Finish();
+        }
+    }
+
+    private void HandleLarge(Request request, int frameBytes, int bodyStart)
+    {
+        if (!DetachedFrame.TryTake(request.Connection, frameBytes, out DetachedFrame? frame))
+        {
+            return;
+        }
+
+        request.HandleBulk(() =>
+        {
+            try
+            {
+                return Handle(request, frame.Bytes.Span, bodyStart, frame);
+            }
+            finally
+            {
+                if (!frame.IsTaken)
+                {
+                    frame.Return();
+                }
+            }
+        });
+    }
+
+    private void Postpone(Request request, ProduceJob job, int frameBytes, DetachedFrame? frame)
+    {
+        if (frame is null && !DetachedFrame.TryTake(request.Connection, frameBytes, out frame))
+        {
+            job.Cancel();
+            return;
+        }
+
+        frame.IsTaken = true;
+        request.StopsReading = true;
+        new PostponedProduce(this, job, request, frame.Bytes, frame.Return).Begin();
+    }
+
+    /// <summary>Appends the records of one partition, or records the error.</summary>
+    /// <param name="refusal">An error that was found before.</param>
+    /// <param name="budget">Where it does not suffice, the item is only marked as postponed.</param>
+    public void AppendPartition(
+        ref ProduceItem item,
+        short acks,
+        short version,
+        Span<byte> records,
+        ErrorCode refusal,
+        MonotonicTime now,
+        ExpansionBudget? budget = null)
+    {
+        item.Result = refusal != ErrorCode.None
+            ? AppendResult.Refused(refusal, null)
+            : acks is >= -1 and <= 1
+                ? ValidateAndAppend(ref item, version, acks, records, now, budget)
+                : AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
+        item.IsPostponed = budget?.TakeRefusal() ?? false;
+        if (item.IsPostponed)
+        {
+            return;
+        }
+
+        if (item.Result.Error != ErrorCode.None && item.Partition is { } partition)
+        {
+            if (RefusedAppends.IsTransient(item.Result.Error))
+            {
+                partition.FirstBatches.OnRefusal(now);
+            }
+
+            ErrorCode error = partition.RefusedAppends.Explain(item.Result.Error, now);
+            error = error == ErrorCode.OutOfOrderSequenceNumber ? partition.RefuseAsLeader(error, now) : error;
+            if (error != item.Result.Error)
+            {
+                item.Result = AppendResult.Refused(error, item.Result.Message);
+            }
+        }
+
+        traffic.OnProduced(in item, records);
+    }
+
+    private void Collect(ProduceJob job, ref ProduceRequestReader reader, short version)
+    {
+        int topicNumber = 0;
+        while (reader.MoveNextTopic())
+        {
+            bool known = version >= FirstWithTopicIds
+                ? topics.TryFind(reader.TopicId, out LocalTopic? topic)
+                : topics.TryFind(reader.TopicName, out topic);
+            // One copy of the name for all its partitions: a long name with many partitions would use a lot of memory.
+            ReadOnlyMemory<byte> name = known ? topic!.NameUtf8 : reader.TopicName.ToArray();
+            AbsentPartitions absent = new(cluster, version >= FirstWithTopicIds ? reader.TopicId : null, name);
+            while (reader.MoveNextPartition())
+            {
+                ref ProduceItem item = ref job.Add();
+                item.Topic = topicNumber;
+                item.TopicId = reader.TopicId;
+                item.NameUtf8 = name;
+                item.Index = reader.PartitionIndex;
+                item.Partition = topic?.Find(reader.PartitionIndex);
+                if (item.Partition is null)
+                {
+                    item.Absence = absent.ErrorOf(reader.PartitionIndex, out item.Elsewhere);
+                }
+
+                item.RecordsOffset = reader.RecordsOffset;
+                item.RecordsLength = reader.RecordsLength;
+            }
+
+            topicNumber++;
+        }
+    }
+
+    /// <summary>The producer of the transaction that records belong to; null if none do.</summary>
+    private static ProducerIdAndEpoch? FindTransaction(ReadOnlySpan<ProduceItem> items, ReadOnlySpan<byte> frame)
+    {
+        foreach (ref readonly ProduceItem item in items)
+        {
+            ReadOnlySpan<byte> records = frame.Slice(item.RecordsOffset, item.RecordsLength);
+            if (IsTransactional(records))
+            {
+                return new RecordBatch(records).Producer;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsTransactional(ReadOnlySpan<byte> records) =>
+        RecordBatch.Probe(records, out _) == BatchFrame.Whole && new RecordBatch(records).IsTransactional;
+
+    /// <summary>
+    /// Checks whether the transaction coordinator must confirm this partition before the records are appended. While
+    /// earlier records of the connection wait for that, later ones wait behind them.
+    /// </summary>
+    private ErrorCode BeginTransaction(
+        ref ProduceItem item, ProducerIdAndEpoch producer, Request request, ReadOnlySpan<byte> records)
+    {
+        if (item.Partition is not { } partition || !IsTransactional(records))
+        {
+            return ErrorCode.None;
+        }
+
+        RecordBatch batch = new(records);
+        if (producer.IsNone || batch.Producer != producer)
+        {
+            // A request comes from one producer, which has one transaction.
+            return ErrorCode.InvalidProducerIdMapping;
+        }
+
+        ErrorCode error = transactions.Begin(
+            partition,
+            producer,
+            batch.BaseSequence,
+            request.Version >= ProduceErrors.FirstVersionAddingPartitions,
+            out item.Claim);
+        item.AwaitsCoordinator = error == ErrorCode.None
+            && (item.Claim.Verification > 0 || ProducerConnection.Find(request.Connection) is { Queue.IsEmpty: false });
+        return error;
+    }
+
+    private AppendResult ValidateAndAppend(
+        ref ProduceItem item, short version, short acks, Span<byte> records, MonotonicTime now, ExpansionBudget? budget)
+    {
+        if (item.Partition is not { } partition)
+        {
+            return AppendResult.Refused(item.Absence, null);
+        }
+
+        ErrorCode error = ProduceRecords.Check(records, version, out string? message);
+        if (error != ErrorCode.None)
+        {
+            return AppendResult.Refused(error, message);
+        }
+
+        if (InternalTopics.Contains(partition.Id.Topic))
+        {
+            return AppendResult.Refused(
+                ErrorCode.InvalidTopicException, $"Clients cannot write to the internal topic {partition.Id.Topic}.");
+        }
+
+        error = CheckOrder(partition, new RecordBatch(records), now);
+        AppendResult result = error != ErrorCode.None
+            ? AppendResult.Refused(error, null)
+            : appender.AppendFromClient(
+                partition, records, needsMinInSync: acks == -1, item.Claim, budget, out item.AwaitsFlush);
+        return partition.IsRetired ? AppendResult.Refused(ErrorCode.UnknownTopicOrPartition, null) : result;
+    }
+
+    /// <summary>A partition cannot remember a refusal from before it existed, so the connection does.</summary>
+    private static void NoteAbsence(Connection connection, Partition? partition, MonotonicTime now)
+    {
+        if (partition is null)
+        {
+            ProducerConnection.Of(connection).FollowsRefusalUntil = now + FirstBatches.ChecksFor;
+        }
+        else if (ProducerConnection.Find(connection) is { } known && now < known.FollowsRefusalUntil)
+        {
+            partition.FirstBatches.OnRefusal(now);
+        }
+    }
+
+    /// <summary>See <see cref="FirstBatches"/>. A transaction is aborted if one of its batches fails.</summary>
+    private static ErrorCode CheckOrder(Partition partition, RecordBatch batch, MonotonicTime now)
+    {
+        if (!batch.HasProducerId || batch.IsTransactional || batch.BaseSequence <= 0)
+        {
+            return ErrorCode.None;
+        }
+
+        // The leadership is read first, because a new leader publishes it last.
+        ErrorCode error = partition.CheckServing(LeaderEpoch.None);
+        bool mayOvertake = error == ErrorCode.None
+            && partition.FirstBatches.IsChecking(now)
+            && !partition.Log.KnowsProducer(batch.Producer.ProducerId)
+            && !partition.FirstBatches.MayBegin(batch.Producer, batch.BaseSequence, now);
+        return mayOvertake ? ErrorCode.NotLeaderOrFollower : error;
+    }
+}

@@ -1,0 +1,77 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>Counters of connections and requests.</summary>
+public sealed class ConnectionCounters(TimeProvider time)
+{
+    private readonly RequestCounters?[] _byKey = new RequestCounters?[128];
+    private RequestCounters? _consumerFetches;
+    private RequestCounters? _followerFetches;
+
+    public Counter Accepted { get; } = new();
+
+    /// <summary>Refused because of <c>max.connections</c> or <c>max.connections.per.ip</c>.</summary>
+    public Counter Refused { get; } = new();
+
+    public Counter Closed { get; } = new();
+
+    /// <summary>Closed by <c>connections.max.idle.ms</c>.</summary>
+    public Counter IdleClosed { get; } = new();
+
+    /// <summary>Closed because of malformed requests.</summary>
+    public Counter BadFrames { get; } = new();
+
+    /// <summary>Closed because the memory for partially received requests was exhausted.</summary>
+    public Counter OutOfMemory { get; } = new();
+
+    /// <summary>
+    /// The APIs that were used since the start. As in Kafka, a fetch counts for Fetch, and for FetchConsumer or
+    /// FetchFollower.
+    /// </summary>
+    public IEnumerable<RequestCounters> Requests =>
+        _byKey.Append(_consumerFetches).Append(_followerFetches).OfType<RequestCounters>();
+
+    /// <summary>The current time. The time of a reactor is that of the beginning of its turn.</summary>
+    internal MonotonicTime Now => time.Monotonic;
+
+    internal RequestCounters Of(ApiKeyFacts api)
+    {
+        ref RequestCounters? found = ref _byKey[(int)api.Key];
+        return Volatile.Read(ref found) ?? Interlocked.CompareExchange(ref found, new(api), null) ?? found!;
+    }
+
+    /// <summary>The handler has returned; the response may follow later.</summary>
+    /// <param name="isFromFollower">See <see cref="Request.IsFromFollower"/>.</param>
+    internal void OnHandled(ApiKeyFacts api, bool isFromFollower, TimeSpan queued, TimeSpan taken)
+    {
+        Of(api).OnHandled(taken);
+        if (api.Key == ApiKey.Fetch)
+        {
+            RequestCounters fetches = FetchesOf(api, isFromFollower);
+            fetches.OnBegun(queued);
+            fetches.OnHandled(taken);
+        }
+    }
+
+    internal void OnAnswered(ApiKeyFacts api, bool isFromFollower, short version, TimeSpan taken)
+    {
+        Of(api).OnAnswered(taken);
+        if (api.Key == ApiKey.Fetch)
+        {
+            RequestCounters fetches = FetchesOf(api, isFromFollower);
+            fetches.Count(version);
+            fetches.OnAnswered(taken);
+        }
+    }
+
+    private RequestCounters FetchesOf(ApiKeyFacts api, bool isFromFollower)
+    {
+        ref RequestCounters? found = ref isFromFollower ? ref _followerFetches : ref _consumerFetches;
+        return Volatile.Read(ref found)
+            ?? Interlocked.CompareExchange(
+                ref found, new(api, isFromFollower ? "FetchFollower" : "FetchConsumer"), null)
+            ?? found!;
+    }
+}

@@ -1,0 +1,134 @@
+using System.Net;
+
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Counts the open connections of several listeners and compares them with <c>max.connections</c> and
+/// <c>max.connections.per.ip</c>. From any thread.
+/// </summary>
+internal sealed class ConnectionQuota(ConnectionLimits limits)
+{
+    /// <summary>
+    /// A new connection that would have to wait longer is refused, as if the queue of the listener were full: clients
+    /// would give up meanwhile.
+    /// </summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>What was not used in this time can be used at once.</summary>
+    private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly QuotaMeter _creations = new(RateWindow);
+    private readonly Dictionary<IPAddress, int> _byAddress = [];
+    private volatile ConnectionLimits _limits = limits;
+
+    /// <summary>Replaced as a whole, because listeners are opened while others are in use.</summary>
+    private volatile Acceptor[] _acceptors = [];
+    private int _open;
+
+    /// <summary>Adds a listener. Called before it accepts connections, by one thread at a time.</summary>
+    public void Watch(Acceptor acceptor) => _acceptors = [.. _acceptors, acceptor];
+
+    /// <summary>Applies other limits. Connections above <c>max.connections</c> are closed.</summary>
+    public void Change(ConnectionLimits limits)
+    {
+        _limits = limits;
+        MakeRoom();
+    }
+
+    /// <summary>Applies <c>max.connection.creation.rate</c>; null unless the connection must be refused.</summary>
+    /// <param name="isProtected">True if the rate does not apply, because clients could use it up.</param>
+    /// <param name="wait">How long the new connection must wait.</param>
+    public Refusal? TakeTurn(bool isProtected, MonotonicTime now, out TimeSpan wait)
+    {
+        wait = TimeSpan.Zero;
+        int rate = _limits.CreationRateMax;
+        if (rate == int.MaxValue || isProtected)
+        {
+            return null;
+        }
+
+        if (_creations.WaitAt(now) > WaitMax)
+        {
+            return Refusal.OfLimit("max.connection.creation.rate", rate);
+        }
+
+        // With a rate of 0 nobody could change it again.
+        wait = _creations.Charge(1, Math.Max(1, rate), now);
+        return null;
+    }
+
+    /// <summary>Counts a new connection; null unless it must be refused.</summary>
+    /// <param name="address">The address of the client.</param>
+    /// <param name="isProtected">
+    /// True if clients must not be able to take its place: it is accepted at the limit, and one of theirs is closed.
+    /// </param>
+    public Refusal? Enter(IPAddress address, bool isProtected)
+    {
+        ConnectionLimits limits = _limits;
+        bool isOverridden = limits.ConnectionsPerAddressOverrides.TryGetValue(address, out int other);
+        int most = isOverridden ? other : limits.ConnectionsPerAddressMax;
+        lock (_lock)
+        {
+            if (_open >= limits.ConnectionsMax && !isProtected)
+            {
+                return Refusal.OfLimit("max.connections", limits.ConnectionsMax);
+            }
+
+            int fromAddress = _byAddress.GetValueOrDefault(address);
+            if (fromAddress >= most)
+            {
+                return Refusal.OfLimit(
+                    isOverridden ? "max.connections.per.ip.overrides" : "max.connections.per.ip", most);
+            }
+
+            _open++;
+            _byAddress[address] = fromAddress + 1;
+        }
+
+        MakeRoom();
+        return null;
+    }
+
+    /// <summary>Counts the end of a connection that was accepted.</summary>
+    public void Leave(IPAddress address)
+    {
+        lock (_lock)
+        {
+            _open--;
+            Invariant.That(_open >= 0);
+            if (--_byAddress[address] == 0)
+            {
+                _byAddress.Remove(address);
+            }
+        }
+
+        MakeRoom();
+    }
+
+    /// <summary>
+    /// Above the limit, closes the client connection that has been idle for the longest time. Its end calls this again,
+    /// until the limit is met or only protected connections are left.
+    /// </summary>
+    private void MakeRoom()
+    {
+        if (Volatile.Read(ref _open) <= _limits.ConnectionsMax)
+        {
+            return;
+        }
+
+        Connection? longest = null;
+        foreach (Acceptor acceptor in _acceptors)
+        {
+            longest = acceptor.IsProtected ? longest : acceptor.LongestIdle(longest);
+        }
+
+        if (longest is not null)
+        {
+            longest.Report(Refusal.OfLimit("max.connections", _limits.ConnectionsMax));
+            longest.Reactor.Post(new CloseItem(longest, onlyIfStalled: false));
+        }
+    }
+}

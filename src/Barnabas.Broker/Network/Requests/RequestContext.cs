@@ -1,0 +1,24 @@
+using System.Net;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Who has sent a request, and how it has arrived. The requests of a connection share one context; a forwarded request
+/// has that of the original client. From any thread.
+/// </summary>
+internal sealed class RequestContext(KafkaPrincipal principal, string listenerName, IPAddress address)
+{
+    public KafkaPrincipal Principal { get; } = principal;
+
+    /// <summary>The listener of this node on which the request, or its envelope, has arrived.</summary>
+    public string ListenerName { get; } = listenerName;
+
+    /// <summary>The address of the client.</summary>
+    public IPAddress Address { get; } = address;
+
+    /// <summary>The address in the format of Kafka's group metadata.</summary>
+    public string ClientHost => field ??= $"/{Address}";
+
+    /// <summary>The context of the broker that has forwarded the request; null if the client sent it here.</summary>
+    public RequestContext? ForwardedBy { get; init; }
+}

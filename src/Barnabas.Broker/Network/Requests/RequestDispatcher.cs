@@ -1,0 +1,49 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The handlers of a listener by API key, and the only way to them. Immutable once the listener is open.
+/// </summary>
+internal sealed class RequestDispatcher
+{
+    private readonly RequestHandler?[] _byKey = new RequestHandler?[128];
+
+    /// <summary>The handlers in the order of their API keys, as advertised by ApiVersions.</summary>
+    public IEnumerable<RequestHandler> Handlers
+    {
+        get
+        {
+            foreach (RequestHandler? handler in _byKey)
+            {
+                if (handler is not null)
+                {
+                    yield return handler;
+                }
+            }
+        }
+    }
+
+    public void Add(RequestHandler handler)
+    {
+        Invariant.That(_byKey[(int)handler.Api] is null);
+        _byKey[(int)handler.Api] = handler;
+    }
+
+    /// <summary>
+    /// True if the API is supported in this version. ApiVersions is handled in every version, because clients send it
+    /// to learn which versions are supported (KIP-35).
+    /// </summary>
+    public bool Serves(ApiKey api, short version) =>
+        (uint)api < (uint)_byKey.Length
+        && _byKey[(int)api] is { } handler
+        && ((version >= handler.LowestVersion && version <= handler.HighestVersion) || api == ApiKey.ApiVersions);
+
+    /// <summary>
+    /// Every request passes here with its <see cref="Request.Context"/>, from a connection or out of an envelope. The
+    /// caller has checked <see cref="Serves"/>. Parameters and result are those of <see cref="RequestHandler.Handle"/>.
+    /// </summary>
+    public bool Dispatch(Request request, Span<byte> frame, int bodyStart) =>
+        _byKey[(int)request.Api.Key]!.Handle(request, frame, bodyStart);
+}

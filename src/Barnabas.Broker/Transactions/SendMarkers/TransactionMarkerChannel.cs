@@ -1,0 +1,79 @@
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Sends the markers of ended transactions to the leaders of their partitions. There is one request per leader at a
+/// time; markers that are added meanwhile are sent with the next one. On one mailbox.
+/// </summary>
+/// <param name="local">Takes the markers for the partitions that this broker leads.</param>
+internal sealed class TransactionMarkerChannel(
+    ClusterView cluster, EndTxnMarkerAppender local, InterBrokerChannels brokers, IMailbox mailbox)
+{
+    private readonly Dictionary<BrokerId, TxnMarkerQueue> _queues = [];
+
+    /// <summary>
+    /// The result contains an error code per partition, in their order. Partitions that no longer exist need no marker;
+    /// those without a leader must be retried later.
+    /// </summary>
+    public void Send(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo)
+    {
+        MetadataImage image = cluster.Image;
+        PendingCompleteTxn pending = new(transaction, replyTo);
+        Dictionary<BrokerId, List<int>> indexes = [];
+        for (int i = 0; i < transaction.Partitions.Count; i++)
+        {
+            TopicPartition partition = transaction.Partitions[i];
+            if (!image.Topics.TryGet(partition.Topic, out TopicImage? topic)
+                || !topic.TryGetPartition(partition.Partition, out PartitionImage? state))
+            {
+                pending.SetResult(i, ErrorCode.None);
+            }
+            else if (!ClusterView.IsAlive(image, state.Leader))
+            {
+                pending.SetResult(i, ErrorCode.LeaderNotAvailable);
+            }
+            else if (indexes.TryGetValue(state.Leader, out List<int>? known))
+            {
+                known.Add(i);
+            }
+            else
+            {
+                indexes.Add(state.Leader, [i]);
+            }
+        }
+
+        foreach ((BrokerId leader, List<int> at) in indexes)
+        {
+            QueueOf(leader).Add(pending, at);
+        }
+
+        pending.OnQueued();
+    }
+
+    private TxnMarkerQueue QueueOf(BrokerId leader)
+    {
+        if (!_queues.TryGetValue(leader, out TxnMarkerQueue? queue))
+        {
+            queue = new TxnMarkerQueue((request, replyTo) => SendTo(leader, request, replyTo), mailbox);
+            _queues.Add(leader, queue);
+        }
+
+        return queue;
+    }
+
+    private void SendTo(BrokerId leader, WriteTxnMarkersRequest request, IReplyTo<WriteTxnMarkersResponse?> replyTo)
+    {
+        if (leader == cluster.Self)
+        {
+            local.Append(request, replyTo);
+        }
+        else
+        {
+            brokers.Send(leader, request, replyTo);
+        }
+    }
+}

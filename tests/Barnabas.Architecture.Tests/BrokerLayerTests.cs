@@ -1,0 +1,141 @@
+using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Barnabas.Architecture.Tests;
+
+/// <summary>
+/// The folders of Barnabas.Broker are ordered by the table in <c>docs/ARCHITECTURE.md</c>. A folder uses only types of
+/// folders that come after it, so there is no cycle.
+/// </summary>
+public sealed partial class BrokerLayerTests
+{
+    private const string Project = "src/Barnabas.Broker/";
+
+    /// <summary>References that point the wrong way. Entries are removed, never added.</summary>
+    private static readonly string[] Remaining =
+    [
+        "Configs/ConfigApplier -> BrokerParts",
+        "Controllers/BrokerLease -> IMetadataSubscriber",
+        "Controllers/CommandHandler -> MessageHandler",
+        "Controllers/ControllerChannel -> MetadataQuorum",
+        "Controllers/ControllerPresence -> IMetadataSubscriber",
+        "Controllers/LeaderHandler -> MessageHandler",
+        "Metadata/ClusterNews -> FencingReasons",
+        "Metadata/ClusterNews -> IMetadataSubscriber",
+        "Metadata/MetadataApplier -> IMetadataSubscriber",
+        "Metadata/MetadataApplier -> BrokerParts",
+        "Metadata/MetadataApplier -> DirectoryAssignments",
+        "Metadata/MetadataApplier -> ReplicaMoves",
+        "Metadata/MetadataApplier -> CoordinatorLeaderships",
+        "Metadata/MetadataApplier -> InternalTopics",
+        "Metadata/MetadataNews -> IMetadataSubscriber",
+        "Quotas/ClientQuotas -> IMetadataSubscriber",
+        "Replication/FetchingFollower -> FetchItem",
+    ];
+
+    private static readonly string[] Folders = ReadFolders();
+
+    private static readonly SourceFile[] Sources =
+        [.. Checkout.Sources.Where(static file => file.Path.StartsWith(Project, StringComparison.Ordinal))];
+
+    [Fact]
+    public void The_table_has_exactly_the_folders_that_exist()
+    {
+        Assert.Empty(Sources.Where(static file => RankOf(file) < 0).Select(static file => file.Path));
+        Assert.Empty(Folders.Where(static (_, rank) => !Sources.Any(file => RankOf(file) == rank)));
+    }
+
+    [Fact]
+    public void References_between_folders_point_down()
+    {
+        Dictionary<string, SourceFile> types = [];
+        foreach (SourceFile file in Sources)
+        {
+            foreach (BaseTypeDeclarationSyntax type in Checkout.Parse(file)
+                .DescendantNodes(static node => node is not TypeDeclarationSyntax)
+                .OfType<BaseTypeDeclarationSyntax>())
+            {
+                types[type.Identifier.Text] = file;
+            }
+        }
+
+        string[] upward =
+        [
+            .. Sources.SelectMany(file => NamesIn(file)
+                .Where(name => types.TryGetValue(name, out SourceFile? home) && RankOf(home) < RankOf(file))
+                .Select(name => $"{file.Path[Project.Length..^".cs".Length]} -> {name}")),
+        ];
+        Assert.True(!upward.Except(Remaining).Any(), "Upward:\n" + string.Join('\n', upward.Except(Remaining)));
+        Assert.Empty(Remaining.Except(upward));
+    }
+
+    /// <summary>An append that does not request its flush may never be committed.</summary>
+    [Fact]
+    public void Only_LogAppender_appends_to_partitions() => Assert.Equal(
+        [Project + "Appends/LogAppender.cs"],
+        Sources.Where(static file => PartitionAppend().IsMatch(file.Text))
+            // The metadata log is no partition of the broker.
+            .Where(static file => !file.Path.StartsWith(Project + "Quorum/", StringComparison.Ordinal))
+            .Select(static file => file.Path));
+
+    /// <summary>The simple names in the code of a file that may be those of types of other files.</summary>
+    private static IEnumerable<string> NamesIn(SourceFile file)
+    {
+        SyntaxNode[] nodes = [.. Checkout.Parse(file).DescendantNodes()];
+        HashSet<string> ownTypes =
+            [.. nodes.OfType<BaseTypeDeclarationSyntax>().Select(static type => type.Identifier.Text)];
+        HashSet<string> ownMembers =
+        [
+            .. nodes.OfType<PropertyDeclarationSyntax>().Select(static member => member.Identifier.Text),
+            .. nodes.OfType<MethodDeclarationSyntax>().Select(static member => member.Identifier.Text),
+            .. nodes.OfType<ParameterSyntax>().Select(static member => member.Identifier.Text),
+        ];
+        return nodes.OfType<SimpleNameSyntax>()
+            .Where(name => !IsMemberName(name)
+                && !ownTypes.Contains(name.Identifier.Text)
+                && (SyntaxFacts.IsInTypeOnlyContext(name) || !ownMembers.Contains(name.Identifier.Text)))
+            .Select(static name => name.Identifier.Text)
+            .Distinct();
+    }
+
+    private static bool IsMemberName(SimpleNameSyntax name) => name.Parent switch
+    {
+        MemberAccessExpressionSyntax access => access.Name == name,
+        QualifiedNameSyntax qualified => qualified.Right == name,
+        AssignmentExpressionSyntax assignment => assignment.Left == name,
+        MemberBindingExpressionSyntax or NameColonSyntax or NameEqualsSyntax => true,
+        _ => false,
+    };
+
+    /// <summary>
+    /// The position of the innermost folder of a file that is in the table; -1 if there is none. Files directly in the
+    /// project come last.
+    /// </summary>
+    private static int RankOf(SourceFile file)
+    {
+        string[] parts = file.Path[Project.Length..].Split('/')[..^1];
+        for (int depth = parts.Length; depth > 0; depth--)
+        {
+            if (Array.IndexOf(Folders, string.Join('/', parts[..depth])) is >= 0 and var rank)
+            {
+                return rank;
+            }
+        }
+
+        return parts.Length == 0 ? Folders.Length : -1;
+    }
+
+    private static string[] ReadFolders() =>
+    [
+        .. File.ReadLines(Path.Combine(Checkout.Root, "docs", "ARCHITECTURE.md"))
+            .SkipWhile(static line => !line.StartsWith("| Layer | Folder |", StringComparison.Ordinal))
+            .Skip(2)
+            .TakeWhile(static line => line.StartsWith('|'))
+            .Select(static line => line.Split('|')[2].Trim(' ', '`')),
+    ];
+
+    [GeneratedRegex(@"\.(AppendAsLeader|AppendInEpoch)\(")]
+    private static partial Regex PartitionAppend();
+}
