@@ -76,6 +76,7 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
     }
 
     [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [Trait("Suite", "Interop")]
     public async Task A_record_of_a_queue_that_fails_comes_again_and_the_others_go_on()
     {
         await using (KafkaAdmin admin = new(new AdminOptions { BootstrapServers = broker.Address }))
@@ -116,7 +117,7 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
     {
         ServiceCollection services = new();
         services.AddLogging();
-        services.AddHealthChecks().AddKafka(new ClientOptions { BootstrapServers = "127.0.0.1:1" });
+        services.AddHealthChecks().AddKafka(new ClientOptions { BootstrapServers = ClosedPort.Address });
         await using ServiceProvider provider = services.BuildServiceProvider();
         HealthReport health = await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, health.Status);

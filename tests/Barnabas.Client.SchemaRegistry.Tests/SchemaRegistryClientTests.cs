@@ -36,7 +36,7 @@ public sealed class SchemaRegistryClientTests : IDisposable
         using RegistryServer broken = new() { Broken = HttpStatusCode.InternalServerError };
         using SchemaRegistryClient registry = new(new SchemaRegistryOptions
         {
-            Urls = [new Uri("http://127.0.0.1:1"), new Uri(broken.Url), new Uri(_server.Url)],
+            Urls = [new Uri($"http://{ClosedPort.Address}"), new Uri(broken.Url), new Uri(_server.Url)],
         });
         Assert.Equal(1, await registry.RegisterAsync("a", new Schema(SchemaType.Avro, First)));
         Assert.Single(broken.Requests);

@@ -3,6 +3,7 @@ using System.Globalization;
 namespace Barnabas.Configuration.Tests;
 
 /// <summary>Our key tables against those of Apache Kafka 4.4, field by field.</summary>
+[Trait("Suite", "Interop")]
 public class KeyTableConformanceTests
 {
     [ConformanceFact]

@@ -17,7 +17,7 @@ public sealed class StreamsHostingTests(PeerBroker broker) : IClassFixture<PeerB
     private readonly LogLines _log = new();
 
     /// <summary>Nobody is there; <c>"localhost:9092"</c> in the README.</summary>
-    private string Address { get; set; } = "127.0.0.1:1";
+    private string Address { get; set; } = ClosedPort.Address;
 
     [PeerFact]
     public async Task An_application_lives_as_long_as_its_host()

@@ -7,7 +7,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>The same bad inputs, put to Apache Kafka: the table of outcomes is its, not our idea of it.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class PeerHostileTests : IDisposable
 {
     private const int Port = 19_482;

@@ -4,32 +4,12 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Broker.Tests;
 
-/// <summary>Which addresses of the machine a listener takes connections on.</summary>
+/// <summary>
+/// Which addresses of the machine a listener takes connections on. <c>tests/Listeners</c> has the listeners on all
+/// interfaces, which need a network namespace.
+/// </summary>
 public sealed class ListenerAddressTests
 {
-    [Fact]
-    public void A_listener_without_a_host_takes_both_families()
-    {
-        using TestNode node = TestNode.Start("listeners=PLAINTEXT://:0,CONTROLLER://127.0.0.1:0");
-        AssertServed(node.Port, IPAddress.Loopback);
-        if (Socket.OSSupportsIPv6)
-        {
-            AssertServed(node.Port, IPAddress.IPv6Loopback);
-        }
-    }
-
-    [Fact]
-    public void A_listener_on_all_addresses_of_IPv4_takes_no_others()
-    {
-        using TestNode node = TestNode.Start(
-            """
-            listeners=PLAINTEXT://0.0.0.0:0,CONTROLLER://127.0.0.1:0
-            advertised.listeners=PLAINTEXT://localhost:9092
-            """);
-        AssertServed(node.Port, IPAddress.Loopback);
-        Assert.Throws<SocketException>(() => RawConnection.To(node.Port, address: IPAddress.IPv6Loopback));
-    }
-
     [Fact]
     public void A_listener_takes_an_address_of_IPv6()
     {

@@ -3,7 +3,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Questions about features, the quorum and brokers: the answers of this node are Apache Kafka's.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerClusterTests(KafkaPair pair)
 {

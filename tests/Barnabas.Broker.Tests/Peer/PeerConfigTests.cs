@@ -3,7 +3,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Configurations as Apache Kafka shows and changes them: every key of every kind of resource.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerConfigTests(KafkaPair pair)
 {

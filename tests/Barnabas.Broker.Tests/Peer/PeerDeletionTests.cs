@@ -4,7 +4,7 @@ using Barnabas.Records;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Deleting records: the answers of this node, and what can be read then, are Apache Kafka's.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerDeletionTests(KafkaPair pair)
 {

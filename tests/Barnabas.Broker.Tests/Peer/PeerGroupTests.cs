@@ -3,7 +3,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Groups and their offsets, known and unknown: the answers of this node are Apache Kafka's.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerGroupTests(KafkaPair pair)
 {

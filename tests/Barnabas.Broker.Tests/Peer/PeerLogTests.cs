@@ -4,7 +4,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Produce, Fetch and the offsets of a log: the answers of this node are Apache Kafka's.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerLogTests(KafkaPair pair)
 {

@@ -4,7 +4,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.Tests;
 
 /// <summary>What administrators of topics ask, right and wrong: the answers of this node are Apache Kafka's.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerTopicTests(KafkaPair pair)
 {

@@ -5,7 +5,7 @@ namespace Barnabas.Broker.Tests;
 /// <summary>
 /// Transactions of Apache Kafka's own clients, and directories with open transactions that change hands.
 /// </summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class PeerTransactionClientTests : IDisposable
 {
     private readonly TestNode _node = TestNode.Start();

@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Tests;
 /// Transactions, well behaved and not: the answers of this node are Apache Kafka's. Errors that only say "not yet" are
 /// waited for: how soon a transaction is complete is each node's own affair.
 /// </summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 [Collection(KafkaPairCollection.Name)]
 public sealed class PeerTransactionTests(KafkaPair pair)
 {

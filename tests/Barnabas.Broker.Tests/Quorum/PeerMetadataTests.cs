@@ -9,7 +9,7 @@ namespace Barnabas.Broker.Tests;
 /// Directories go to and fro between this node and Apache Kafka. The node lives in a simulated world, but on the real
 /// disk.
 /// </summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class PeerMetadataTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("barnabas-peer").FullName;

@@ -8,7 +8,7 @@ namespace Barnabas.Cli.Tests;
 /// Intended differences: errors and warnings go to standard error, a failed command always ends with exit code 1,
 /// output is sorted by name, and lines do not end in blanks.
 /// </remarks>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed partial class AdminDifferenceTests(TwinTools tools) : IClassFixture<TwinTools>
 {
     [PeerFact(NeedsKafka = true)]

@@ -3,7 +3,7 @@ using Barnabas.Client.Tests;
 namespace Barnabas.Cli.Tests;
 
 /// <summary>Our console producer and consumer beside Kafka's, on the same node.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class ConsoleDifferenceTests(TwinTools tools) : IClassFixture<TwinTools>
 {
     private const string Lines = "h1:v1,h2:N|k1=v1\n|k2=v2\nh:x|N=N\nh:|=\nh:1,|k==v\nN|k3=v3\n";

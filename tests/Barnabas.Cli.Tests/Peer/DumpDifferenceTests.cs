@@ -7,7 +7,7 @@ namespace Barnabas.Cli.Tests;
 
 /// <summary>Our <c>dump-log</c> beside <c>kafka-dump-log</c> on the same files.</summary>
 /// <remarks>Told apart with a reason: we read <c>leader-epoch-checkpoint</c> too.</remarks>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class DumpDifferenceTests(TwinTools tools) : IClassFixture<TwinTools>
 {
     [PeerFact(NeedsKafka = true)]

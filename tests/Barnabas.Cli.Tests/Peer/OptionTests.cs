@@ -5,7 +5,7 @@ using Barnabas.Client.Tests;
 namespace Barnabas.Cli.Tests;
 
 /// <summary>The options of Kafka's tools, as their help lists them.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed partial class OptionTests
 {
     // A client has no metrics to print. The other is deprecated.

@@ -4,7 +4,7 @@ using Barnabas.Client.Tests;
 namespace Barnabas.Cli.Tests;
 
 /// <summary>Our <c>storage</c> beside <c>kafka-storage</c>.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed partial class StorageDifferenceTests(KafkaTools kafka) : IClassFixture<KafkaTools>
 {
     private const string Cluster = "MkU3OEVBNTcwNTJENDM2Qg";

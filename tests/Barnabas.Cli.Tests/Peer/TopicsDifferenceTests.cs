@@ -9,7 +9,7 @@ namespace Barnabas.Cli.Tests;
 /// of their names, not in that of a hash map; a topic that is asked for by its id is described as fully as by its name;
 /// a refused config is told with what is allowed.
 /// </remarks>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed partial class TopicsDifferenceTests(TwinTools tools) : IClassFixture<TwinTools>
 {
     [PeerFact(NeedsKafka = true)]

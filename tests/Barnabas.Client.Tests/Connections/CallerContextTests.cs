@@ -11,7 +11,7 @@ public sealed class CallerContextTests
     // Nothing listens on this port.
     private ProducerOptions Options => new()
     {
-        BootstrapServers = "127.0.0.1:1",
+        BootstrapServers = ClosedPort.Address,
         BlockMax = TimeSpan.FromSeconds(1),
         ConnectionFailed = _ => _seen.TrySetResult(_request.Value),
     };
@@ -36,7 +36,7 @@ public sealed class CallerContextTests
         using (isSuppressed ? ExecutionContext.SuppressFlow() : (AsyncFlowControl?)null)
         {
             opening = connections.GetAsync(
-                -1, ConnectionPurpose.Data, new BrokerAddress("127.0.0.1", 1), CancellationToken.None);
+                -1, ConnectionPurpose.Data, new BrokerAddress("127.0.0.1", ClosedPort.Number), CancellationToken.None);
         }
 
         await Assert.ThrowsAsync<KafkaException>(() => opening);

@@ -39,12 +39,12 @@ public sealed class KafkaConnectionTests
         CountedTimers time = new();
         ClientOptions options = new()
         {
-            BootstrapServers = "127.0.0.1:1",
+            BootstrapServers = ClosedPort.Address,
             Time = time,
             Connect = static (_, _) => new ValueTask<Stream>(Stream.Null),
         };
         await Assert.ThrowsAsync<KafkaException>(
-            () => KafkaConnection.OpenAsync(new BrokerAddress("127.0.0.1", 1), options, default));
+            () => KafkaConnection.OpenAsync(new BrokerAddress("127.0.0.1", ClosedPort.Number), options, default));
         Assert.Equal(0, time.Count);
     }
 

@@ -30,12 +30,8 @@ public sealed class SeveralAddressesTests : IDisposable
     [Fact]
     public async Task Without_an_address_that_answers_the_error_is_that_of_the_last()
     {
-        using TcpListener closed = new(IPAddress.Loopback, 0);
-        closed.Start();
-        int port = ((IPEndPoint)closed.LocalEndpoint).Port;
-        closed.Stop();
         SocketException error = await Assert.ThrowsAsync<SocketException>(() => TcpStream.OpenAsync(
-            [IPAddress.Parse("127.0.0.2"), IPAddress.Loopback], port, default));
+            [IPAddress.Parse("127.0.0.2"), IPAddress.Loopback], ClosedPort.Number, default));
         Assert.Equal(SocketError.ConnectionRefused, error.SocketErrorCode);
     }
 

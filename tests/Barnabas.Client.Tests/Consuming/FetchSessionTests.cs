@@ -5,7 +5,7 @@ namespace Barnabas.Client.Tests;
 
 public sealed class FetchSessionTests
 {
-    private static readonly ConsumerOptions Options = new() { BootstrapServers = "localhost:1" };
+    private static readonly ConsumerOptions Options = new() { BootstrapServers = ClosedPort.Address };
 
     private readonly FetchSession _session = new();
     private readonly ClusterSnapshot _cluster = ClusterSnapshot.Empty.Merge(new MetadataResponse

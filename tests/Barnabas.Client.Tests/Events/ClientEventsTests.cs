@@ -49,7 +49,7 @@ public sealed class ClientEventsTests
     {
         await using (new KafkaProducer<Null, int>(new ProducerOptions
         {
-            BootstrapServers = "127.0.0.1:1",
+            BootstrapServers = ClosedPort.Address,
             IgnoredProperties = ["log_level"],
             EventRaised = one =>
             {

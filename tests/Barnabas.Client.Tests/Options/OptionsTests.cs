@@ -244,6 +244,7 @@ public sealed class OptionsTests
     [InlineData("consumer")]
     [InlineData("producer")]
     [InlineData("admin")]
+    [Trait("Suite", "Interop")]
     public void Every_property_of_Kafkas_clients_is_known(string client)
     {
         string? table = SharedFolder.Launcher is null ? null : Path.GetFullPath(

@@ -135,6 +135,7 @@ public sealed class AdminTests(PeerBroker broker)
     }
 
     [PeerFact(Since = "4.1", Lacking = "SCRAM credentials")]
+    [Trait("Suite", "Interop")]
     public async Task Passwords_limits_and_configs_are_kept()
     {
         await using KafkaAdmin admin = await NewAdminAsync();

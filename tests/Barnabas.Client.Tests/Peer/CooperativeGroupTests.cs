@@ -8,6 +8,7 @@ namespace Barnabas.Client.Tests;
 /// <summary>Cooperative groups (KIP-429) of this client and Kafka's own.</summary>
 [Trait("Category", "Peer")]
 [Collection(PeerCollection.Name)]
+[Trait("Suite", "Interop")]
 public sealed class CooperativeGroupTests(PeerBroker broker)
 {
     [PeerTheory(NeedsKafka = true)]

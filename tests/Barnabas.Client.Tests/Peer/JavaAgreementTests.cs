@@ -5,7 +5,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Client.Tests;
 
 /// <summary>What must be the same in every client of Kafka, compared with Kafka's own classes.</summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class JavaAgreementTests
 {
     [PeerFact(NeedsKafka = true)]

@@ -7,6 +7,7 @@ namespace Barnabas.Client.Tests;
 /// command line of this checkout.
 /// </summary>
 [Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class KerberosTests(KerberosBroker broker) : IClassFixture<KerberosBroker>
 {
     [KerberosFact]

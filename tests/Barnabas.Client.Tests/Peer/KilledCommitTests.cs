@@ -8,6 +8,7 @@ namespace Barnabas.Client.Tests;
 /// and aborts its next transaction, which must not take the committed one with it.
 /// </summary>
 [Trait("Category", "Peer")]
+[Trait("Suite", "Faults")]
 public sealed class KilledCommitTests : IAsyncLifetime
 {
     private const int Producers = 8;

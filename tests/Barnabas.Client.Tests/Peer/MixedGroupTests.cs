@@ -8,6 +8,7 @@ namespace Barnabas.Client.Tests;
 /// </summary>
 [Trait("Category", "Peer")]
 [Collection(PeerCollection.Name)]
+[Trait("Suite", "Interop")]
 public sealed class MixedGroupTests(PeerBroker broker)
 {
     private const int Records = 400;

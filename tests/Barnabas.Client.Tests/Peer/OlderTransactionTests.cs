@@ -1,6 +1,7 @@
 namespace Barnabas.Client.Tests;
 
 /// <summary>Apache Kafka 3.9, where partitions are made known to the coordinator beforehand (KIP-98).</summary>
+[Trait("Suite", "Interop")]
 public sealed class OlderTransactionTests(OlderTransactionTests.OlderBroker broker)
     : TransactionTests(broker), IClassFixture<OlderTransactionTests.OlderBroker>
 {

@@ -5,6 +5,7 @@ namespace Barnabas.Client.Tests;
 
 /// <summary>TLS and SASL towards Apache Kafka.</summary>
 [Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class SecurityTests(SecureBroker broker) : IClassFixture<SecureBroker>
 {
     public static TheoryData<string> Mechanisms => ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"];

@@ -6,6 +6,7 @@ namespace Barnabas.Client.Tests;
 /// <summary>Share groups of Apache Kafka 4.2 and later.</summary>
 [Trait("Category", "Peer")]
 [Collection(PeerCollection.Name)]
+[Trait("Suite", "Interop")]
 public sealed class ShareConsumerTests(PeerBroker broker)
 {
     [PeerFact(Since = "4.2", Lacking = "share groups")]

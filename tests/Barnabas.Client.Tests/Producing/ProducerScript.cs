@@ -19,7 +19,7 @@ internal sealed class ProducerScript : IPartitionLeaders
 
     public static ProducerOptions Options => new()
     {
-        BootstrapServers = [new BrokerAddress("127.0.0.1", 1)],
+        BootstrapServers = [new BrokerAddress("127.0.0.1", ClosedPort.Number)],
         Linger = TimeSpan.Zero,
         BatchBytes = 1,
         Entropy = new FixedEntropy(),

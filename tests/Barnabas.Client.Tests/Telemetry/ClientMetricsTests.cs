@@ -168,7 +168,7 @@ public sealed class ClientMetricsTests : IDisposable
         listener.Start();
         ProducerOptions options = new()
         {
-            BootstrapServers = "localhost:1",
+            BootstrapServers = ClosedPort.Address,
             ClientId = client,
             BufferBytesMax = 40_000,
         };

@@ -76,7 +76,7 @@ public sealed class ClientTracesTests : IDisposable
     public async Task The_span_of_a_refused_call_ends()
     {
         await using KafkaProducer<Null, string> producer = new(
-            new ProducerOptions { BootstrapServers = "127.0.0.1:1" });
+            new ProducerOptions { BootstrapServers = ClosedPort.Address });
         await Assert.ThrowsAnyAsync<ArgumentException>(() => producer.ProduceAsync("", default, "tea"));
         Assert.Null(Activity.Current);
         Assert.Equal(ActivityStatusCode.Error, Assert.Single(_ended).Status);

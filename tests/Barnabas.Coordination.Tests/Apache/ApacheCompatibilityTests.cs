@@ -3,6 +3,7 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Coordination.Tests;
 
+[Trait("Suite", "Interop")]
 public sealed class ApacheCompatibilityTests
 {
     [ApacheKafkaFact]

@@ -50,6 +50,7 @@ public sealed class TopicPatternTests
     }
 
     [ApacheKafkaFact]
+    [Trait("Suite", "Interop")]
     public void The_syntax_is_that_of_Apache_Kafka()
     {
         string program = Path.Combine(AppContext.BaseDirectory, "Apache", "PatternsByApacheKafka.java");

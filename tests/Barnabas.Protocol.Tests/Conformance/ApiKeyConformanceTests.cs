@@ -4,6 +4,7 @@ namespace Barnabas.Protocol.Tests;
 public sealed class ApiKeyConformanceTests
 {
     [ReferenceDataFact]
+    [Trait("Suite", "Interop")]
     public void The_table_says_what_Apache_Kafka_says()
     {
         List<string> theirs = [];
@@ -22,6 +23,7 @@ public sealed class ApiKeyConformanceTests
     }
 
     [ReferenceDataFact]
+    [Trait("Suite", "Interop")]
     public void The_headers_of_retired_keys_are_those_of_their_time()
     {
         int compared = 0;

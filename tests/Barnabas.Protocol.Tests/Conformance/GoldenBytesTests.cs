@@ -7,6 +7,7 @@ namespace Barnabas.Protocol.Tests;
 /// Our codecs against Apache Kafka's: what we write they read as the same fields and write as the same bytes, and what
 /// is damaged they refuse exactly when we do.
 /// </summary>
+[Trait("Suite", "Interop")]
 public sealed class GoldenBytesTests
 {
     private const int FillingsPerVersion = 3;

@@ -4,6 +4,7 @@ using Barnabas.Protocol.Generator;
 namespace Barnabas.Protocol.Tests;
 
 /// <summary>Our schemas against Apache Kafka's, field by field.</summary>
+[Trait("Suite", "Interop")]
 public sealed class SchemaConformanceTests
 {
     private static readonly JsonDocumentOptions Lenient = new() { CommentHandling = JsonCommentHandling.Skip };

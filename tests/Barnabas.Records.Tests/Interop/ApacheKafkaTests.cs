@@ -6,6 +6,7 @@ namespace Barnabas.Records.Tests;
 /// <summary>
 /// Batches go both ways between this project and Apache Kafka's own library, described in the same words.
 /// </summary>
+[Trait("Suite", "Interop")]
 public sealed class ApacheKafkaTests(JudgeFixture judge) : IClassFixture<JudgeFixture>
 {
     private const long Time = 1_650_000_000_000;

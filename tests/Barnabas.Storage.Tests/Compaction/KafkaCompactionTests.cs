@@ -8,6 +8,7 @@ using Barnabas.Records;
 namespace Barnabas.Storage.Tests;
 
 /// <summary>The same log compacted by us and by Apache Kafka's cleaner: batch for batch the same is left.</summary>
+[Trait("Suite", "Interop")]
 public sealed class KafkaCompactionTests : IDisposable
 {
     private const long Later = TestLog.Now + (2 * CompactedTopic.DeleteRetentionMs);

@@ -7,6 +7,7 @@ using Barnabas.Platform;
 namespace Barnabas.Storage.Tests;
 
 /// <summary>Both directions: what Apache Kafka writes we read, and the other way round, down to the bytes.</summary>
+[Trait("Suite", "Interop")]
 public sealed class KafkaDirectoryTests : IDisposable
 {
     private static readonly LogConfig _config = LogConfig.Default with

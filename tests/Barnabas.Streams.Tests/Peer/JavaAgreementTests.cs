@@ -7,7 +7,7 @@ namespace Barnabas.Streams.Tests;
 /// every byte and timestamp of every topic, changelogs and repartition topics included, and the stores must be equal.
 /// <c>STREAMS_CASES</c> sets the number of cases and <c>STREAMS_SEED</c> the first one.
 /// </summary>
-[Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class JavaAgreementTests
 {
     private const int CasesOfEachRun = 300;
@@ -19,7 +19,7 @@ public sealed class JavaAgreementTests
     /// <summary>Java's optimizer throws for a few valid topologies. Here they must run.</summary>
     private const string OptimizerFailed = "optimizer failed";
 
-    [PeerFact]
+    [JavaFact]
     public void Random_topologies_do_what_they_do_in_Java()
     {
         int cases = FromEnvironment("STREAMS_CASES", CasesOfEachRun);

@@ -1,14 +1,10 @@
+using Barnabas.Client.Tests;
+
 namespace Barnabas.Streams.Tests;
 
-/// <summary>A test that needs Apache Kafka.</summary>
+/// <summary>A test that needs the broker that <see cref="PeerVersion"/> names.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class PeerFactAttribute : FactAttribute
 {
-    public PeerFactAttribute()
-    {
-        if (ApacheKafka.Libraries is null)
-        {
-            Skip = ApacheKafka.Absent;
-        }
-    }
+    public PeerFactAttribute() => Skip = PeerVersion.WhySkipped(null);
 }

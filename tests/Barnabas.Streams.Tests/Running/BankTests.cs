@@ -19,9 +19,11 @@ public sealed class BankTests(StreamsGroupCluster cluster) : IClassFixture<Strea
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
     [PeerFact]
+    [Trait("Suite", "Faults")]
     public Task The_sum_never_changes_in_a_classic_group() => RunAsync("classic-bank", StreamsGroupProtocol.Classic);
 
     [PeerFact]
+    [Trait("Suite", "Interop")]
     public Task The_sum_never_changes_in_a_streams_group() => RunAsync("streams-bank", StreamsGroupProtocol.Streams);
 
     private async Task RunAsync(string bank, StreamsGroupProtocol protocol)

@@ -11,7 +11,7 @@ public sealed class GlobalTablesTests : IDisposable
     public GlobalTablesTests() => _options = new StreamsOptions
     {
         ApplicationId = "application",
-        BootstrapServers = "127.0.0.1:1",
+        BootstrapServers = ClosedPort.Address,
         StoreEngine = new RocksDbEngine(),
         StateDirectory = _root.FullName,
     };

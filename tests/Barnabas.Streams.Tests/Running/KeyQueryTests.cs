@@ -111,7 +111,7 @@ public sealed class KeyQueryTests
         KafkaStreams streams = new(new StreamsBuilder().Build(), new StreamsOptions
         {
             ApplicationId = "application",
-            BootstrapServers = "127.0.0.1:1",
+            BootstrapServers = ClosedPort.Address,
         });
         KeyQuery<string, Counts, long> query = new(
             streams, "counts", static (_, _) => 0, static (_, _, _) => Task.FromResult(0L))

@@ -45,7 +45,8 @@ public sealed class QueryTests
         builder.Stream<string, string>("in").GroupByKey().Count("counts");
         builder.GlobalTable<string, long>("prices", materialized: "prices");
         KafkaStreams streams = new(
-            builder.Build(), new StreamsOptions { ApplicationId = "application", BootstrapServers = "127.0.0.1:1" });
+            builder.Build(),
+            new StreamsOptions { ApplicationId = "application", BootstrapServers = ClosedPort.Address });
         foreach (string store in (string[])["counts", "prices"])
         {
             Assert.Empty(await streams.QueryAsync<IStateStore, string>(store, static found => found.Name));

@@ -5,6 +5,7 @@ namespace Barnabas.Streams.Tests;
 
 /// <summary>What an administrator sees of a streams group, and may do with it.</summary>
 [Trait("Category", "Peer")]
+[Trait("Suite", "Interop")]
 public sealed class StreamsGroupAdminTests(StreamsGroupCluster cluster) : IClassFixture<StreamsGroupCluster>
 {
     [PeerFact]

@@ -25,7 +25,8 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
     private readonly Dictionary<string, long> _minutes = [];
     private int _written;
 
-    [PeerFact]
+    [JavaFact]
+    [Trait("Suite", "Interop")]
     public async Task A_Java_instance_and_ours_go_on_where_the_other_was()
     {
         await cluster.CreateAsync(3, "words", "words-counts", "words-minutes");
@@ -42,7 +43,8 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
         }
     }
 
-    [PeerFact]
+    [JavaFact]
+    [Trait("Suite", "Interop")]
     public async Task A_rolling_change_from_Java_to_ours_and_back_loses_nothing()
     {
         await cluster.CreateAsync(4, "mixed", "mixed-counts", "mixed-minutes");

@@ -59,7 +59,7 @@ public sealed class TaskFactoryTests : IDisposable
     public void Dispose() => _root.Delete(true);
 
     private static StreamsOptions Options =>
-        new() { ApplicationId = "application", BootstrapServers = "127.0.0.1:1" };
+        new() { ApplicationId = "application", BootstrapServers = ClosedPort.Address };
 
     private static TaskFactory FactoryOf(Topology topology, StreamsOptions options, TaskFolders folders) => new(
         topology, options, new SourceTopics(topology, options.ApplicationId),

@@ -15,7 +15,7 @@ public sealed class WorkerTaskTests
         var options = StreamsOptions.From(new Dictionary<string, string>
         {
             ["application.id"] = "application",
-            ["bootstrap.servers"] = "127.0.0.1:1",
+            ["bootstrap.servers"] = ClosedPort.Address,
             ["max.task.idle.ms"] = idle,
         });
         await using KafkaConsumer consumer = new(options.ConsumerOptions(1));
@@ -25,7 +25,7 @@ public sealed class WorkerTaskTests
     [Fact]
     public async Task Offsets_that_were_left_out_are_committed_later()
     {
-        StreamsOptions options = new() { ApplicationId = "application", BootstrapServers = "127.0.0.1:1" };
+        StreamsOptions options = new() { ApplicationId = "application", BootstrapServers = ClosedPort.Address };
         await using KafkaConsumer consumer = new(options.ConsumerOptions(1));
         WorkerTask task = CreateTask(options, consumer);
         task.Start(0);
@@ -45,7 +45,7 @@ public sealed class WorkerTaskTests
     [Fact]
     public async Task Stores_on_disk_keep_their_changelog_offset_if_no_input_is_committed()
     {
-        StreamsOptions options = new() { ApplicationId = "application", BootstrapServers = "127.0.0.1:1" };
+        StreamsOptions options = new() { ApplicationId = "application", BootstrapServers = ClosedPort.Address };
         await using KafkaConsumer consumer = new(options.ConsumerOptions(1));
         using TaskStorage storage = new(new CountedTables());
         storage.Open("store");

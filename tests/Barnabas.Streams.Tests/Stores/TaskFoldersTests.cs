@@ -85,7 +85,7 @@ public sealed class TaskFoldersTests : IDisposable
     private TaskFolders Open(TimeSpan? cleanupDelay = null) => new(new StreamsOptions
     {
         ApplicationId = "application",
-        BootstrapServers = "127.0.0.1:1",
+        BootstrapServers = ClosedPort.Address,
         StoreEngine = new RocksDbEngine(),
         StateDirectory = _root.FullName,
         StateCleanupDelay = cleanupDelay ?? TimeSpan.FromMinutes(10),
