@@ -47,12 +47,12 @@ def install_kafkajs(cache):
 class Clients:
     """What this machine has of them."""
 
-    def __init__(self, cache):
-        self.cache = cache
+    def __init__(self, cache, with_java=True):
+        self.cache, self.with_java = cache, with_java
         self.missing = {}
-        if not shutil.which("java"):
+        if with_java and not shutil.which("java"):
             self.missing["java"] = "there is no Java"
-        elif kafka("") is None:
+        elif with_java and kafka("") is None:
             self.missing["java"] = "Apache Kafka is neither in ../shared nor in KAFKA_HOME"
         if (why := install_kafkajs(cache)) is not None:
             self.missing["kafkajs"] = why
@@ -62,7 +62,7 @@ class Clients:
     def mixed(self, node, topic, codec, name):
         """A group of a Java console consumer, kcat and a Python client."""
         group = Group(node, f"{topic}-{name}")
-        if "java" not in self.missing:
+        if self.with_java and "java" not in self.missing:
             group.member("java", kafka(
                 "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", node.address, "--topic", topic,
                 "--group", group.name, "--command-property", "auto.offset.reset=earliest",
@@ -189,8 +189,9 @@ def values(path):
 class SteadyProducer:
     """An idempotent kcat with acks=all that is fed over some seconds, so that the node can die in the middle of it."""
 
-    def __init__(self, node, topic, codec, lines, seconds):
-        self.lines, self.seconds, self.fed = lines, seconds, 0
+    def __init__(self, node, topic, codec, lines, seconds, limit=1):
+        """`limit`: the share of the lines that it is fed until the attribute is raised."""
+        self.lines, self.seconds, self.fed, self.limit = lines, seconds, 0, limit
         self.log = node.log_path(f"produce-{topic}")
         with open(self.log, "wb") as log:
             self.process = spawn(
@@ -204,10 +205,11 @@ class SteadyProducer:
         steps = int(self.seconds * 20)
         size = -(-len(self.lines) // steps)
         try:
-            while self.fed < len(self.lines):
-                self.process.stdin.write(b"".join(line + b"\n" for line in self.lines[self.fed:self.fed + size]))
-                self.process.stdin.flush()
-                self.fed += size
+            while self.fed < len(self.lines) and self.process.poll() is None:
+                if self.fed < self.limit * len(self.lines):
+                    self.process.stdin.write(b"".join(line + b"\n" for line in self.lines[self.fed:self.fed + size]))
+                    self.process.stdin.flush()
+                    self.fed += size
                 time.sleep(0.05)
             self.process.stdin.close()
         except OSError:

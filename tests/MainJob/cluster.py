@@ -1,9 +1,11 @@
 """Several nodes that are one cluster. To the clients and their helpers it looks like one node: an address, a folder."""
 
 import os
+import pathlib
 import time
 
-from node import Failed, Node, loopback, tail
+from judge import Wrong
+from node import PARTITIONS, Failed, Node, loopback, tail
 
 IN_SYNC_SECONDS = 90
 
@@ -62,6 +64,15 @@ class Cluster:
                 raise Failed(f"after {seconds} s not in sync: {behind}")
             time.sleep(0.2)
         return time.monotonic() - began
+
+    def compare_replicas(self, topic):
+        """After a clean stop the logs of a partition are the same on all nodes, byte for byte."""
+        for partition in range(PARTITIONS):
+            folders = [os.path.join(directory, f"{topic}-{partition}") for node in self.nodes for directory in node.directories]
+            logs = [b"".join(path.read_bytes() for path in sorted(pathlib.Path(folder).glob("*.log")))
+                    for folder in folders if os.path.isdir(folder)]
+            if len(logs) != 3 or len(set(logs)) != 1:
+                raise Wrong(f"{topic}-{partition}: the replicas differ: {[len(log) for log in logs]} bytes")
 
     def behind(self):
         """What one can see of the first node that is not as it should be; None if all is well."""

@@ -1,0 +1,78 @@
+"""The leg `disk`: an operator replaces disks as docs/cluster.md says, while one producer sends the text."""
+
+import pathlib
+import re
+import shutil
+import subprocess
+import time
+
+from clients import SteadyProducer
+from judge import Wrong
+from node import PARTITIONS, Failed, barnabas, run
+
+WAIT_SECONDS = 120
+
+
+def produce_through_replacements(cluster, topic, lines, seconds):
+    """Returns what was done, in words. The producer is held back between the steps, so that each step has records before it
+    and after it however slow the machine is."""
+    producer = SteadyProducer(cluster, topic, "lz4", lines, seconds, limit=0.3)
+    try:
+        wait_until_stored(cluster, topic, 0.2 * len(lines))
+        failed = cluster.leader(topic)
+        producer.limit = 0.5
+        failed.kill()
+        wait_until_stored(cluster, topic, 0.4 * len(lines))
+        replace_disk(failed)
+        producer.limit = 0.7
+        failed.start("barnabas")
+        wait_until_replicated(cluster)
+
+        wait_until_stored(cluster, topic, 0.6 * len(lines))
+        # The node that stops last leads what still has a leader, and is the one that the others believe to be complete.
+        last = next(node for node in cluster.nodes if node is not failed)
+        producer.limit = 0.8
+        for node in [*(node for node in cluster.nodes if node is not last), last]:
+            node.stop()
+        replace_disk(last)
+        cluster.start("barnabas")
+        wait_until_replicated(cluster)
+
+        producer.limit = 1
+        producer.finish()
+    finally:
+        producer.stop()
+    return f"new disk for node {failed.number} after a kill, and for node {last.number} after a full stop"
+
+
+def replace_disk(node):
+    shutil.rmtree(node.data)
+    node.format("barnabas")
+
+
+def wait_until_replicated(cluster):
+    """Ends with the check that docs/cluster.md gives to operators."""
+    cluster.wait_in_sync()
+    path = cluster.log_path("under-replicated")
+    deadline = time.monotonic() + WAIT_SECONDS
+    while True:
+        run([*barnabas(), "topics", "--bootstrap-server", cluster.address, "--describe",
+             "--under-replicated-partitions"], path)
+        if not (printed := pathlib.Path(path).read_text().strip()):
+            return
+        if time.monotonic() > deadline:
+            raise Wrong(f"after {WAIT_SECONDS} s these partitions are under-replicated: {printed}")
+        time.sleep(1)
+
+
+def wait_until_stored(cluster, topic, count):
+    """Waits until the high watermarks of the topic add up to `count`."""
+    query = ["kcat", "-Q", "-b", cluster.address, *(f"-t{topic}:{partition}:-1" for partition in range(PARTITIONS))]
+    deadline = time.monotonic() + WAIT_SECONDS
+    while True:
+        printed = subprocess.run(query, capture_output=True, text=True, check=False).stdout
+        if (stored := sum(map(int, re.findall(r"offset (\d+)", printed)))) >= count:
+            return
+        if time.monotonic() > deadline:
+            raise Failed(f"after {WAIT_SECONDS} s only {stored} of {count:.0f} records are stored")
+        time.sleep(0.2)
