@@ -40,14 +40,20 @@ need_packages() {
 # The same, but the absence of a package only means that the tests that want it are skipped.
 want_packages() {
   local package
+  (need_packages "$@") && return
   for package in "$@"; do
     (need_packages "$package") || say "not installed: $package (the tests that use it are skipped)"
   done
 }
 
-# The native libraries whose code the binary contains, and what links it.
+# The native libraries whose code the binary contains; the managed build loads them.
+need_codec_packages() {
+  need_packages zlib1g-dev libzstd-dev liblz4-dev libsnappy-dev "$@"
+}
+
+# The same, and what links the binary.
 need_build_packages() {
-  need_packages clang zlib1g-dev libzstd-dev liblz4-dev libsnappy-dev
+  need_codec_packages clang
 }
 
 need_dotnet() {

@@ -1,0 +1,137 @@
+"""The parts of ./test: what each one runs, which suite it belongs to, and how much of the machine it takes."""
+
+import os
+from dataclasses import dataclass, field
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+RESULTS = ROOT / "test-results"
+CORES = len(os.sched_getaffinity(0))
+SUITES = ("default", "interop", "faults", "package", "long")
+
+MANAGED_BINARY = ROOT / "src/Barnabas.Cli/bin/Release/net10.0/barnabas"
+NATIVE_BINARY = ROOT / "out/barnabas"
+
+# Debian packages. Tests that miss one are skipped and say so.
+CLIENTS = ("kcat", "python3-kafka", "python3-confluent-kafka", "python3-snappy", "python3-lz4", "python3-zstandard")
+NAMESPACES = ("iproute2", "nftables")
+KERBEROS = ("krb5-kdc", "krb5-admin-server")
+JAVA = ("openjdk-17-jdk-headless",)
+
+
+@dataclass(frozen=True)
+class Part:
+    name: str
+    suite: str
+    command: tuple[str, ...]
+    # "trx": a result file of `dotnet test`. "line": the last line of the output. "none": only the exit code.
+    report: str = "line"
+    # What takes the place of `command` with --short.
+    short: tuple[str, ...] = ()
+    # The builds that must have succeeded before.
+    needs: tuple[str, ...] = ("build",)
+    # The number of cores that it keeps busy on average.
+    load: float = 1
+    timeout_minutes: int = 30
+    environment: dict[str, str] = field(default_factory=dict)
+    packages: tuple[str, ...] = ()
+
+
+BUILDS = (
+    Part("build", "", ("dotnet", "build", "Barnabas.slnx", "--configuration", "Release", "--nologo", "-v", "quiet"),
+         report="none", needs=(), load=CORES),
+    Part("native", "", ("./build",), report="none", needs=(), load=CORES),
+)
+
+# The test projects that take longest start first, in this order. The number is their load.
+SLOW_PROJECTS = {"Streams": 0.75, "Client": 0.75, "Broker": 1.0, "Simulation": float(CORES), "Cli": 1.0}
+
+# For each suite: the filter, what in a project's sources shows that it has such tests, and the server that the tests
+# of the category Peer run against.
+SELECTIONS = {
+    "default": ("Suite!=Interop&Suite!=Faults", ("",), "barnabas"),
+    "interop": ("Suite=Interop|Category=Peer", ('Trait("Suite", "Interop")', 'Trait("Category", "Peer")'), "4.4.0"),
+    "faults": ("Suite=Faults", ('Trait("Suite", "Faults")',), "barnabas"),
+}
+
+
+def dotnet_test(project: str, name: str, selection: str, hang_minutes: int = 10) -> tuple[str, ...]:
+    assembly = f"Barnabas.{project}.Tests"
+    return ("dotnet", "test", f"tests/{assembly}/bin/Release/net10.0/{assembly}.dll", "--filter", selection, "--nologo",
+            "--results-directory", str(RESULTS), "--logger", f"trx;LogFileName={name}.trx",
+            "--blame-hang-timeout", f"{hang_minutes}min")
+
+
+def project_parts() -> list[Part]:
+    """One part for each test project and suite that has tests in it."""
+    projects = sorted(path.stem.removeprefix("Barnabas.").removesuffix(".Tests")
+                      for path in ROOT.glob("tests/*.Tests/*.Tests.csproj"))
+    parts = []
+    for project in [*SLOW_PROJECTS, *(project for project in projects if project not in SLOW_PROJECTS)]:
+        folder = ROOT / f"tests/Barnabas.{project}.Tests"
+        sources = "".join(path.read_text(encoding="utf-8") for path in folder.rglob("*.cs")
+                          if path.relative_to(folder).parts[0] not in ("bin", "obj"))
+        for suite, (selection, marks, peer) in SELECTIONS.items():
+            if any(mark in sources for mark in marks):
+                name = project if suite == "default" else f"{project}.{suite}"
+                packages = (*JAVA, *CLIENTS, *KERBEROS) if suite == "interop" else ()
+                parts.append(Part(
+                    name, suite, dotnet_test(project, name, selection), report="trx",
+                    load=1.5 if suite == "interop" else SLOW_PROJECTS.get(project, 1),
+                    environment={"CLIENT_TEST_PEER": peer}, packages=packages))
+    return parts
+
+
+def script(name: str, suite: str, command: str, *, short: str = "", native: bool = True, load: float = 1.5,
+           minutes: int = 30, packages: tuple[str, ...] = ()) -> Part:
+    """A script that starts real nodes. `short` are the arguments that are added for its short form."""
+    return Part(
+        name, suite, tuple(command.split()), short=tuple(f"{command} {short}".split()),
+        needs=("build", "native") if native else ("build",), load=load, timeout_minutes=minutes,
+        environment={"BARNABAS": str(NATIVE_BINARY if native else MANAGED_BINARY)}, packages=packages)
+
+
+def simulation(name: str, suite: str, project: str, test: str, minutes: int, **environment: str) -> Part:
+    """A simulation of the default suite, run for longer."""
+    return Part(name, suite, dotnet_test(project, name, f"FullyQualifiedName~{test}", minutes), report="trx",
+                load=CORES, timeout_minutes=minutes, environment=environment)
+
+
+def all_parts() -> list[Part]:
+    """In the order in which they start."""
+    three_nodes = "tests/MainJob/run --ci --without-java --legs leader,disk"
+    with_kafka = (*JAVA, *CLIENTS)
+    return [
+        Part("Form", "default", ("tests/Form/run",), needs=(), packages=("shellcheck", "mypy")),
+        script("MainJob", "default", three_nodes, native=False, load=0.5, packages=CLIENTS),
+        *project_parts(),
+        *([script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1)]
+          if (ROOT / "tests/ApiCompat/run").exists() else []),
+        script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
+
+        script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",
+               short="--ci", load=1, minutes=60, packages=with_kafka),
+        script("Cluster.interop", "interop", "tests/Cluster/run --legs rolling,streams", short="--ci", load=CORES,
+               packages=with_kafka),
+        script("KafkaSuite", "interop", "tests/KafkaSuite/run", short="--ci", packages=JAVA),
+        script("MixedQuorum", "interop", "tests/MixedQuorum/run", packages=JAVA),
+        script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
+               packages=(*with_kafka, *KERBEROS)),
+
+        script("Cluster.faults", "faults", "tests/Cluster/run --legs checker,faults --nodes 4", short="--ci",
+               packages=(*CLIENTS, *NAMESPACES)),
+        script("MainJob.faults", "faults", "tests/MainJob/run --without-java --legs crash,leader,disk", short="--ci",
+               load=1, packages=CLIENTS),
+        simulation("Simulation.seeds", "faults", "Simulation", "survives_random_faults", 60,
+                   BARNABAS_SIMULATION_SEEDS="1000"),
+
+        script("MainJob.package", "package", "tests/MainJob/run --ci --without-java --legs codecs,crash,disk", load=0.5,
+               packages=CLIENTS),
+        script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
+        script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
+
+        script("KafkaSuite.long", "long", "tests/KafkaSuite/run --clusters", load=CORES, minutes=240, packages=JAVA),
+        simulation("Client.Simulation.long", "long", "Client.Simulation", "ClientSimulationTests", 60,
+                   BARNABAS_CLIENT_HOURS="24"),
+        Part("Mutants", "long", ("tests/Mutants/run",), report="none", needs=(), load=CORES, timeout_minutes=480),
+    ]
