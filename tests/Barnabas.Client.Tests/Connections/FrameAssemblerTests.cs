@@ -51,7 +51,8 @@ public sealed class FrameAssemblerTests
                 }
             }
 
-            Assert.Equal(sent, received);
+            Assert.Equal(sent.Count, received.Count);
+            Assert.All(sent.Zip(received), static pair => Assert.True(pair.First.AsSpan().SequenceEqual(pair.Second)));
         }
     }
 

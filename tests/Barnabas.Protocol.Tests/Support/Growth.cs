@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Barnabas.Protocol.Tests;
 
@@ -10,12 +10,13 @@ internal static class Growth
     // Sixteen times the size takes sixteen times as long, or 256 times.
     private const int RatioMax = 80;
 
-    /// <param name="prepare">Makes the work of a size; only the work itself is measured.</param>
+    /// <param name="prepare">Makes the work of a size; only the work itself is measured, by the CPU time
+    /// of the calling thread, so that other tests and processes do not count.</param>
     public static void AssertLinear(int size, Func<int, Action> prepare)
     {
         TimeSpan small = TimeSpan.MaxValue;
         TimeSpan large = TimeSpan.MaxValue;
-        // The shortest times count, because others use the processor as well.
+        // The shortest times count, because compilation and garbage collection add to some.
         for (int attempt = 0; attempt < 5; attempt++)
         {
             for (int repetition = 0; repetition < 5; repetition++)
@@ -35,9 +36,20 @@ internal static class Growth
 
     private static TimeSpan Shorter(TimeSpan known, Action work)
     {
-        long began = Stopwatch.GetTimestamp();
+        TimeSpan began = ThreadTime();
         work();
-        TimeSpan took = Stopwatch.GetElapsedTime(began);
+        TimeSpan took = ThreadTime() - began;
         return took < known ? took : known;
     }
+
+    private static TimeSpan ThreadTime()
+    {
+        const int ClockThreadCpuTimeId = 3;
+        long[] secondsAndNanoseconds = new long[2];
+        Assert.Equal(0, ClockGetTime(ClockThreadCpuTimeId, secondsAndNanoseconds));
+        return TimeSpan.FromSeconds(secondsAndNanoseconds[0]) + TimeSpan.FromTicks(secondsAndNanoseconds[1] / 100);
+    }
+
+    [DllImport("libc", EntryPoint = "clock_gettime")]
+    private static extern int ClockGetTime(int clock, [Out] long[] time);
 }
