@@ -1,40 +1,43 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using Xunit.Abstractions;
 
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>
-/// Runs simulations with many seeds, on all processors. <c>BARNABAS_SIMULATION_SEEDS</c> is their number (by default as
-/// many as fit into the usual time), and <c>BARNABAS_SIMULATION_FIRST</c> the first one, for example to repeat a failed
-/// seed.
+/// Runs simulations with consecutive seeds, on all processors. The first seed is <c>BARNABAS_SIMULATION_FIRST</c>, or
+/// else derived from the commit, so that each commit tries new ones. <c>BARNABAS_SIMULATION_SEEDS</c> is their number,
+/// <c>BARNABAS_SIMULATION_SECONDS</c> a time budget for each test instead.
 /// </summary>
 internal static class SeedRunner
 {
-    private const int SeedsUsually = 150;
-
     /// <summary>The first seed.</summary>
-    public static long First { get; } = Setting("BARNABAS_SIMULATION_FIRST") ?? 0;
+    public static long First { get; } = Setting("BARNABAS_SIMULATION_FIRST") ?? FirstOf(Commit());
 
     /// <summary>The requested number of seeds; null for the default.</summary>
     public static int? Count { get; } = (int?)Setting("BARNABAS_SIMULATION_SEEDS");
 
+    /// <summary>The requested time budget; null for the default number of seeds.</summary>
+    public static TimeSpan? Budget { get; } =
+        Setting("BARNABAS_SIMULATION_SECONDS") is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
+
+    /// <summary>A multiple of a million, so that the seeds of two commits do not overlap.</summary>
+    public static long FirstOf(string commit) =>
+        BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(commit))) * 1_000_000L;
+
     /// <summary>Fails if a run has findings, and shows how to repeat it.</summary>
     public static TResult[] Run<TResult>(
-        Func<ulong, TResult> run, TimeSpan usualTime, Func<TResult[], string> summarize, ITestOutputHelper output)
+        Func<ulong, TResult> run, int usualCount, Func<TResult[], string> summarize, ITestOutputHelper output)
         where TResult : ISimulationResult
     {
         long began = Stopwatch.GetTimestamp();
         ConcurrentBag<TResult> completed = [];
-        Parallel.For(First, First + (Count ?? SeedsUsually), (seed, loop) =>
-        {
-            completed.Add(run((ulong)seed));
-            if (Count is null && Stopwatch.GetElapsedTime(began) > usualTime)
-            {
-                loop.Break();
-            }
-        });
+        int count = Count ?? (Budget is null ? usualCount : int.MaxValue);
+        ForEach(First, count, Budget, Environment.ProcessorCount, seed => completed.Add(run(seed)));
         TResult[] results = [.. completed.OrderBy(static result => result.Seed)];
         TResult[] failed = [.. results.Where(static result => result.Findings.Count > 0)];
         foreach (TResult result in results.Length <= 10 ? results : failed)
@@ -44,13 +47,56 @@ internal static class SeedRunner
 
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         output.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{results.Length} runs in {seconds:F1} s: {summarize(results)}"));
+            CultureInfo.InvariantCulture,
+            $"seeds {First} to {results[^1].Seed}, {results.Length} runs in {seconds:F1} s: {summarize(results)}"));
         Assert.True(
             failed.Length == 0,
             $"{failed.Length} of {results.Length} runs failed; repeat with BARNABAS_SIMULATION_SEEDS=1 and "
             + $"BARNABAS_SIMULATION_FIRST={string.Join(" or ", failed.Take(10).Select(static result => result.Seed))}\n"
             + string.Join('\n', failed.Take(3).Select(static result => result.ToString())));
         return results;
+    }
+
+    /// <summary>Runs consecutive seeds until their number or the time budget is used up, but at least one.</summary>
+    public static void ForEach(long first, int count, TimeSpan? budget, int threads, Action<ulong> run)
+    {
+        long began = Stopwatch.GetTimestamp();
+        long taken = 0;
+        Parallel.For(0, threads, _ =>
+        {
+            while (Interlocked.Increment(ref taken) - 1 is var number && number < count)
+            {
+                run((ulong)(first + number));
+                if (Stopwatch.GetElapsedTime(began) >= budget)
+                {
+                    break;
+                }
+            }
+        });
+    }
+
+    /// <summary>Empty outside a git checkout.</summary>
+    private static string Commit()
+    {
+        if (Environment.GetEnvironmentVariable("BARNABAS_SIMULATION_COMMIT") is { Length: > 0 } commit)
+        {
+            return commit;
+        }
+
+        try
+        {
+            using Process git = Process.Start(new ProcessStartInfo("git", ["rev-parse", "HEAD"])
+            {
+                WorkingDirectory = AppContext.BaseDirectory,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+            return git.StandardOutput.ReadToEnd().Trim();
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
     }
 
     private static long? Setting(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text

@@ -24,6 +24,11 @@ namespace Barnabas.Simulation;
 /// though readers still see them: what Linux does. Bits of bytes at rest are flipped on demand.
 /// </para>
 /// <para>
+/// Fault model of volumes. Any directory can stand for a volume. While no process runs, it can be replaced by a
+/// snapshot or by nothing (<see cref="Restore"/>), or lose its unsynced data alone (<see cref="Detach"/>). Neither
+/// changes the boot id.
+/// </para>
+/// <para>
 /// Not modelled: misdirected writes, two disks that share a failure, slowness within a call (the blocking mailboxes of
 /// the simulated scheduler stand for it).
 /// </para>
@@ -38,9 +43,8 @@ public sealed class SimulatedDisk : IDisk
     private readonly SortedDictionary<SimulatedDiskCall, (int Skip, DiskError Error, string Below)> _planned = [];
     private long _usedPages;
     private int _openFiles;
-    private int _powerLosses;
+    private int _boots;
     private long? _callsLeft;
-    private Func<bool>? _mayTear;
 
     /// <param name="time">The clock for file timestamps; without it all files are from 1970.</param>
     public SimulatedDisk(
@@ -63,8 +67,8 @@ public sealed class SimulatedDisk : IDisk
 
     public long UsedBytes => _usedPages * SimulatedInode.PageSize;
 
-    /// <summary>Changes with each power failure, not when a process ends.</summary>
-    public string BootId => $"simulated-{_powerLosses}";
+    /// <summary>Changes with each power failure or reboot, not when a process ends.</summary>
+    public string BootId => $"simulated-{_boots}";
 
     public int OpenFilesMax { get; }
 
@@ -88,17 +92,53 @@ public sealed class SimulatedDisk : IDisk
     /// Crashes the process in the middle of its work: after this many more modifying calls, the next one does part of
     /// its work or nothing and throws <see cref="SimulatedCrashException"/>, as do all later calls. Null cancels it.
     /// </summary>
-    /// <param name="mayTear">Asked if that call is a write; if false, it writes nothing. Null means true.</param>
-    public void CrashAfter(long? calls, Func<bool>? mayTear = null) => (_callsLeft, _mayTear) = (calls, mayTear);
+    public void CrashAfter(long? calls) => _callsLeft = calls;
 
     /// <summary>Simulates a power failure: some of the unsynced data is lost, open files and locks are gone.</summary>
     public void LosePower()
     {
         _trace.Record(SimulatedTraceKind.DiskCrash, _usedPages);
-        _powerLosses++;
+        _boots++;
         EndProcess();
         _names.LosePower(_random);
         CountAnew();
+    }
+
+    /// <summary>Simulates an orderly restart of the machine: everything is synced, and the boot id changes.</summary>
+    public void Reboot()
+    {
+        SimulatedNames.SyncNames(_names.FindDirectory("/"));
+        foreach (SimulatedInode inode in _names.AllFiles())
+        {
+            inode.Sync();
+        }
+
+        LosePower();
+    }
+
+    /// <summary>Copies a directory; null if it does not exist. Has no effect on the run.</summary>
+    public SimulatedSnapshot? TakeSnapshot(string path) =>
+        _names.Find(path) is SimulatedDirectory directory ? new SimulatedSnapshot(directory) : null;
+
+    /// <summary>Durably replaces a directory by a snapshot; null removes it. Only while no process runs.</summary>
+    public void Restore(string path, SimulatedSnapshot? snapshot)
+    {
+        _trace.Record(SimulatedTraceKind.Names, path);
+        (SimulatedDirectory parent, string name) = _names.ParentOf(path);
+        parent.Change(name, snapshot?.ToDirectory());
+        parent.Sync();
+        EndProcess();
+    }
+
+    /// <summary>
+    /// Simulates a volume that is torn off a running machine and attached again: the directory loses what it would
+    /// lose at a power failure. Only while no process runs.
+    /// </summary>
+    public void Detach(string path)
+    {
+        _trace.Record(SimulatedTraceKind.DiskCrash, _usedPages);
+        SimulatedNames.LosePower(_names.FindDirectory(path), _random);
+        EndProcess();
     }
 
     /// <summary>Simulates the end of the process: its open files and locks are gone, no data is lost.</summary>
@@ -234,7 +274,7 @@ public sealed class SimulatedDisk : IDisk
 
     internal void Write(SimulatedInode inode, string path, ReadOnlySpan<byte> source, long position)
     {
-        if (_callsLeft == 0 && (_mayTear?.Invoke() ?? true))
+        if (_callsLeft == 0)
         {
             long part = Math.Min(FittingBytes(inode, position, source.Length), _random.Next(source.Length + 1));
             Resize(inode, source[..(int)part], position);

@@ -124,7 +124,7 @@ internal sealed class SimulatedNames
         }
     }
 
-    private static void LosePower(SimulatedDirectory directory, SimulatedRandom random)
+    public static void LosePower(SimulatedDirectory directory, SimulatedRandom random)
     {
         directory.LosePower(random);
         foreach (SimulatedEntry entry in directory.Names.Values)

@@ -6,8 +6,7 @@ namespace Barnabas.Simulation.Tests;
 /// <remarks>
 /// Any number of nodes may be killed or disconnected. Data that was not flushed may only be lost within the limits of
 /// Kafka's guarantee (KIP-966): by fewer replicas than <c>min.insync.replicas</c> before the others have caught up, or
-/// by any number if each flushes before it acknowledges. A kill that leaves half a batch counts as such a loss: the
-/// next process cannot prove that its log is complete, so its replicas are no longer eligible.
+/// by any number if each flushes before it acknowledges. A kill may leave half a batch at any time, besides that.
 /// </remarks>
 internal sealed class ClusterFaults(
     SimulatedWorld world, SimulatedCluster cluster, ClusterPlan plan, ClusterOperator clusterOperator)
@@ -25,6 +24,9 @@ internal sealed class ClusterFaults(
     /// <summary>How often each kind has occurred.</summary>
     public SortedDictionary<ClusterFaultKinds, int> Done { get; } = [];
 
+    /// <summary>Gets a line for each fault and each repair.</summary>
+    public Action<string>? Listener { get; init; }
+
     /// <summary>Causes a fault of one of the planned kinds, or repairs earlier ones.</summary>
     public void Strike()
     {
@@ -37,8 +39,10 @@ internal sealed class ClusterFaults(
         }
 
         ClusterFaultKinds kind = kinds[_random.Next(kinds.Length)];
-        if (Strike(kind, cluster.Nodes[_random.Next(cluster.Nodes.Count)]))
+        SimulatedBroker victim = cluster.Nodes[_random.Next(cluster.Nodes.Count)];
+        if (Strike(kind, victim))
         {
+            Listener?.Invoke($"{kind}, node {victim.Id}");
             Done[kind] = Done.GetValueOrDefault(kind) + 1;
         }
     }
@@ -56,6 +60,7 @@ internal sealed class ClusterFaults(
     /// <summary>Starts the nodes that are down, reconnects those that are disconnected, and frees disk space.</summary>
     public void Heal()
     {
+        Listener?.Invoke("all faults are repaired");
         _crashing?.Node.Disk.CrashAfter(null);
         _crashing = null;
         world.Links.HealAll();
@@ -185,12 +190,12 @@ internal sealed class ClusterFaults(
         _crashing = victim;
         if (_random.OneIn(2))
         {
-            victim.Node.Disk.CrashAfter(_random.Next(CallsMax), MayLoseData);
+            victim.Node.Disk.CrashAfter(_random.Next(CallsMax));
             return true;
         }
 
         victim.Stop(SimulatedEnd.Kill);
-        Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax), MayLoseData)));
+        Survive(() => victim.Start(_ => victim.Node.Disk.CrashAfter(_random.Next(CallsMax))));
         return true;
     }
 
@@ -218,6 +223,7 @@ internal sealed class ClusterFaults(
         catch (SimulatedCrashException)
         {
             bool losesPower = plan.Kinds.HasFlag(ClusterFaultKinds.PowerLosses) && _random.OneIn(2) && MayLoseData();
+            Listener?.Invoke($"node {_crashing!.Id} crashes{(losesPower ? " and loses power" : "")}");
             _crashing!.Stop(losesPower ? SimulatedEnd.PowerLoss : SimulatedEnd.Kill);
             _crashing = null;
         }

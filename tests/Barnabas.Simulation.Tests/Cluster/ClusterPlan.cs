@@ -57,9 +57,21 @@ internal sealed record ClusterPlan
 
     public required ClusterFaultKinds Kinds { get; init; }
 
+    /// <summary>How many batches an idempotent producer may have in flight.</summary>
+    public int BatchesInFlight { get; init; } = 1;
+
     public int Replicas => Math.Min(3, Combined + Brokers);
 
     public int MinInSync => Replicas == 3 ? 2 : 1;
+
+    public ClusterLayout Layout => new(Combined, Controllers, Brokers)
+    {
+        HasDynamicVoters = HasDynamicVoters,
+        Directories = Directories,
+        MinInSync = MinInSync,
+        Release = Release,
+        Properties = $"log.flush.interval.messages={(FlushesFirst ? 1 : long.MaxValue)}",
+    };
 
     public static ClusterPlan Draw(SimulatedRandom random)
     {
@@ -99,8 +111,21 @@ internal sealed record ClusterPlan
             Release = flushesFirst && random.OneIn(3) ? "4.0" : null,
             Faults = (int)random.Between(4, 12),
             Kinds = (ClusterFaultKinds)random.Next((int)ClusterFaultKinds.All + 1),
+            BatchesInFlight = random.OneIn(4) ? 1 : 5,
         };
     }
+
+    /// <summary>With a flush before each acknowledgement, any number of nodes may lose power (I-08).</summary>
+    public static ClusterPlan WithPowerFailures(ClusterPlan plan) => plan with
+    {
+        FlushesFirst = true,
+        Kinds = ClusterFaultKinds.PowerLosses
+            | ClusterFaultKinds.Kills
+            | ClusterFaultKinds.Crashes
+            | ClusterFaultKinds.SlowDisks,
+        Copiers = 1,
+        Groups = 1,
+    };
 
     public override string ToString() =>
         $"{Combined}+{Controllers}+{Brokers} nodes{(HasDynamicVoters ? " with dynamic voters" : "")}, "
@@ -109,5 +134,5 @@ internal sealed record ClusterPlan
         + $"{(HasRivals ? " with rivals" : "")}, {Groups} groups, {Members}+{ClassicMembers} members, "
         + $"{(TableRetentionMs is { } kept ? $"a table that keeps deletions for {kept} ms" : "no table")}"
         + $"{(TableExpires ? " and expires" : "")}, {(Release is null ? "" : $"release {Release}, ")}"
-        + $"{Faults} times {Kinds}";
+        + $"{BatchesInFlight} in flight, {Faults} times {Kinds}";
 }

@@ -22,12 +22,16 @@ internal sealed class ClusterSettings
     private readonly List<(string Name, short[] Levels)> _features;
     private readonly SortedDictionary<ConfigResource, SortedDictionary<string, string>> _wanted = [];
     private readonly SortedDictionary<string, short> _wantedLevels = new(StringComparer.Ordinal);
+    private readonly Dictionary<(ConfigResource? Resource, string Name), SettingLedger> _ledgers = [];
+    private readonly Func<string, SettingLedger> _newLedger;
 
-    public ClusterSettings(ClusterClient client, SimulatedCluster cluster, ClusterPlan plan, SimulatedRandom random)
+    public ClusterSettings(
+        ClusterClient client, SimulatedWorld world, SimulatedCluster cluster, ClusterPlan plan, Findings findings)
     {
         _client = client;
         _cluster = cluster;
-        _random = random;
+        _random = world.Random.Split();
+        _newLedger = name => new SettingLedger(name, world, findings);
         _configs =
         [
             // Not fewer than planned, which would allow the loss of records; see ClusterFaults.
@@ -87,9 +91,16 @@ internal sealed class ClusterSettings
 
     /// <summary>
     /// Repeats the last changes whenever they are not known: a request may have been lost, or an older one may be late.
+    /// Anything else that has undone a change is a finding.
     /// </summary>
     public void Insist()
     {
+        MetadataImage image = Newest();
+        foreach (((ConfigResource? resource, string name), SettingLedger ledger) in _ledgers)
+        {
+            ledger.Check(resource is { } of ? image.ConfigsOf(of).GetValueOrDefault(name) : $"{LevelOf(image, name)}");
+        }
+
         if (!AreKnown)
         {
             Send();
@@ -101,6 +112,12 @@ internal sealed class ClusterSettings
     private static short LevelOf(MetadataImage image, string feature) => feature == MetadataVersion.FeatureName
         ? image.Version?.Level ?? 0
         : image.Features.GetValueOrDefault(feature);
+
+    private MetadataImage Newest() => _cluster.Nodes.Select(static node => node.Image).MaxBy(static one => one.Offset)!;
+
+    /// <param name="resource">Null for a feature.</param>
+    private SettingLedger Ledger(ConfigResource? resource, string name) => _ledgers.GetValueOrDefault((resource, name))
+        ?? (_ledgers[(resource, name)] = _newLedger(name));
 
     private void Send()
     {
@@ -119,10 +136,21 @@ internal sealed class ClusterSettings
                     })],
                 })],
             };
-            _client.Ask<IncrementalAlterConfigsResponse>(_client.Any, configs, 1, static _ => { });
+            (ConfigResource Resource, Action Acknowledge)[] sent = [.. _wanted.SelectMany(one => one.Value.Select(
+                config => (one.Key, Ledger(one.Key, config.Key).OnSent(config.Value))))];
+            _client.Ask<IncrementalAlterConfigsResponse>(_client.Any, configs, 1, answer =>
+            {
+                foreach ((ConfigResource resource, Action acknowledge) in sent)
+                {
+                    if (answer?.Responses.Find(one => one.ResourceName == resource.Name) is { ErrorCode: 0 })
+                    {
+                        acknowledge();
+                    }
+                }
+            });
         }
 
-        MetadataImage image = _cluster.Nodes.Select(static node => node.Image).MaxBy(static one => one.Offset)!;
+        MetadataImage image = Newest();
         foreach ((string name, short level) in _wantedLevels.Where(one => LevelOf(image, one.Key) != one.Value))
         {
             UpdateFeaturesRequest feature = new()
@@ -138,7 +166,14 @@ internal sealed class ClusterSettings
                     },
                 ],
             };
-            _client.Ask<UpdateFeaturesResponse>(_client.Any, feature, 1, static _ => { });
+            Action acknowledge = Ledger(null, name).OnSent($"{level}");
+            _client.Ask<UpdateFeaturesResponse>(_client.Any, feature, 1, answer =>
+            {
+                if (answer is { ErrorCode: 0 } && answer.Results.TrueForAll(static result => result.ErrorCode == 0))
+                {
+                    acknowledge();
+                }
+            });
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class ClusterSimulation
     private readonly ClusterFaults _faults;
     private readonly ClusterOperator _operator;
 
-    public ClusterSimulation(ulong seed, Func<ClusterPlan, ClusterPlan>? change = null)
+    public ClusterSimulation(ulong seed, Func<ClusterPlan, ClusterPlan>? change = null, Action<string>? trace = null)
     {
         // Messages that arrive in parts double the events of the network, so only some runs have many.
         SimulatedNetworkOptions network = new() { SplitOneIn = seed % 8 == 0 ? 2 : 16 };
@@ -26,7 +26,10 @@ internal sealed class ClusterSimulation
         _cluster = new SimulatedCluster(_world, Plan, Findings);
         _users = new ClusterUsers(_world, _cluster, Plan, Findings);
         _operator = _users.NewOperator();
-        _faults = new ClusterFaults(_world, _cluster, Plan, _operator);
+        _faults = new ClusterFaults(_world, _cluster, Plan, _operator)
+        {
+            Listener = ClusterTrace.Start(_world, _cluster, trace),
+        };
     }
 
     public ClusterPlan Plan { get; }

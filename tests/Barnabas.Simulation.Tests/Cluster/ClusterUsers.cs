@@ -71,7 +71,7 @@ internal sealed class ClusterUsers
             _slowReader = NewTableReader("table-reader", SlowReaderPauseMs);
         }
 
-        _settings = new ClusterSettings(NewClient("settings"), cluster, plan, world.Random.Split());
+        _settings = new ClusterSettings(NewClient("settings"), world, cluster, plan, findings);
         PartitionOwners owners = new("consumers", SimulatedCluster.ConsumerSession, world, cluster, findings);
         for (int i = 0; i < plan.Members; i++)
         {
@@ -172,7 +172,9 @@ internal sealed class ClusterUsers
     {
         List<PartitionReader> readers = [.. _partitions.SelectMany(static partition => partition.AddReaders())];
         InTurn(() => readers.ForEach(static reader => reader.Read()));
-        return _cluster.Settle(AreAllRead, "let everything be read from each replica")
+        bool AreReplicated() => _partitions.TrueForAll(static partition => partition.AreDeletionsReplicated);
+        return (_cluster.Settle(AreAllRead, "let everything be read from each replica")
+                && _cluster.Settle(AreReplicated, "replicate the deletions (I-28)"))
             || _findings.Require(false, string.Join("; ", _partitions));
     }
 

@@ -10,7 +10,7 @@ namespace Barnabas.Simulation.Tests;
 internal sealed class OffsetKeeper(
     ClusterClient client, string group, SimulatedWorld world, SimulatedRandom random, Findings findings)
 {
-    private static readonly (string Topic, int Partition) Key = ("t", 0);
+    public static readonly (string Topic, int Partition) Key = ("t", 0);
 
     private readonly OffsetLedger _ledger = new(group, world, findings);
     private long _offset;

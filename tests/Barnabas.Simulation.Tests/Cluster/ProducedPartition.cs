@@ -31,7 +31,14 @@ internal sealed class ProducedPartition
         _deleted = new DeletedRecords(cluster, plan, topic, number);
         _inSync = new InSyncWatch(world, cluster, plan, topic, number, findings);
         Producer = new ClusterProducer(
-            newClient($"producer-{number}"), topic, number, _inSync, time, world.Random.Split(), findings);
+            newClient($"producer-{number}"),
+            topic,
+            number,
+            plan.BatchesInFlight,
+            _inSync,
+            time,
+            world.Random.Split(),
+            findings);
         _deleter = new RecordDeleter(
             newClient($"deleter-{number}"), Producer, _deleted, world.Random.Split(), findings)
         {
@@ -49,6 +56,11 @@ internal sealed class ProducedPartition
     /// <summary>All readers have got the last acknowledged record.</summary>
     public bool IsRead => _readers.TrueForAll(reader =>
         reader.IsAtEnd && (Producer.Acknowledged is not [.., var last] || reader.Position > last.Offset));
+
+    /// <summary>
+    /// Every replica has deleted what the leader has, also one that was away or not ready during the deletion.
+    /// </summary>
+    public bool AreDeletionsReplicated => _readers.TrueForAll(reader => reader.LogStart >= Reader.LogStart);
 
     /// <summary>Records from here on must be in every replica.</summary>
     public long DeletedUpTo => _deleted.Requested;
@@ -82,7 +94,8 @@ internal sealed class ProducedPartition
 
     /// <summary>What each reader has got.</summary>
     public override string ToString() => string.Join(", ", _readers.Select(static reader =>
-        $"{reader.Name} at {reader.Position} of {reader.HighWatermark}, stable {reader.Stable}"));
+        $"{reader.Name} at {reader.Position} of {reader.HighWatermark}, stable {reader.Stable}, "
+        + $"start {reader.LogStart}"));
 
     /// <summary>Compares what was acknowledged with what each reader got.</summary>
     public void Audit()

@@ -21,15 +21,20 @@ internal sealed class SimulatedCluster
     private readonly Findings _findings;
 
     public SimulatedCluster(SimulatedWorld world, ClusterPlan plan, Findings findings)
+        : this(world, plan.Layout, findings)
+    {
+    }
+
+    public SimulatedCluster(SimulatedWorld world, ClusterLayout layout, Findings findings)
     {
         _world = world;
         _findings = findings;
         string properties = $"""
-            default.replication.factor={plan.Replicas}
-            min.insync.replicas={plan.MinInSync}
-            offsets.topic.replication.factor={plan.Replicas}
-            transaction.state.log.replication.factor={plan.Replicas}
-            transaction.state.log.min.isr={plan.MinInSync}
+            default.replication.factor={layout.Replicas}
+            min.insync.replicas={layout.MinInSync}
+            offsets.topic.replication.factor={layout.Replicas}
+            transaction.state.log.replication.factor={layout.Replicas}
+            transaction.state.log.min.isr={layout.MinInSync}
             transaction.state.log.num.partitions=2
             replica.lag.time.max.ms=3000
             log.cleaner.backoff.ms=1000
@@ -39,12 +44,12 @@ internal sealed class SimulatedCluster
             group.consumer.session.timeout.ms={ConsumerSession.TotalMilliseconds}
             group.consumer.min.heartbeat.interval.ms=500
             group.consumer.heartbeat.interval.ms=500
-            log.flush.interval.messages={(plan.FlushesFirst ? 1 : long.MaxValue)}
+            {layout.Properties}
 
             """;
-        foreach (ClusterPlace place in Places(plan, world.Random))
+        foreach (ClusterPlace place in Places(layout, world.Random))
         {
-            Nodes.Add(new SimulatedBroker(world, properties, plan.Directories, place));
+            Nodes.Add(new SimulatedBroker(world, properties, layout.Directories, place));
         }
     }
 
@@ -112,33 +117,33 @@ internal sealed class SimulatedCluster
             && partition.Isr.Length == partition.Replicas.Length
             && !partition.IsReassigning));
 
-    private static IEnumerable<ClusterPlace> Places(ClusterPlan plan, SimulatedRandom random)
+    private static IEnumerable<ClusterPlace> Places(ClusterLayout layout, SimulatedRandom random)
     {
-        int voters = plan.Combined + plan.Controllers;
+        int voters = layout.Combined + layout.Controllers;
         int[] ids = [.. Enumerable.Range(1, voters)];
-        VoterSet? initial = plan.HasDynamicVoters
+        VoterSet? initial = layout.HasDynamicVoters
             ? VoterSet.ParseDynamic(
                 string.Join(',', ids.Select(id => $"{id}@10.0.0.{id}:9093:{Uuid.Random(random)}")), "CONTROLLER")
             : null;
-        string quorum = plan.HasDynamicVoters
+        string quorum = layout.HasDynamicVoters
             ? $"controller.quorum.bootstrap.servers={string.Join(',', ids.Select(static id => $"10.0.0.{id}:9093"))}"
             : $"controller.quorum.voters={string.Join(',', ids.Select(static id => $"{id}@10.0.0.{id}:9093"))}";
-        for (int id = 1; id <= voters + plan.Brokers; id++)
+        for (int id = 1; id <= voters + layout.Brokers; id++)
         {
             yield return new ClusterPlace
             {
                 Id = id,
                 Quorum = quorum,
                 InitialControllers = initial,
-                Release = plan.Release,
-                Roles = id <= plan.Combined ? ProcessRoles.Broker | ProcessRoles.Controller
+                Release = layout.Release,
+                Roles = id <= layout.Combined ? ProcessRoles.Broker | ProcessRoles.Controller
                     : id <= voters ? ProcessRoles.Controller
                     : ProcessRoles.Broker,
             };
         }
     }
 
-    private string Describe() => string.Join("; ", Nodes.Select(static node =>
+    public string Describe() => string.Join("; ", Nodes.Select(static node =>
     {
         string state = !node.Node.IsRunning ? "down" : node.IsReady ? "ready" : "joining";
         IEnumerable<string> partitions = node.Image.Topics.All.SelectMany(static topic =>

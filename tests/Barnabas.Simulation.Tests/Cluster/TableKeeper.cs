@@ -52,6 +52,13 @@ internal sealed class TableKeeper
     /// <summary>It is stopped, and its last transaction has ended.</summary>
     public bool IsDone { get; private set; }
 
+    /// <summary>
+    /// The keys in use change over time, so that what happened to an old key is not overwritten by later changes.
+    /// </summary>
+    public bool AbandonsKeys { get; init; }
+
+    private long FirstKey => AbandonsKeys ? _made / Keys : 0;
+
     public void Begin() => _session.Begin(Change);
 
     /// <summary>Compares what a reader has seen with what was committed.</summary>
@@ -71,7 +78,7 @@ internal sealed class TableKeeper
             (last, found[written.Key]) = (offset, value);
         }
 
-        for (long key = 0; key < Keys; key++)
+        for (long key = 0; key < FirstKey + Keys; key++)
         {
             (long expected, long offset, DateTimeOffset from) =
                 _table.GetValueOrDefault(key, (CommittedRecords.Deleted, -1, default));
@@ -96,7 +103,7 @@ internal sealed class TableKeeper
         List<(long Key, long Value)> changes = [];
         for (int i = _random.Next(ChangesMax); i >= 0; i--)
         {
-            changes.Add((_random.Next(Keys), _random.OneIn(4) ? CommittedRecords.Deleted : ++_made));
+            changes.Add((FirstKey + _random.Next(Keys), _random.OneIn(4) ? CommittedRecords.Deleted : ++_made));
         }
 
         DateTimeOffset now = _time.GetUtcNow();

@@ -10,7 +10,6 @@ namespace Barnabas.Simulation.Tests;
 /// </summary>
 public sealed class NodeSimulationTests(ITestOutputHelper output)
 {
-    private static readonly TimeSpan UsualTime = TimeSpan.FromSeconds(30);
     private static readonly long First = SeedRunner.First;
 
     [Fact]
@@ -26,15 +25,21 @@ public sealed class NodeSimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_node_survives_random_faults() => RunMany(static seed => new NodeSimulation(seed), UsualTime);
+    public void A_node_survives_random_faults() => RunMany(static seed => new NodeSimulation(seed), usualCount: 60);
 
     /// <summary>One log directory fails, and the node continues with the others.</summary>
     [Fact]
     public void A_node_survives_a_failing_log_directory()
     {
-        NodeResult[] results = RunMany(
-            static seed => new NodeSimulation(seed, NodePlan.WithFailingDirectories), UsualTime / 3);
-        Assert.True(results.Length < 10 || results.Any(static result => result.LivesWithoutADirectory > 0));
+        static NodeSimulation Make(ulong seed) => new(seed, NodePlan.WithFailingDirectories);
+        NodeResult[] results = RunMany(Make, usualCount: 20);
+
+        // Not every seed makes a directory fail. If none of the selected ones did, one of the following must.
+        IEnumerable<NodeResult> more =
+            Enumerable.Range(1, 50).Select(next => Make(results[^1].Seed + (ulong)next).Run());
+        NodeResult? covering = results.Concat(more).FirstOrDefault(static result =>
+            result.LivesWithoutADirectory > 0 || result.Findings.Count > 0);
+        Assert.True(covering is { Findings.Count: 0 }, covering?.ToString() ?? "No directory has failed in any run.");
     }
 
     /// <summary>
@@ -42,10 +47,10 @@ public sealed class NodeSimulationTests(ITestOutputHelper output)
     /// </summary>
     [Fact]
     public void A_node_reports_a_flipped_bit() =>
-        RunMany(static seed => new NodeSimulation(seed, static plan => plan with { Rots = true }), UsualTime / 3);
+        RunMany(static seed => new NodeSimulation(seed, static plan => plan with { Rots = true }), usualCount: 20);
 
-    private NodeResult[] RunMany(Func<ulong, NodeSimulation> make, TimeSpan usualTime) =>
-        SeedRunner.Run(seed => make(seed).Run(), usualTime, Summary, output);
+    private NodeResult[] RunMany(Func<ulong, NodeSimulation> make, int usualCount) =>
+        SeedRunner.Run(seed => make(seed).Run(), usualCount, Summary, output);
 
     /// <summary>
     /// Seeds that once failed, with the reason and with what must occur in the run to test it. <c>tests/Mutants</c>

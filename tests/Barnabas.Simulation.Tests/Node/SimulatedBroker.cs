@@ -5,6 +5,7 @@ using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Platform;
+using Barnabas.Raft;
 using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
@@ -25,7 +26,8 @@ internal sealed class SimulatedBroker
     public const string FirstDirectory = "/data";
 
     private readonly SimulatedWorld _world;
-    private readonly NodeConfiguration _configuration;
+    private readonly string _extraProperties;
+    private (string Text, NodeConfiguration Parsed)? _configuration;
     private BrokerNode? _broker;
 
     /// <param name="place">Its place in the cluster; null for a cluster of one node.</param>
@@ -37,20 +39,9 @@ internal sealed class SimulatedBroker
         Directories = [FirstDirectory, .. Enumerable.Range(1, directories - 1).Select(static i => $"/more-{i}")];
         // Fewer than there are partitions, so that segments are closed and opened again all the time.
         Node = world.AddNode($"broker-{Id}", new SimulatedDiskOptions { OpenFilesMax = 16 });
-        _configuration = Configure(extraProperties);
-        NodeSeams seams = Node.Start();
-        new StorageFormatter(seams.Disk, seams.Entropy, seams.Time).Format(new FormatOptions
-        {
-            ClusterId = ClusterId,
-            NodeId = Id,
-            Directories = Directories,
-            MetadataDirectory = FirstDirectory,
-            IsController = IsController,
-            HasStaticVoters = Place.InitialControllers is null,
-            InitialControllers = IsController ? Place.InitialControllers : null,
-            ReleaseVersion = Place.Release,
-        });
-        Node.Stop(SimulatedEnd.Kill);
+        _extraProperties = extraProperties;
+        Quorum = Place.Quorum;
+        Format(Place.InitialControllers);
     }
 
     public ClusterPlace Place { get; }
@@ -63,8 +54,11 @@ internal sealed class SimulatedBroker
 
     public SimulatedNode Node { get; }
 
-    /// <summary>The log directories.</summary>
-    public IReadOnlyList<string> Directories { get; }
+    /// <summary><c>log.dirs</c>, for the next start.</summary>
+    public IReadOnlyList<string> Directories { get; set; }
+
+    /// <summary>The line of <c>server.properties</c> with the controllers, for the next start.</summary>
+    public string Quorum { get; set; }
 
     public IPEndPoint Address => new(Node.Address, Port);
 
@@ -92,6 +86,36 @@ internal sealed class SimulatedBroker
     /// <summary>The log messages of this process.</summary>
     public List<string> Events { get; } = [];
 
+    /// <summary>Gets the log messages of all processes.</summary>
+    public Action<string>? Listener { get; set; }
+
+    /// <summary><c>storage format --ignore-formatted</c>, while the node is down.</summary>
+    /// <param name="initialControllers">Null with static voters, and for <c>--no-initial-controllers</c>.</param>
+    public void Format(VoterSet? initialControllers)
+    {
+        NodeSeams seams = Node.Start();
+        try
+        {
+            new StorageFormatter(seams.Disk, seams.Entropy, seams.Time).Format(new FormatOptions
+            {
+                ClusterId = ClusterId,
+                NodeId = Id,
+                Directories = Directories,
+                MetadataDirectory = Directories[0],
+                IsController = IsController,
+                HasStaticVoters = Place.InitialControllers is null,
+                InitialControllers = IsController ? initialControllers : null,
+                NoInitialControllers = Place.InitialControllers is not null && initialControllers is null,
+                ReleaseVersion = Place.Release,
+                IgnoreFormatted = true,
+            });
+        }
+        finally
+        {
+            Node.Stop(SimulatedEnd.Kill);
+        }
+    }
+
     /// <summary>Starts the process. Requests are accepted when <see cref="IsReady"/> is true.</summary>
     /// <param name="before">An action on the machine before the start.</param>
     public void Start(Action<NodeSeams>? before = null)
@@ -104,7 +128,7 @@ internal sealed class SimulatedBroker
         HasLostDirectory = false;
         ToldDamage = null;
         Events.Clear();
-        _broker = new BrokerNode(_configuration, seams, Codecs, new EventLog(this));
+        _broker = new BrokerNode(Configure(), seams, Codecs, new EventLog(this));
         _broker.Open(() => IsReady = true, reason => Failure = reason);
     }
 
@@ -124,7 +148,7 @@ internal sealed class SimulatedBroker
         return inTime;
     }
 
-    private NodeConfiguration Configure(string extraProperties)
+    private NodeConfiguration Configure()
     {
         string[] listeners =
         [
@@ -134,7 +158,7 @@ internal sealed class SimulatedBroker
         string text = $"""
             process.roles={Place.Roles.ToString().ToLowerInvariant().Replace(" ", "", StringComparison.Ordinal)}
             node.id={Id}
-            {Place.Quorum}
+            {Quorum}
             controller.listener.names=CONTROLLER
             listeners={string.Join(',', listeners)}
             {(IsBroker ? $"advertised.listeners={listeners[0]}" : "")}
@@ -145,77 +169,92 @@ internal sealed class SimulatedBroker
             group.min.session.timeout.ms=1000
 
             """;
-        NodeConfigurationResult result = NodeConfiguration.Parse(PropertiesFile.Parse(text + extraProperties));
-        Assert.Empty(result.Problems);
-        return result.Configuration!;
+        if (_configuration?.Text != text)
+        {
+            NodeConfigurationResult result = NodeConfiguration.Parse(PropertiesFile.Parse(text + _extraProperties));
+            Assert.Empty(result.Problems);
+            _configuration = (text, result.Configuration!);
+        }
+
+        return _configuration.Value.Parsed;
     }
 
     private sealed class EventLog(SimulatedBroker broker) : IBrokerEvents
     {
-        private readonly List<string> _lines = broker.Events;
-
         public void PartitionMoved(
             TopicPartition partition,
             LeaderEpoch epoch,
             CoordinatorPartitionState from,
             CoordinatorPartitionState to,
-            string why) => _lines.Add($"coordinator {partition}: {from} to {to}, {why}");
+            string why) => Add($"coordinator {partition}: {from} to {to}, {why}");
 
         public void CoordinatorFaulted(TopicPartition partition, string step, Exception fault) =>
-            _lines.Add($"coordinator {partition}: {step} failed, {fault}");
+            Add($"coordinator {partition}: {step} failed, {fault}");
 
         public void GroupMoved(
             string groupId, int generation, ClassicGroupState from, ClassicGroupState to, string why) =>
-            _lines.Add($"group {groupId}/{generation}: {from} to {to}, {why}");
+            Add($"group {groupId}/{generation}: {from} to {to}, {why}");
 
         public void ConsumerGroupRebalances(string groupId, int epoch, string why) =>
-            _lines.Add($"consumer group {groupId}/{epoch}: {why}");
+            Add($"consumer group {groupId}/{epoch}: {why}");
 
         public void GroupJobFailed(string groupId, string what, Exception failure) =>
-            _lines.Add($"consumer group {groupId}: {what} failed, {failure.Message}");
+            Add($"consumer group {groupId}: {what} failed, {failure.Message}");
 
         public void PartitionOffline(TopicPartition partition, string reason) =>
-            _lines.Add($"partition {partition} offline: {reason}");
+            Add($"partition {partition} offline: {reason}");
 
         public void DirectoryOffline(string path, string reason)
         {
             broker.HasLostDirectory = true;
-            _lines.Add($"directory {path} offline: {reason}");
+            Add($"directory {path} offline: {reason}");
         }
 
         public void RecordsDamaged(TopicPartition partition, string what)
         {
             broker.ToldDamage = $"partition {partition}: {what}";
-            _lines.Add(broker.ToldDamage);
+            Add(broker.ToldDamage);
         }
 
         public void LogCutOff(TopicPartition partition, string what) =>
-            _lines.Add($"partition {partition}: {what}");
+            Add($"partition {partition}: {what}");
 
-        public void MetadataChanged(string change) => _lines.Add(change);
+        public void MetadataChanged(string change) => Add(change);
 
-        public void ClusterChanged(string change) => _lines.Add(change);
+        public void ClusterChanged(string change) => Add(change);
 
-        public void ClusterImpaired(string change) => _lines.Add(change);
+        public void ClusterImpaired(string change) => Add(change);
 
         public void LogCompacted(CompactionReport report) =>
-            _lines.Add($"partition {report.Partition} compacted up to {report.To}");
+            Add($"partition {report.Partition} compacted up to {report.To}");
 
         public void LogUncleanable(TopicPartition partition, string reason) =>
-            _lines.Add($"partition {partition} uncleanable: {reason}");
+            Add($"partition {partition} uncleanable: {reason}");
 
-        public void MetadataLogFull(string reason) => _lines.Add($"metadata log full: {reason}");
+        public void MetadataLogFull(string reason) => Add($"metadata log full: {reason}");
 
-        public void MetadataLogHasRoom() => _lines.Add("metadata log has room");
+        public void MetadataLogHasRoom() => Add("metadata log has room");
 
         /// <summary>An exception in the controller ends the node and the run.</summary>
         public void CommandFaulted(string command, Exception fault) =>
             throw new InvalidOperationException($"{command} met an unexpected error.", fault);
 
         public void TopicCreationFailed(string topic, ErrorCode error, string? message) =>
-            _lines.Add($"topic {topic} cannot be created: {error}, {message}");
+            Add($"topic {topic} cannot be created: {error}, {message}");
 
         public void InternalTopicOutOfReach(string topic, string key, int replicas, int brokers) =>
-            _lines.Add($"topic {topic} is out of reach: {key} is {replicas} of {brokers}");
+            Add($"topic {topic} is out of reach: {key} is {replicas} of {brokers}");
+
+        public void QuorumReachChanged(string? lack) => Add(lack ?? "there is an active controller again");
+
+        public void RegistrationRefused(string reason) => Add($"registration refused: {reason}");
+
+        public void PeerRefused(string reason) => Add($"peer refused: {reason}");
+
+        private void Add(string line)
+        {
+            broker.Events.Add(line);
+            broker.Listener?.Invoke(line);
+        }
     }
 }

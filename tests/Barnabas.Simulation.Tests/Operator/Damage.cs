@@ -1,0 +1,149 @@
+using Barnabas.Kernel;
+using Barnabas.Records;
+using Barnabas.Storage;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// The acts that destroy data on a node that is down. Each compares all disks before and after, and tells the topics
+/// which batches have lost their last copy by it.
+/// </summary>
+internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<WrittenTopic> topics)
+{
+    private readonly HashSet<SimulatedBroker> _withoutSyncedData = [];
+
+    /// <summary>The new disks are empty and not formatted.</summary>
+    public void ReplaceDisks(SimulatedBroker node, params IReadOnlyList<string> paths) => Destroy(
+        OperatorActs.NewDisk,
+        $"node {node.Id} gets new disks for {string.Join(',', paths)}",
+        () => paths.ToList().ForEach(path => node.Node.Disk.Restore(path, SimulatedSnapshot.Empty)),
+        removesFolders: true);
+
+    public void RemoveFolder(SimulatedBroker node, string path) => Destroy(
+        OperatorActs.FolderRemoved,
+        $"{path} of node {node.Id} is removed",
+        () => node.Node.Disk.Restore(path, null),
+        removesFolders: true);
+
+    /// <param name="number">Which of the node's snapshots.</param>
+    public void RollBack(SimulatedBroker node, int number, params IReadOnlyList<string> paths) => Destroy(
+        OperatorActs.Snapshot,
+        $"{string.Join(',', paths)} of node {node.Id} is restored from its snapshot {number}",
+        () => paths.ToList().ForEach(path => node.Node.Disk.Restore(path, volumes.SnapshotsOf(node)[number][path])));
+
+    public void LoseUnsyncedPages(SimulatedBroker node, string path) => Destroy(
+        OperatorActs.NewestPagesLost,
+        $"{path} of node {node.Id} loses unsynced pages",
+        () => node.Node.Disk.Detach(path));
+
+    /// <summary>The last segment of each topic loses whole batches, synced or not; no checksum shows that.</summary>
+    public void LoseNewestBatches(SimulatedBroker node, string path, int batches)
+    {
+        _withoutSyncedData.Add(node);
+        Destroy(
+            OperatorActs.NewestPagesLost,
+            $"{path} of node {node.Id} loses the newest {batches} batches of each topic",
+            () => ChangeLastSegments(node, path, (file, starts) =>
+                file.SetLength(starts[^Math.Min(batches, starts.Count)])));
+    }
+
+    /// <summary>True if a node has lost synced batches, and says that it keeps a log offline for that reason.</summary>
+    public bool ReportsDamage(SimulatedBroker node) => _withoutSyncedData.Contains(node)
+        && node.Events.Exists(static line => line.Contains(" offline: ", StringComparison.Ordinal)
+            && line.Contains(" up to offset ", StringComparison.Ordinal));
+
+    /// <summary><c>fsck --set-aside</c>. What is set aside counts as destroyed.</summary>
+    public void SetDamagedLogsAside(SimulatedBroker node, IEntropy entropy) => Destroy(
+        OperatorActs.None,
+        $"fsck sets the damaged logs of node {node.Id} aside",
+        () =>
+        {
+            foreach (string path in node.Directories)
+            {
+                LogDirectoryInspection fsck = new(node.Node.Disk, path) { MayChange = true };
+                foreach (PartitionReport report in fsck.Run().Where(static report =>
+                    report.MayBeSetAside && report.Findings.Any(static found => found.Kind == FindingKind.Damage)))
+                {
+                    fsck.SetAside(report, entropy);
+                }
+            }
+        },
+        removesFolders: true);
+
+    /// <summary>The node may still be running.</summary>
+    public void LosePower(SimulatedBroker node) => Destroy(
+        OperatorActs.PowerLoss,
+        $"node {node.Id} loses power",
+        node.Node.IsRunning ? () => node.Stop(SimulatedEnd.PowerLoss) : node.Node.Disk.LosePower);
+
+    /// <summary>As if the killed process had been in the middle of appending to each log. Destroys nothing.</summary>
+    public void LeaveHalfBatches(SimulatedBroker node)
+    {
+        machines.Tell($"node {node.Id} has left half a batch in each topic");
+        foreach (string path in volumes.PathsOf(node))
+        {
+            ChangeLastSegments(node, path, static (file, starts) =>
+            {
+                byte[] half = new byte[(file.Length - starts[^1]) / 2];
+                file.Read(half, starts[^1]);
+                file.Write(half, file.Length);
+            });
+        }
+    }
+
+    /// <param name="change">Gets a segment that has batches, and their positions.</param>
+    private void ChangeLastSegments(SimulatedBroker node, string path, Action<IDiskFile, List<int>> change)
+    {
+        SimulatedSnapshot volume = volumes.Read(node, path);
+        foreach (WrittenTopic topic in topics)
+        {
+            if (volume.Directories.GetValueOrDefault(topic.Folder) is not { } folder)
+            {
+                continue;
+            }
+
+            (string name, ReadOnlyMemory<byte> content) = StoredLog.Segments(folder).LastOrDefault();
+            List<int> starts = [];
+            RecordBatchIterator batches = new(content.Span);
+            while (batches.MoveNext())
+            {
+                starts.Add(batches.Position);
+            }
+
+            if (starts.Count > 0)
+            {
+                using IDiskFile file =
+                    node.Node.Disk.Open($"{path}/{topic.Folder}/{name}", FileOpening.CreateOrKeep);
+                change(file, starts);
+            }
+        }
+    }
+
+    private void Destroy(OperatorActs act, string step, Action destroy, bool removesFolders = false)
+    {
+        List<SimulatedSnapshot> before = volumes.ReadAll();
+        destroy();
+        List<SimulatedSnapshot> after = volumes.ReadAll();
+        machines.Tell(step, act);
+        foreach (WrittenTopic topic in topics)
+        {
+            List<SimulatedSnapshot> had = Folders(before, topic);
+            List<SimulatedSnapshot> left = Folders(after, topic);
+            HashSet<StoredBatch> kept = [.. left.SelectMany(StoredLog.Read)];
+            StoredBatch[] gone = [.. had.SelectMany(StoredLog.Read).Except(kept)];
+            if (topic.OnDestroyed(gone) is > 0 and var count)
+            {
+                machines.Tell($"    {count} acknowledged records of {topic.Name} are on no disk any more");
+            }
+
+            topic.MayStayOffline |= kept.Count == 0 && (gone.Length > 0 || left.Count < had.Count);
+            if (removesFolders && left.Count == 0 && gone.Length > 0)
+            {
+                topic.OnLastFolderDestroyed();
+            }
+        }
+    }
+
+    private static List<SimulatedSnapshot> Folders(List<SimulatedSnapshot> disks, WrittenTopic topic) =>
+        [.. disks.Select(disk => disk.Directories.GetValueOrDefault(topic.Folder)).OfType<SimulatedSnapshot>()];
+}

@@ -1,0 +1,92 @@
+using Barnabas.Broker;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// The acts that destroy nothing and can be undone, on a node that is down. A node has at most one at a time, and may
+/// refuse to run until it is corrected.
+/// </summary>
+internal sealed class Mistakes(Machines machines, Volumes volumes)
+{
+    private readonly Dictionary<SimulatedBroker, (string Step, Action Correct)> _open = [];
+
+    public bool Has(SimulatedBroker node) => _open.ContainsKey(node);
+
+    /// <summary>The node must be down.</summary>
+    public void Correct(SimulatedBroker node)
+    {
+        if (_open.Remove(node, out (string Step, Action Correct) mistake))
+        {
+            machines.Tell(mistake.Step);
+            mistake.Correct();
+        }
+    }
+
+    public void Unmount(SimulatedBroker node, string path, bool hasMountPoint)
+    {
+        machines.Tell($"{path} of node {node.Id} is not mounted", OperatorActs.NotMounted);
+        volumes.Unmount(node, path, hasMountPoint);
+        _open.Add(node, ($"{path} of node {node.Id} is mounted", () => volumes.Mount(node, path)));
+    }
+
+    public void LeaveOut(SimulatedBroker node, string path) =>
+        Configure(node, [.. node.Directories.Where(other => other != path)], OperatorActs.DirectoryLeftOut);
+
+    /// <summary>The last directory becomes the first.</summary>
+    public void Reorder(SimulatedBroker node) => Configure(
+        node, [node.Directories[^1], .. node.Directories.SkipLast(1)], OperatorActs.DirectoriesReordered);
+
+    /// <summary>The correction moves the new disk to the end of <c>log.dirs</c>.</summary>
+    public void AddDiskFirst(SimulatedBroker node, bool formats)
+    {
+        Configure(node, [volumes.Add(node), .. node.Directories], OperatorActs.DirectoriesReordered);
+        if (formats)
+        {
+            try
+            {
+                Format(node);
+            }
+            catch (StorageFormatException refusal)
+            {
+                machines.Tell($"the format is refused: {refusal.Message}");
+            }
+        }
+    }
+
+    /// <summary>New disks are formatted only after the node was started without that.</summary>
+    public void ForgetFormat(SimulatedBroker node) =>
+        _open.Add(node, ($"the format of node {node.Id} is made up for", () => Format(node)));
+
+    public void EditVoters(SimulatedBroker node, IEnumerable<int> voters)
+    {
+        node.Quorum = "controller.quorum.voters="
+            + string.Join(',', voters.Select(static id => $"{id}@10.0.0.{id}:9093"));
+        machines.Tell($"node {node.Id} gets {node.Quorum}", OperatorActs.VotersEdited);
+        _open.Add(node, ($"the voters of node {node.Id} are restored", () => node.Quorum = node.Place.Quorum));
+    }
+
+    /// <summary>Formats the new disks of a node as the manual says.</summary>
+    /// <param name="asAtFirst">With the <c>--initial-controllers</c> of the first format, if it had any.</param>
+    public void Format(SimulatedBroker node, bool asAtFirst = false)
+    {
+        asAtFirst &= node.Place.InitialControllers is not null;
+        machines.Tell($"node {node.Id} is formatted{(asAtFirst ? " with the initial controllers" : "")}");
+        node.Format(asAtFirst ? node.Place.InitialControllers : null);
+    }
+
+    private void Configure(SimulatedBroker node, IReadOnlyList<string> directories, OperatorActs act)
+    {
+        machines.Tell($"node {node.Id} gets log.dirs={string.Join(',', directories)}", act);
+        node.Directories = directories;
+        _open.Add(node, ($"node {node.Id} gets log.dirs={string.Join(',', volumes.PathsOf(node))}", Restore));
+
+        void Restore()
+        {
+            node.Directories = [.. volumes.PathsOf(node)];
+            if (!node.Node.Disk.FileExists($"{node.Directories[^1]}/meta.properties"))
+            {
+                Format(node);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>What a seed determines in advance for an <see cref="OperatorSimulation"/>.</summary>
+internal sealed record OperatorPlan(ClusterLayout Layout)
+{
+    private const string ShortMetadataLog = """
+        metadata.log.max.snapshot.interval.ms=3000
+        metadata.log.segment.ms=2000
+        metadata.max.retention.ms=3000
+
+        """;
+
+    private static readonly OperatorActs[] AllActs = Enum.GetValues<OperatorActs>()[1..];
+
+    /// <summary>Few in each run, because faults hide each other.</summary>
+    public OperatorActs Acts { get; init; }
+
+    public int Incidents { get; init; } = 1;
+
+    /// <summary>
+    /// Fewer brokers than <c>min.insync.replicas</c> lose data in one incident, so that nothing committed is lost. Only
+    /// then are there clients with transactions, a compacted topic and committed offsets.
+    /// </summary>
+    public bool LosesNothing { get; init; }
+
+    /// <summary>Each broker also has topics without another replica.</summary>
+    public bool HasSingleReplicas { get; init; }
+
+    /// <summary>The limits of fetches between brokers; null for the defaults.</summary>
+    public int? FetchBytes { get; init; }
+
+    /// <summary>The metadata log is kept for seconds, so that a node that was away needs a snapshot.</summary>
+    public bool HasShortMetadataLog { get; init; }
+
+    /// <summary>The layout with the properties of this plan.</summary>
+    public ClusterLayout ConfiguredLayout => Layout with
+    {
+        Properties = (Layout.HasDynamicVoters ? "controller.quorum.auto.join.enable=true\n" : "")
+            + (HasShortMetadataLog ? ShortMetadataLog : "")
+            + (FetchBytes is not { } bytes ? "" : $"""
+                fetch.max.bytes={Math.Max(bytes, 1024)}
+                replica.fetch.max.bytes={bytes}
+                replica.fetch.response.max.bytes={bytes}
+                """),
+    };
+
+    public static OperatorPlan Draw(SimulatedRandom random)
+    {
+        ClusterLayout layout = random.Next(12) switch
+        {
+            0 => new(1, 0, 0),
+            1 => new(0, 1, 2),
+            2 or 3 or 4 => new(0, 1, 3),
+            5 => new(0, 3, 3),
+            6 => new(3, 0, 1),
+            7 when random.OneIn(2) => new(5, 0, 0),
+            _ => new(3, 0, 0),
+        };
+        OperatorActs acts = OperatorActs.None;
+        for (int i = random.OneIn(2) ? 1 : 2 + random.Next(3); i > 0; i--)
+        {
+            acts |= AllActs[random.Next(AllActs.Length)];
+        }
+
+        bool needsDirectories = (acts & (OperatorActs.DirectoryLeftOut | OperatorActs.DirectoriesReordered)) != 0;
+        layout = layout with
+        {
+            HasDynamicVoters = layout.Voters >= 3 && !acts.HasFlag(OperatorActs.VotersEdited) && random.OneIn(3),
+            Directories = needsDirectories || random.OneIn(3) ? 2 + random.Next(2) : 1,
+            MinInSync = layout.Replicas == 3 ? 1 + random.Next(2) : 1,
+        };
+        return new OperatorPlan(layout)
+        {
+            Acts = acts,
+            Incidents = 1 + random.Next(2),
+            LosesNothing = acts == OperatorActs.LongAbsence || (layout.MinInSync > 1 && random.OneIn(3)),
+            HasSingleReplicas = random.OneIn(3),
+            FetchBytes = random.Next(8) switch { 0 => 1 << 30, 1 => int.MaxValue, 2 => 300, _ => null },
+            HasShortMetadataLog = random.OneIn(3),
+        };
+    }
+
+    public override string ToString() =>
+        $"{Layout.Combined}+{Layout.Controllers}+{Layout.Brokers} nodes"
+        + $"{(Layout.HasDynamicVoters ? " with dynamic voters" : "")}, {Layout.Directories} directories, "
+        + $"min.insync.replicas={Layout.MinInSync}{(LosesNothing ? ", a table" : "")}"
+        + $"{(HasSingleReplicas ? ", single replicas" : "")}{(FetchBytes is { } bytes ? $", fetches {bytes}" : "")}"
+        + $"{(HasShortMetadataLog ? ", short metadata log" : "")}";
+}
