@@ -76,7 +76,8 @@ internal static class BrokerChanges
             image => image.Isr.Contains(broker.Id) || image.Elr.Contains(broker.Id),
             removed: broker.Id,
             added: BrokerId.None,
-            uncleanlyShutDown: BrokerId.None);
+            // No partition must wait for it as its last eligible replica.
+            uncleanlyShutDown: broker.Id);
         step.Add(new UnregisterBrokerRecord { BrokerId = broker.Id.Value, BrokerEpoch = broker.Epoch }, 0);
     }
 
@@ -86,21 +87,16 @@ internal static class BrokerChanges
     /// </summary>
     public static void AddShutdown(ControllerStep step, BrokerId broker, bool wasClean)
     {
-        bool usesElr = step.Image.HasEligibleLeaderReplicas;
-        if (!usesElr || wasClean)
-        {
-            AddLeaving(step, broker);
-        }
-
         if (wasClean)
         {
+            AddLeaving(step, broker);
             return;
         }
 
         // Partitions without an ISR keep their eligible replicas when the feature is turned off.
         Elections.AddChanges(
             step,
-            image => (usesElr && image.Isr.Contains(broker)) || image.Elr.Contains(broker),
+            image => image.Isr.Contains(broker) || image.Elr.Contains(broker),
             removed: BrokerId.None,
             added: BrokerId.None,
             uncleanlyShutDown: broker);

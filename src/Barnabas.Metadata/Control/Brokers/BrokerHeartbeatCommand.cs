@@ -55,6 +55,7 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         session.LastContact = step.Now;
         session.IsDisconnected = false;
         step.IsAtomic = false;
+        UncleanRecovery.Store(step.Image, broker.Id, session, Request.ReplicaLogs);
 
         long registeredAt = step.Image.RegistrationOffsets.GetValueOrDefault(broker.Id, broker.Epoch);
         bool isCaughtUp = Request.CurrentMetadataOffset >= registeredAt;
@@ -80,6 +81,12 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         if (step.Version.HasCordonedLogDirs)
         {
             BrokerChanges.AddCordonedDirectories(step, broker, Request.CordonedLogDirs);
+        }
+
+        // Other records of this step may change the same partitions. The broker repeats its reports.
+        if (step.RecordCount == 0 && Request.ReplicaLogs.Count > 0)
+        {
+            UncleanRecovery.AddElections(step, Request.ReplicaLogs);
         }
 
         Response.IsCaughtUp = isCaughtUp;

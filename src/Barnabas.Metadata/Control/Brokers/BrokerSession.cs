@@ -32,6 +32,9 @@ internal sealed class BrokerSession
     /// </summary>
     public long ControlledShutdownOffset { get; set; } = -1;
 
+    /// <summary>The broker's logs of partitions without a leader; null if it has reported none.</summary>
+    public Dictionary<TopicIdPartition, ReplicaLog>? ReplicaLogs { get; set; }
+
     /// <summary>A heartbeat reports up to where the broker has replayed the metadata.</summary>
     /// <param name="last">The last offset there is.</param>
     public void OnMetadataOffset(long offset, long last, MonotonicTime now)

@@ -35,6 +35,10 @@ internal sealed class BrokerSessions(TimeSpan timeout)
         return session;
     }
 
+    /// <summary>The session of a registration; null if there is none.</summary>
+    public BrokerSession? Find(BrokerId broker, long epoch) =>
+        _sessions.TryGetValue(broker, out BrokerSession? session) && session.BrokerEpoch == epoch ? session : null;
+
     /// <summary>True if there was a heartbeat for this registration within the timeout.</summary>
     public bool IsValid(BrokerId broker, long epoch, MonotonicTime now) =>
         _sessions.TryGetValue(broker, out BrokerSession? session)

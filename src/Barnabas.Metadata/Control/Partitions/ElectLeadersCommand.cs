@@ -91,7 +91,8 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
         }
 
         Election election = isPreferred ? Election.Preferred : Election.Unclean;
-        if (Elections.Change(step, topic, partition, image, election).ToRecord() is { } record)
+        if ((Elections.Change(step, topic, partition, image, election).ToRecord()
+            ?? (isPreferred ? null : StartEmpty(step, topic, partition, image))) is { } record)
         {
             step.Add(record);
             return (ErrorCode.None, null);
@@ -101,4 +102,16 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
             isPreferred ? ErrorCode.PreferredLeaderNotAvailable : ErrorCode.EligibleLeadersNotAvailable,
             null);
     }
+
+    /// <summary>
+    /// Elects a replica that has lost its log, because no other one can lead. Only an administrator can decide that.
+    /// The directory of the replica is reset, which tells its broker to create an empty log.
+    /// </summary>
+    private static MessageAndVersion? StartEmpty(
+        ControllerStep step, TopicImage topic, int partition, PartitionImage image) =>
+        UncleanRecovery.FindLost(step, new TopicIdPartition(topic.Id, partition), image) is { } lost
+            ? Elections
+                .Change(step, topic, partition, image, Election.Unclean, directory: (lost, DirectoryId.Unassigned))
+                .ToRecord()
+            : null;
 }

@@ -23,7 +23,7 @@ internal static class Elections
         Uuid DirectoryOf(BrokerId broker) =>
             directory is { } now && now.Replica == broker ? now.Directory : image.DirectoryOf(broker);
 
-        return new PartitionChange(image, topic.Id, partition)
+        PartitionChange change = new(image, topic.Id, partition)
         {
             Version = step.Version,
             UsesElr = step.Image.HasEligibleLeaderReplicas,
@@ -33,7 +33,15 @@ internal static class Elections
             Election = election,
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
+            ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),
         };
+        if (election == Election.Unclean && !image.HasLeader)
+        {
+            change.UncleanCandidate = UncleanRecovery.FindBest(
+                step, new TopicIdPartition(topic.Id, partition), image, change.MayLead);
+        }
+
+        return change;
     }
 
     public static bool IsActive(ControllerStep step, BrokerId broker) =>

@@ -67,6 +67,12 @@ internal sealed class PartitionChange
     /// <summary>A replica whose directory is now known, and that directory.</summary>
     public (BrokerId Replica, Uuid Directory)? Directory { get; init; }
 
+    /// <summary>See <see cref="UncleanRecovery.AppliesTo"/>.</summary>
+    public bool ComparesLogs { get; init; }
+
+    /// <summary>The replica with the best log, which is elected if none is known to be complete.</summary>
+    public BrokerId? UncleanCandidate { get; set; }
+
     private ImmutableArray<BrokerId> Elr { get; set; }
 
     /// <summary>The record, or null if nothing changes.</summary>
@@ -83,7 +89,9 @@ internal sealed class PartitionChange
         }
 
         SetElr(record);
-        if (record.Isr is null && (!Isr.IsEmpty || UsesElr) && !Same(Isr, _before.Isr))
+        // Without the ELR feature the last member stays in the ISR, unless its log is in doubt and can be compared.
+        bool mayBeEmpty = UsesElr || (ComparesLogs && _before.Isr.Contains(UncleanlyShutDown));
+        if (record.Isr is null && (!Isr.IsEmpty || mayBeEmpty) && !Same(Isr, _before.Isr))
         {
             record.Isr = PartitionImage.ToInts(Isr);
         }
@@ -143,7 +151,7 @@ internal sealed class PartitionChange
         if (!UsesElr)
         {
             // The last one can stay, like the last member of an ISR.
-            Elr = Elr.Length > 1 ? Elr.Remove(UncleanlyShutDown) : Elr;
+            Elr = Elr.Length > 1 || ComparesLogs ? Elr.Remove(UncleanlyShutDown) : Elr;
             return;
         }
 
@@ -229,7 +237,12 @@ internal sealed class PartitionChange
             }
         }
 
-        if (LastKnownLeader() is { } lastKnown)
+        if (UncleanCandidate is { } best && MayLead(best))
+        {
+            return (best, true);
+        }
+
+        if ((!ComparesLogs || Election == Election.Unclean) && LastKnownLeader() is { } lastKnown)
         {
             return (lastKnown, true);
         }
@@ -252,7 +265,7 @@ internal sealed class PartitionChange
     private bool IsCleanCandidate(BrokerId replica) =>
         (Isr.Contains(replica) || (Isr.IsEmpty && Elr.Contains(replica))) && MayLead(replica);
 
-    // If ISR and ELR are empty, the last leader is the best choice: no replica has more of the log.
+    // Apache Kafka's choice if ISR and ELR are empty. The last leader had the longest log, but may have lost it.
     private BrokerId? LastKnownLeader() =>
         UsesElr && Isr.IsEmpty && Elr.IsEmpty && _before.LastKnownElr.Length == 1 && MayLead(_before.LastKnownElr[0])
             ? _before.LastKnownElr[0]

@@ -1,0 +1,64 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Metadata;
+
+/// <summary>
+/// What a broker reports of its replica of a partition without a leader. Nothing is appended or truncated until the
+/// next election, so the report holds for the leader epoch in which it was made.
+/// </summary>
+/// <param name="CurrentLeaderEpoch">The epoch in which the partition has no leader.</param>
+public readonly record struct ReplicaLog(LeaderEpoch CurrentLeaderEpoch, ReplicaLogState State)
+{
+    /// <summary>The last leader epoch of the log; None if it has no records.</summary>
+    public LeaderEpoch LastEpoch { get; init; } = LeaderEpoch.None;
+
+    public Offset LastEpochStart { get; init; }
+
+    /// <summary>After a crash it is that of the last checkpoint, so it may be too low.</summary>
+    public Offset HighWatermark { get; init; }
+
+    public Offset LogEnd { get; init; }
+
+    /// <summary>A state that a later release has added counts as offline.</summary>
+    public static ReplicaLog From(BrokerHeartbeatRequest.ReplicaLog message) => new(
+        new LeaderEpoch(message.CurrentLeaderEpoch),
+        Enum.IsDefined((ReplicaLogState)message.State) ? (ReplicaLogState)message.State : ReplicaLogState.Offline)
+    {
+        LastEpoch = new LeaderEpoch(message.LastEpoch),
+        LastEpochStart = new Offset(message.LastEpochStartOffset),
+        HighWatermark = new Offset(message.HighWatermark),
+        LogEnd = new Offset(message.LogEndOffset),
+    };
+
+    public BrokerHeartbeatRequest.ReplicaLog ToMessage(TopicIdPartition partition) => new()
+    {
+        TopicId = partition.TopicId,
+        PartitionIndex = partition.Partition,
+        CurrentLeaderEpoch = CurrentLeaderEpoch.Value,
+        State = (sbyte)State,
+        LastEpoch = LastEpoch.Value,
+        LastEpochStartOffset = LastEpochStart.Value,
+        HighWatermark = HighWatermark.Value,
+        LogEndOffset = LogEnd.Value,
+    };
+
+    /// <summary>True if this log may have committed records that the other one lacks.</summary>
+    public bool IsAheadOf(in ReplicaLog other)
+    {
+        // A log whose records were all deleted has no epoch, but everything before its end was committed.
+        if (LastEpoch == other.LastEpoch || LastEpoch == LeaderEpoch.None || other.LastEpoch == LeaderEpoch.None)
+        {
+            return LogEnd > other.LogEnd || (LogEnd == other.LogEnd && LastEpoch > other.LastEpoch);
+        }
+
+        return LastEpoch > other.LastEpoch ? !IsOverruledBy(other) : other.IsOverruledBy(this);
+    }
+
+    /// <summary>
+    /// A later epoch usually means a later state of the log. The exception is a leader whose records reached nobody:
+    /// its successor may have committed records of an earlier epoch at the same offsets.
+    /// </summary>
+    private bool IsOverruledBy(in ReplicaLog earlier) =>
+        HighWatermark <= LastEpochStart && earlier.HighWatermark > LastEpochStart;
+}

@@ -1,0 +1,17 @@
+namespace Barnabas.Metadata;
+
+/// <summary>What a broker has of one of its replicas. The values are sent in heartbeats.</summary>
+public enum ReplicaLogState
+{
+    /// <summary>The log is open.</summary>
+    Online = 0,
+
+    /// <summary>The log is damaged, or its directory has failed. Its records may be readable after a repair.</summary>
+    Offline = 1,
+
+    /// <summary>Its directory is no longer in <c>log.dirs</c>. The records may still be there.</summary>
+    Missing = 2,
+
+    /// <summary>The disk was replaced, or the folder was removed.</summary>
+    Lost = 3,
+}

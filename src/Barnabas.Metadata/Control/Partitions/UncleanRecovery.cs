@@ -1,0 +1,145 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Metadata;
+
+/// <summary>
+/// Elects a leader when no replica is known to have all committed records (the unclean recovery of KIP-966). Brokers
+/// report their logs of partitions without a leader in their heartbeats. When all replicas have reported, the one that
+/// is furthest ahead is elected: it has every committed record that any of them has (I-49).
+/// </summary>
+/// <remarks>
+/// There is no timeout. A replica that has not reported may be the only one with the records, and would have to
+/// truncate them when it returns. The operator ends the wait with an unclean election, or by unregistering the broker.
+/// </remarks>
+public static class UncleanRecovery
+{
+    /// <summary>
+    /// Listed in the registration of a broker that reports its logs. Its level is always 0, so controllers that do not
+    /// know it accept it.
+    /// </summary>
+    public const string FeatureName = "barnabas.unclean.recovery";
+
+    /// <summary>
+    /// True if the partition gets its leader by comparing logs once no replica is known to be complete. If a replica
+    /// cannot report, like those of Apache Kafka, the last leader is elected instead, as Kafka does.
+    /// </summary>
+    public static bool AppliesTo(MetadataImage image, PartitionImage partition)
+    {
+        foreach (BrokerId replica in partition.Replicas)
+        {
+            if (image.TryGetBroker(replica, out BrokerRegistration? broker)
+                && !broker.Features.ContainsKey(FeatureName))
+            {
+                return false;
+            }
+        }
+
+        return partition.Replicas.Length > 1;
+    }
+
+    /// <summary>True if the partition has no leader until its replicas have reported their logs.</summary>
+    public static bool IsPending(MetadataImage image, PartitionImage partition) =>
+        partition is { HasLeader: false, Isr.IsEmpty: true, Elr.IsEmpty: true } && AppliesTo(image, partition);
+
+    /// <summary>Keeps the reports of a heartbeat that still hold. An empty list means that there are none.</summary>
+    internal static void Store(
+        MetadataImage image, BrokerId broker, BrokerSession session, List<BrokerHeartbeatRequest.ReplicaLog> reports)
+    {
+        if (reports.Count == 0)
+        {
+            session.ReplicaLogs = null;
+        }
+
+        foreach (BrokerHeartbeatRequest.ReplicaLog report in reports)
+        {
+            TopicIdPartition id = new(report.TopicId, report.PartitionIndex);
+            if (image.FindPartition(id) is { HasLeader: false } partition
+                && partition.LeaderEpoch.Value == report.CurrentLeaderEpoch
+                && partition.Replicas.Contains(broker))
+            {
+                (session.ReplicaLogs ??= [])[id] = ReplicaLog.From(report);
+            }
+        }
+    }
+
+    /// <summary>Elects leaders for those of the reported partitions that have waited for this report.</summary>
+    internal static void AddElections(ControllerStep step, List<BrokerHeartbeatRequest.ReplicaLog> reports)
+    {
+        HashSet<TopicIdPartition> seen = [];
+        foreach (BrokerHeartbeatRequest.ReplicaLog report in reports)
+        {
+            TopicIdPartition id = new(report.TopicId, report.PartitionIndex);
+            if (seen.Add(id)
+                && step.Image.Topics.TryGet(id.TopicId, out TopicImage? topic)
+                && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
+                && IsPending(step.Image, partition)
+                && HaveAllReported(step, id, partition)
+                && FindBest(step, id, partition, one => HasRecordsOrIsOld(step, id, partition, one)) is { } best)
+            {
+                // Nothing changes while the best one is fenced.
+                PartitionChange change = Elections.Change(step, topic, id.Partition, partition);
+                change.UncleanCandidate = best;
+                if (change.ToRecord() is { } record)
+                {
+                    step.AddUnbounded(record);
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// The replica with the best of the reported logs; among equal ones, one that can lead now, in the order of
+    /// preference. Null if no replica has reported a log.
+    /// </summary>
+    internal static BrokerId? FindBest(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<BrokerId, bool> isCandidate)
+    {
+        (BrokerId Replica, ReplicaLog Log)? best = null;
+        foreach (BrokerId replica in partition.Replicas.OrderBy(replica => !Elections.IsActive(step, replica)))
+        {
+            if (isCandidate(replica)
+                && ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Online } log
+                && (best is not { } other || log.IsAheadOf(other.Log)))
+            {
+                best = (replica, log);
+            }
+        }
+
+        return best?.Replica;
+    }
+
+    /// <summary>A running broker that has lost its replica; null if there is none.</summary>
+    internal static BrokerId? FindLost(ControllerStep step, TopicIdPartition id, PartitionImage partition)
+    {
+        foreach (BrokerId replica in partition.Replicas)
+        {
+            if (Elections.IsActive(step, replica)
+                && ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Lost or ReplicaLogState.Missing })
+            {
+                return replica;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>A replica that a reassignment has just added is empty whatever the partition contained.</summary>
+    private static bool HasRecordsOrIsOld(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        !partition.Adding.Contains(replica) || ReportOf(step, id, partition, replica)?.LogEnd > Offset.Zero;
+
+    private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
+        partition.Replicas.All(replica =>
+            !step.Image.Brokers.ContainsKey(replica)
+            || ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Online or ReplicaLogState.Lost });
+
+    private static ReplicaLog? ReportOf(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        step.Image.TryGetBroker(replica, out BrokerRegistration? broker)
+        && step.Sessions.Find(replica, broker.Epoch)?.ReplicaLogs is { } logs
+        && logs.TryGetValue(id, out ReplicaLog log)
+        && log.CurrentLeaderEpoch == partition.LeaderEpoch
+            ? log
+            : null;
+}

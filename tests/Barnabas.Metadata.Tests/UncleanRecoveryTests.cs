@@ -1,0 +1,182 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Metadata.Tests;
+
+/// <summary>A partition on brokers 1 to 3, which were all restarted without a clean shutdown.</summary>
+public sealed class UncleanRecoveryTests
+{
+    private readonly Dictionary<int, long> _epochs = [];
+    private ControllerContext _context = new();
+
+    private PartitionImage Partition => _context.Partition("t");
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_longest_log_is_elected_when_all_have_reported(bool withElr)
+    {
+        Crash(withElr);
+
+        Report(3, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 200));
+        Assert.False(Partition.HasLeader);
+
+        Report(1, Log(epoch: 0, end: 150));
+        Assert.Equal(new BrokerId(2), Partition.Leader);
+        Assert.Equal([new BrokerId(2)], Partition.Isr.AsEnumerable());
+    }
+
+    [Fact]
+    public void With_a_broker_that_cannot_report_the_last_leader_is_elected_as_in_Apache_Kafka()
+    {
+        Crash(kafka: 1);
+
+        Assert.Equal(new BrokerId(3), Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(ReplicaLogState.Lost, true)]
+    [InlineData(ReplicaLogState.Missing, false)]
+    [InlineData(ReplicaLogState.Offline, false)]
+    [InlineData((ReplicaLogState)77, false)]
+    public void The_election_waits_for_a_replica_whose_records_may_come_back(ReplicaLogState state, bool isElected)
+    {
+        Crash();
+
+        Report(1, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 100));
+        Report(3, new ReplicaLog(Partition.LeaderEpoch, state));
+
+        Assert.Equal(isElected, Partition.HasLeader);
+    }
+
+    [Fact]
+    public void Only_an_administrator_starts_a_partition_whose_replicas_are_all_lost()
+    {
+        Crash();
+        Array.ForEach([1, 2, 3], id => Report(id, new ReplicaLog(Partition.LeaderEpoch, ReplicaLogState.Lost)));
+        Assert.False(Partition.HasLeader);
+
+        ElectUncleanly();
+
+        Assert.True(Partition.HasLeader);
+    }
+
+    [Fact]
+    public void An_unclean_election_takes_the_best_of_those_that_have_reported()
+    {
+        Crash();
+        Report(1, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 200));
+
+        ElectUncleanly();
+
+        Assert.Equal(new BrokerId(2), Partition.Leader);
+    }
+
+    [Fact]
+    public void An_unregistered_broker_is_not_waited_for()
+    {
+        Crash();
+        _context.Heartbeat(3, _epochs[3], wantFence: true);
+        _context.Run(new UnregisterBrokerCommand(new UnregisterBrokerRequest { BrokerId = 3 }));
+
+        Report(1, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 200));
+
+        Assert.Equal(new BrokerId(2), Partition.Leader);
+    }
+
+    [Fact]
+    public void A_report_of_an_earlier_epoch_or_process_does_not_count()
+    {
+        Crash();
+        Report(1, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 100) with { CurrentLeaderEpoch = new LeaderEpoch(0) });
+        Report(3, Log(epoch: 0, end: 100));
+        Assert.False(Partition.HasLeader);
+
+        Restart(1);
+        Report(2, Log(epoch: 0, end: 100));
+        Assert.False(Partition.HasLeader);
+    }
+
+    [Fact]
+    public void A_shorter_log_is_not_elected_while_the_best_one_is_fenced()
+    {
+        Crash();
+        Report(1, Log(epoch: 0, end: 200), wantFence: true);
+        Report(2, Log(epoch: 0, end: 100));
+        Report(3, Log(epoch: 0, end: 100));
+
+        Assert.False(Partition.HasLeader);
+    }
+
+    [Theory]
+    // A later epoch beats a longer log of uncommitted records.
+    [InlineData(5, 9, 9, 10, 4, 0, 9, 20)]
+    // Unless those were committed by a later leader.
+    [InlineData(4, 0, 20, 20, 5, 9, 9, 10)]
+    // After an unclean election, both have committed records; the later history continues.
+    [InlineData(5, 9, 10, 10, 4, 0, 20, 20)]
+    // Retention has deleted all records, and the epochs with them.
+    [InlineData(-1, 1000, 1000, 1000, 5, 0, 500, 500)]
+    public void The_first_log_is_ahead_of_the_second(
+        int epoch, long start, long committed, long end, int epoch2, long start2, long committed2, long end2)
+    {
+        ReplicaLog first = Log(epoch, end, start, committed, current: 9);
+        ReplicaLog second = Log(epoch2, end2, start2, committed2, current: 9);
+
+        Assert.True(first.IsAheadOf(second));
+        Assert.False(second.IsAheadOf(first));
+    }
+
+    private ReplicaLog Log(int epoch, long end, long start = 0, long committed = 0, int? current = null) =>
+        new(current is { } known ? new LeaderEpoch(known) : Partition.LeaderEpoch, ReplicaLogState.Online)
+        {
+            LastEpoch = new LeaderEpoch(epoch),
+            LastEpochStart = new Offset(start),
+            HighWatermark = new Offset(committed),
+            LogEnd = new Offset(end),
+        };
+
+    /// <summary>Broker 3 is the last leader.</summary>
+    private void Crash(bool withElr = true, int kafka = 0)
+    {
+        _context = new ControllerContext(bootstrap: ControllerContext.AllFeatures(withElr));
+        Array.ForEach([1, 2, 3], id => Restart(id, reports: id != kafka));
+        _context.CreateTopic("t", replicationFactor: 3);
+        Array.ForEach([1, 2, 3], id => _context.Heartbeat(id, _epochs[id], wantFence: true));
+        Array.ForEach([1, 2, 3], id => Restart(id, reports: id != kafka));
+    }
+
+    private void Restart(int id, bool reports = true)
+    {
+        _context.Pass(TimeSpan.FromMinutes(1));
+        BrokerRegistrationRequest request = _context.Registration(id);
+        if (reports)
+        {
+            request.Features.Add(new() { Name = UncleanRecovery.FeatureName, MaxSupportedVersion = 1 });
+        }
+
+        _epochs[id] = _context.Run(new RegisterBrokerCommand(request)).Response.BrokerEpoch;
+        Assert.False(_context.Heartbeat(id, _epochs[id]).Response.IsFenced);
+    }
+
+    private void Report(int id, ReplicaLog log, bool wantFence = false)
+    {
+        Assert.True(_context.Image.Topics.TryGet("t", out TopicImage? topic));
+        _context.Run(new BrokerHeartbeatCommand(new BrokerHeartbeatRequest
+        {
+            BrokerId = id,
+            BrokerEpoch = _epochs[id],
+            CurrentMetadataOffset = _context.Core.NextOffset - 1,
+            WantFence = wantFence,
+            ReplicaLogs = [log.ToMessage(new TopicIdPartition(topic.Id, 0))],
+        }));
+    }
+
+    private void ElectUncleanly() =>
+        _context.Run(new ElectLeadersCommand(new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }));
+}
