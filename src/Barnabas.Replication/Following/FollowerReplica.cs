@@ -51,11 +51,23 @@ public sealed class FollowerReplica
         return result;
     }
 
-    /// <summary>Truncates what the leader does not have (KIP-101, KIP-279). Blocks on the device.</summary>
+    /// <summary>
+    /// Truncates what the leader does not have (KIP-101, KIP-279). Committed records are copied first (I-50). Blocks on
+    /// the device.
+    /// </summary>
     /// <param name="leaderEnd">Where the leader's log diverges from this one.</param>
     /// <param name="asked">The position that the leader has compared with its log.</param>
-    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs) =>
-        Change(asked, log => log.TruncateTo(Divergence.TruncationPoint(log, leaderEnd), nowMs));
+    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs)
+    {
+        PartitionLog log = _replica.Log;
+        Offset end = Divergence.TruncationPoint(log, leaderEnd);
+        // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
+        bool cutsCommitted = Offset.Max(end, log.LogStartOffset) < log.HighWatermark && IsCurrent(log, asked);
+        ErrorCode error = cutsCommitted ? log.KeepCopy(Offset.Max(end, log.LogStartOffset), nowMs) : ErrorCode.None;
+        return error == ErrorCode.None
+            ? Change(asked, current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs))
+            : error;
+    }
 
     /// <summary>
     /// Deletes the whole log and continues at <paramref name="leaderStart"/>, because the leader has nothing before it.
@@ -75,15 +87,17 @@ public sealed class FollowerReplica
         using (_replica.Enter())
         {
             PartitionLog log = _replica.Log;
-            bool isCurrent = Follows(asked.CurrentLeaderEpoch)
-                && log.LogEndOffset == asked.FetchOffset
-                && log.LeaderEpochs.Latest == asked.LastFetchedEpoch;
-            error = isCurrent ? change(log) : ErrorCode.NotLeaderOrFollower;
+            error = IsCurrent(log, asked) ? change(log) : ErrorCode.NotLeaderOrFollower;
         }
 
         _replica.NotifyWaiters();
         return error;
     }
+
+    private bool IsCurrent(PartitionLog log, in FetchPosition asked) =>
+        Follows(asked.CurrentLeaderEpoch)
+        && log.LogEndOffset == asked.FetchOffset
+        && log.LeaderEpochs.Latest == asked.LastFetchedEpoch;
 
     private bool Follows(LeaderEpoch epoch) =>
         !_replica.IsRetired && _replica.Leadership is { IsLocal: false } leadership && leadership.Epoch == epoch;

@@ -6,10 +6,10 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The broker epoch of the running process. After a kill it proves that no records were lost, as the clean-shutdown
-/// marker does after a clean end: until the machine is rebooted, the page cache has everything that was written.
-/// Without it, the controller would treat a killed broker like one whose machine lost power (KIP-966). Apache Kafka
-/// ignores this file; after it has used the directory, the epoch is outdated, and the controller does not accept it.
+/// The broker epoch of the running process. It tells a kill, after which the page cache has everything that was
+/// written, from a reboot. It cannot tell that a volume was rolled back, so it stands in for the clean-shutdown marker
+/// (KIP-966) only where no other replica could have more. Apache Kafka ignores this file; after it has used the
+/// directory, the epoch is outdated, and the controller does not accept it.
 /// </summary>
 /// <remarks>Text: <c>1 bootId epoch</c>.</remarks>
 internal static class BrokerEpochFile

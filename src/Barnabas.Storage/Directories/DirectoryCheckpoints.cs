@@ -53,6 +53,14 @@ internal sealed class DirectoryCheckpoints(
     /// <summary>True if a checkpoint of the last process contains a log that has not been opened since.</summary>
     public bool Contain(TopicPartition partition)
     {
+        lock (_positions)
+        {
+            if (found.Validated.Logs.ContainsKey(partition))
+            {
+                return true;
+            }
+        }
+
         lock (_offsets)
         {
             return found.HighWatermarks.ContainsKey(partition)

@@ -49,7 +49,8 @@ internal sealed class DirectoryShutdown(
         checkpoints.WriteLogStartOffsets();
         if (isSound)
         {
-            long epoch = brokerEpoch < 0 ? found.IntactBrokerEpoch : brokerEpoch;
+            // A process that has not registered passes on a clean shutdown, but does not turn a kill into one.
+            long epoch = brokerEpoch < 0 && found.Marker is not null ? found.IntactBrokerEpoch : brokerEpoch;
             checkpoints.WriteMarker(new CleanShutdownMarker(epoch, session));
         }
 

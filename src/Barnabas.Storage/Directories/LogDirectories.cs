@@ -24,6 +24,9 @@ public sealed class LogDirectories
     /// <summary>Those that could not, with the reason: offline from the start.</summary>
     public IReadOnlyDictionary<string, string> Unusable { get; }
 
+    /// <summary>The ids and last paths of directories that this node has used, has not replaced, and lacks now.</summary>
+    public IReadOnlyDictionary<Uuid, string> Absent { get; private init; } = new Dictionary<Uuid, string>();
+
     /// <summary>
     /// Locks and reads the directories; opens no log. Removes the clean-shutdown markers: from here on the directories
     /// count as in use. Blocks.
@@ -53,6 +56,15 @@ public sealed class LogDirectories
             }
 
             string clusterId = DirectoryIdentity.Check(options, taken.ConvertAll(static d => (d.Path, d.Meta)));
+            DirectoryHistory history = DirectoryHistory.Read(services.Disk, taken.Select(static d => d.Path));
+            if (taken.Find(d => d.Meta is null && !history.IsNewPath(d.Path)).Path is { } unformatted)
+            {
+                RequireEmpty(services.Disk, unformatted);
+                throw new LogDirectoryException(
+                    $"{unformatted} has no {MetaProperties.Name}. If its disk is not mounted, mount it. If it is a new "
+                    + "disk, run 'barnabas storage format --ignore-formatted'");
+            }
+
             var directories = new List<LogDirectory>();
             foreach ((string path, IDirectoryLock directoryLock, MetaProperties? meta) in taken)
             {
@@ -68,6 +80,9 @@ public sealed class LogDirectories
 
             return directories.Count > 0
                 ? new LogDirectories(clusterId, [.. directories], unusable, services.OpenSegments)
+                {
+                    Absent = history.Update(services.Disk, directories),
+                }
                 : throw NoneUsable(unusable);
         }
         catch (LogDirectoryException)

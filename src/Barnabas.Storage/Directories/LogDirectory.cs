@@ -53,7 +53,8 @@ public sealed class LogDirectory : IDisposable
             _deletions.Add($"{found.Path}/{name}", isDirectory: true, dueMs: 0);
         }
 
-        _host = new LogHost(services.OpenSegments, _deletions, _checkpoints, _health);
+        _host = new LogHost(
+            services.OpenSegments, _deletions, _checkpoints, _health, new TruncatedRecords(services.Disk, found.Path));
         _removal = new LogRemoval(services, found.Path, _logs, _checkpoints, _deletions, _health);
         _opener = new LogOpener(services, found, _logs, _checkpoints, _health, _host);
         _futures = new FutureLogs(services, found.Path, _logs, _opener, _removal, _health, _host);
@@ -102,8 +103,9 @@ public sealed class LogDirectory : IDisposable
     public bool WasCleanShutdown => _found.Marker is not null;
 
     /// <summary>
-    /// The epoch of the last broker that used the directory, if no records can have been lost since (KIP-966): after a
-    /// clean shutdown, or when only the process was killed. Otherwise -1.
+    /// The epoch of the last broker that used the directory, if nothing shows that records were lost since (KIP-966):
+    /// after a clean shutdown, or when only the process was killed. Otherwise -1. After a kill this is no proof: the
+    /// volume may have been rolled back.
     /// </summary>
     public long IntactBrokerEpoch => _found.IntactBrokerEpoch;
 
@@ -319,7 +321,25 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>True if the last process had a log of this partition here, which has not been opened since.</summary>
-    internal bool Remembers(TopicPartition partition) => _checkpoints.Contain(partition);
+    public bool Remembers(TopicPartition partition) => _checkpoints.Contain(partition);
+
+    /// <summary>Removes a partition that has no files here from the checkpoints. Blocks.</summary>
+    public void ForgetAbsent(TopicPartition partition) => _health.Guard(() =>
+    {
+        if (!Contains(partition) && Remembers(partition))
+        {
+            _checkpoints.TakeOut([partition], wereOpen: false);
+        }
+
+        return 0;
+    });
+
+    /// <summary>Replaces a small file, unless the disk is full. Blocks.</summary>
+    internal void WriteFile(string name, byte[] content) => _health.Guard(() =>
+    {
+        AtomicFile.Write(_disk, Path, name, content);
+        return 0;
+    });
 
     /// <summary>Writes Kafka's <c>replication-offset-checkpoint</c>. Blocks.</summary>
     public void CheckpointHighWatermarks() => _health.Guard(_checkpoints.WriteHighWatermarks);

@@ -4,8 +4,14 @@ namespace Barnabas.Storage;
 
 /// <summary>What a log needs of the directory that holds it.</summary>
 internal sealed class LogHost(
-    OpenSegments openSegments, DeletionQueue deletions, DirectoryCheckpoints checkpoints, DirectoryHealth health)
+    OpenSegments openSegments,
+    DeletionQueue deletions,
+    DirectoryCheckpoints checkpoints,
+    DirectoryHealth health,
+    TruncatedRecords truncated)
 {
+    public TruncatedRecords Truncated => truncated;
+
     /// <summary>The segments whose files are open, of all logs of the node.</summary>
     public OpenSegments OpenSegments => openSegments;
 

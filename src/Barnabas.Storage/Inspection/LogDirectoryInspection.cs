@@ -96,17 +96,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
         {
             if (found.Content is { } content)
             {
-                if (!disk.FileExists(found.Path))
-                {
-                    disk.CreateForOwner(found.Path);
-                }
-
-                // Not replaced by a new file, which would belong to the user who repairs. A mixture of both contents is
-                // no worse than what is there, but an empty file may be well-formed, so it is not truncated first.
-                using IDiskFile file = disk.Open(found.Path, FileOpening.ReadWrite);
-                file.Write(content, 0);
-                file.SetLength(content.Length);
-                file.Sync();
+                RepairedFile.Write(disk, found.Path, content);
                 repaired.Add(found.Path);
             }
         }
@@ -165,7 +155,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
                 {
                     PartitionDirectoryKind.Deleted => "a deleted partition; the next start removes it",
                     PartitionDirectoryKind.Future => "a partition that is being moved to this directory",
-                    _ => "a partition that belongs to no topic; it is neither used nor deleted",
+                    _ => new StrayFolders(disk, path).Explain(name),
                 }));
             }
         }

@@ -311,8 +311,20 @@ public sealed class PartitionLog
             if (epoch > LeaderEpochs.Latest)
             {
                 LeaderEpochs.Assign(epoch, LogEndOffset);
+                Guarded(log => LastEpoch.Begin(log._state, log._services.Disk, epoch));
             }
         }
+    }
+
+    /// <summary>
+    /// The last epoch that this log has records of, or in which it may have committed records as the leader; None if it
+    /// is empty. Null if the log is offline. Blocks.
+    /// </summary>
+    public EpochEntry? FindLastEpoch()
+    {
+        EpochEntry? last = null;
+        Change(log => last = LastEpoch.Find(log._state, log._services.Disk));
+        return last;
     }
 
     /// <summary>Sets the high watermark, limited to the bounds of the log, and returns the result.</summary>
@@ -363,6 +375,18 @@ public sealed class PartitionLog
     /// </summary>
     public ErrorCode TruncateTo(Offset offset, long nowMs) =>
         Change(log => LogTruncation.To(log._state, log._flusher, offset, nowMs));
+
+    /// <summary>
+    /// To be called before a truncation below the high watermark: copies the records from this offset on to a folder
+    /// beside the log, and reports them as lost. Does not take the gate; blocks on the device.
+    /// </summary>
+    /// <returns>KafkaStorageError if it has to be tried again.</returns>
+    public ErrorCode KeepCopy(Offset from, long nowMs)
+    {
+        bool isDone = false;
+        Guarded(log => isDone = Host.Truncated.TryKeep(log._state, from, nowMs));
+        return isDone ? ErrorCode.None : ErrorCode.KafkaStorageError;
+    }
 
     /// <summary>
     /// Deletes all records and continues at this offset, for example because the leader's log starts there. Blocks on

@@ -27,6 +27,12 @@ internal sealed class FsckCommand
     private readonly Option<bool> _setAside = SharedOptions.Flag(
         "--set-aside", "Rename the directories of partitions with damaged records, so that no node serves them");
 
+    private readonly Option<string?> _restore = new("--restore")
+    {
+        Description = "Bring back a partition that was set aside: the name of its -stray folder in the directory",
+        HelpName = "folder",
+    };
+
     private FsckCommand()
     {
     }
@@ -36,7 +42,7 @@ internal sealed class FsckCommand
         FsckCommand options = new();
         Command command = new("fsck", "Check log directories, and repair them with --repair or --set-aside")
         {
-            options._directories, options._repair, options._setAside, options._output,
+            options._directories, options._repair, options._setAside, options._restore, options._output,
         };
         command.Runs(options.RunAsync, options._output);
         return command;
@@ -46,10 +52,23 @@ internal sealed class FsckCommand
     {
         FsckPrinter printer = new(parsed.GetValue(_output));
         int damaged = 0;
-        foreach (string directory in parsed.GetValue(_directories)!)
+        string[] directories = parsed.GetValue(_directories)!;
+        string? restored = parsed.GetValue(_restore);
+        if (restored is not null && directories.Length > 1)
+        {
+            throw new CommandFailure("--restore takes one directory: the one that contains the folder");
+        }
+
+        foreach (string directory in directories)
         {
             try
             {
+                if (restored is not null)
+                {
+                    StrayFolders strays = new(new LinuxDisk(), Path.GetFullPath(directory));
+                    printer.PrintRestored(strays.Restore(Path.GetFileName(restored.TrimEnd('/')), new SystemEntropy()));
+                }
+
                 damaged += Check(Path.GetFullPath(directory), parsed, printer, messages, cancellation);
             }
             catch (Exception failure) when (failure is DiskException or LogDirectoryException)

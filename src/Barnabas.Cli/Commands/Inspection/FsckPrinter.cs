@@ -49,6 +49,18 @@ internal sealed class FsckPrinter(OutputFormat format)
         }
     }
 
+    /// <summary>The steps of <c>--restore</c>.</summary>
+    public void PrintRestored(IReadOnlyList<string> steps) => Console.Out.WriteLine(format == OutputFormat.Text
+        ? string.Join('\n', steps)
+        : JsonText.Of(json =>
+        {
+            json.WriteStartObject();
+            json.WriteStartArray("restored");
+            steps.ToList().ForEach(json.WriteStringValue);
+            json.WriteEndArray();
+            json.WriteEndObject();
+        }));
+
     /// <summary>The directory, after all of its partitions.</summary>
     /// <param name="directory">Its path.</param>
     /// <param name="findings">Those that belong to no partition.</param>

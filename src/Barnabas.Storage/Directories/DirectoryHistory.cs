@@ -1,0 +1,75 @@
+using System.Text;
+
+using Barnabas.Kernel;
+
+namespace Barnabas.Storage;
+
+/// <summary>
+/// The log directories that a node has used, with their last paths. Each directory has a copy. It tells a new disk from
+/// one that is not mounted, and a disk that was replaced from one that was only taken out of <c>log.dirs</c>.
+/// </summary>
+/// <remarks>Text: one line <c>directoryId path</c> for each. Apache Kafka ignores the file.</remarks>
+internal sealed class DirectoryHistory
+{
+    public const string Name = ".barnabas-log-dirs";
+
+    private readonly SortedDictionary<Uuid, string> _paths = [];
+
+    /// <summary>Merges the copies in these directories. Blocks.</summary>
+    public static DirectoryHistory Read(IDisk disk, IEnumerable<string> directories)
+    {
+        DirectoryHistory history = new();
+        foreach (string directory in directories)
+        {
+            foreach (string line in Encoding.UTF8.GetString(TryRead(disk, directory) ?? []).Split('\n'))
+            {
+                if (line.Split(' ', 2) is [string id, string path] && Uuid.TryParse(id, out Uuid parsed))
+                {
+                    history._paths.TryAdd(parsed, path);
+                }
+            }
+        }
+
+        return history;
+    }
+
+    /// <summary>False if the node may have had a log directory at this path.</summary>
+    public bool IsNewPath(string path) => _paths.Count > 0 && !_paths.ContainsValue(path);
+
+    /// <summary>
+    /// Records the directories that are in use now. One whose path has another directory now was replaced, and is
+    /// forgotten. Blocks.
+    /// </summary>
+    /// <returns>The directories that were used before and were not replaced, with their paths.</returns>
+    public Dictionary<Uuid, string> Update(IDisk disk, IReadOnlyList<LogDirectory> present)
+    {
+        Dictionary<Uuid, string> absent = _paths
+            .Where(known => !present.Any(directory => directory.Id == known.Key || directory.Path == known.Value))
+            .ToDictionary();
+        IEnumerable<string> lines = absent.Select(static known => $"{known.Key} {known.Value}\n")
+            .Concat(present.Select(static directory => $"{directory.Id} {directory.Path}\n"));
+        byte[] content = Encoding.UTF8.GetBytes(string.Concat(lines.Order(StringComparer.Ordinal)));
+        foreach (LogDirectory directory in present)
+        {
+            if (!content.AsSpan().SequenceEqual(TryRead(disk, directory.Path)))
+            {
+                directory.WriteFile(Name, content);
+            }
+        }
+
+        return absent;
+    }
+
+    private static byte[]? TryRead(IDisk disk, string directory)
+    {
+        try
+        {
+            return AtomicFile.TryRead(disk, $"{directory}/{Name}");
+        }
+        catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
+        {
+            // A disk that fails is noticed when its checkpoints are read.
+            return null;
+        }
+    }
+}

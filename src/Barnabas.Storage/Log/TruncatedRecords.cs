@@ -1,0 +1,144 @@
+using System.Text;
+
+using Barnabas.Kernel;
+
+namespace Barnabas.Storage;
+
+/// <summary>
+/// Keeps a copy of committed records that a follower has to truncate because its leader lacks them (I-50). The copy is
+/// a <c>-stray</c> folder of the log directory, which neither we nor Apache Kafka serve or delete. One per directory.
+/// </summary>
+/// <param name="path">The log directory.</param>
+internal sealed class TruncatedRecords(IDisk disk, string path)
+{
+    /// <summary>The file in such a folder that says what it contains.</summary>
+    public const string NoteName = ".barnabas-truncated";
+
+    /// <summary>The most that all copies in a log directory may take, until the operator deletes some.</summary>
+    public const long BytesMax = 4L << 30;
+
+    private const int BufferBytes = 64 * 1024;
+
+    /// <summary>How long the size of the copies is reused. Counting lists the whole log directory.</summary>
+    private const long RecountMs = 60_000;
+
+    private readonly Lock _lock = new();
+    private long? _countedAtMs;
+    private long _bytes;
+
+    /// <summary>
+    /// Copies the records from an offset on, the oldest first, and reports them. Blocks; throws
+    /// <see cref="DiskException"/>. Does not need the gate.
+    /// </summary>
+    /// <returns>False if retention or compaction has removed a segment meanwhile.</returns>
+    public bool TryKeep(LogState log, Offset from, long nowMs)
+    {
+        try
+        {
+            if (Keep(log, from, nowMs) is { } report)
+            {
+                log.Host.OnDamage(log.Identity.Partition, report);
+            }
+
+            return true;
+        }
+        catch (DiskException failure) when (failure.Error == DiskError.NotFound)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The size of the segments in a folder.</summary>
+    public static long SizeOf(IDisk disk, string folder)
+    {
+        long bytes = 0;
+        foreach (Offset segment in PartitionFiles.From(disk.List(folder)).Segments)
+        {
+            using IDiskFile file =
+                disk.Open(SegmentFileNames.PathOf(folder, segment, SegmentFileNames.Log), FileOpening.Read);
+            bytes += file.Length;
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Returns what the operator has to know; null if this copy was made before.</summary>
+    private string? Keep(LogState log, Offset from, long nowMs)
+    {
+        // The same name for the same records, so that a retry does not copy them again.
+        long epoch = log.Contents.Epochs.Latest.Value;
+        Uuid id = new(log.Identity.TopicId.MostSignificant ^ (epoch << 40) ^ from.Value, log.Marks.LogEnd.Value);
+        string folder = $"{path}/{PartitionDirectoryName.OfStray(log.Identity.Partition, id)}";
+        string what = $"Offsets {from} to {log.Marks.HighWatermark.Value - 1} of {log.Identity.Partition} were "
+            + "committed, but a leader that was elected without them made this replica truncate them.";
+        lock (_lock)
+        {
+            if (disk.FileExists($"{folder}/{PartitionMetadataFile.Name}"))
+            {
+                return null;
+            }
+
+            long room = Math.Min(BytesMax - Count(nowMs), disk.FreeBytes(path) / 2);
+            string limit = $"copies take at most {BytesMax >> 30} GiB of a log directory, and half of its free space";
+            if (room < BufferBytes)
+            {
+                return $"{what} There is no room for a copy: {limit}.";
+            }
+
+            disk.CreateDirectory(folder);
+            AtomicFile.Write(disk, folder, NoteName, Encoding.UTF8.GetBytes(what + "\n"));
+            bool isComplete = Copy(log.Contents.Segments.All, from, folder, room);
+            // Last, because it shows that the copy is finished.
+            AtomicFile.Write(
+                disk, folder, PartitionMetadataFile.Name, PartitionMetadataFile.Format(log.Identity.TopicId));
+            disk.SyncDirectory(path);
+            return isComplete
+                ? $"{what} A copy is in {folder}; 'barnabas dump-log' reads it."
+                : $"{what} The first {room} bytes are in {folder}: {limit}.";
+        }
+    }
+
+    /// <summary>False if there was not enough room.</summary>
+    private bool Copy(Segment[] segments, Offset from, string folder, long room)
+    {
+        var buffer = new byte[BufferBytes];
+        foreach (Segment segment in segments.AsSpan(Math.Max(0, SegmentStore.Floor(segments, from))))
+        {
+            (int start, Offset baseOffset) =
+                from > segment.BaseOffset ? SegmentSearch.FindEnd(segment, from) : (0, segment.BaseOffset);
+            long length = Math.Min(segment.Size - start, room);
+            if (length > 0)
+            {
+                using FileUse source = segment.UseFile();
+                using IDiskFile target = disk.Open(
+                    SegmentFileNames.PathOf(folder, baseOffset, SegmentFileNames.Log), FileOpening.CreateOrTruncate);
+                for (long done = 0; done < length; done += BufferBytes)
+                {
+                    Span<byte> part = buffer.AsSpan(0, (int)Math.Min(BufferBytes, length - done));
+                    target.Write(part[..source.File.Read(part, start + done)], done);
+                }
+
+                target.Sync();
+                _bytes += length;
+            }
+
+            room -= segment.Size - start;
+        }
+
+        return room >= 0;
+    }
+
+    private long Count(long nowMs)
+    {
+        if (_countedAtMs is not { } counted || Math.Abs(nowMs - counted) >= RecountMs)
+        {
+            _bytes = disk.List(path)
+                .Where(static name => PartitionDirectoryName.Parse(name, out _) == PartitionDirectoryKind.Stray)
+                .Where(name => disk.FileExists($"{path}/{name}/{NoteName}"))
+                .Sum(name => SizeOf(disk, $"{path}/{name}"));
+            _countedAtMs = nowMs;
+        }
+
+        return _bytes;
+    }
+}

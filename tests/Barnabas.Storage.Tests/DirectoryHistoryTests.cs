@@ -1,0 +1,71 @@
+using Barnabas.Kernel;
+using Barnabas.Simulation;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>A node that has run with the log directories /a and /b.</summary>
+public sealed class DirectoryHistoryTests
+{
+    private static readonly Uuid Second = new(2, 2);
+
+    private readonly SimulatedDisk _disk = new(1);
+
+    public DirectoryHistoryTests()
+    {
+        Format("/a", new Uuid(1, 1));
+        Format("/b", Second);
+        Open("/a", "/b");
+    }
+
+    [Fact]
+    public void A_disk_that_is_not_mounted_stops_the_start_and_is_not_formatted()
+    {
+        _disk.Rename("/b", "/unmounted");
+
+        LogDirectoryException refusal = Assert.Throws<LogDirectoryException>(() => Open("/a", "/b"));
+
+        Assert.Contains("/b has no meta.properties. If its disk is not mounted", refusal.Message);
+        Assert.Null(LogDirectories.ReadMeta(_disk, "/b"));
+    }
+
+    [Fact]
+    public void A_path_that_was_never_used_is_formatted()
+    {
+        Assert.Equal(3, Open("/a", "/b", "/c").All.Count);
+    }
+
+    [Fact]
+    public void Without_a_history_no_path_is_known_to_be_new()
+    {
+        _disk.DeleteFile($"/a/{DirectoryHistory.Name}");
+
+        Assert.Throws<LogDirectoryException>(() => Open("/a", "/c"));
+    }
+
+    [Fact]
+    public void A_directory_that_is_left_out_is_remembered_until_it_is_back()
+    {
+        Open("/a");
+        Assert.Equal("/b", Open("/a").Absent[Second]);
+
+        _disk.Rename("/b", "/moved");
+        Assert.Empty(Open("/a", "/moved").Absent);
+    }
+
+    [Fact]
+    public void A_directory_that_was_replaced_is_forgotten()
+    {
+        _disk.DeleteDirectory("/b");
+        Format("/b", new Uuid(3, 3));
+
+        Assert.Empty(Open("/a", "/b").Absent);
+    }
+
+    private void Format(string path, Uuid id) => LogDirectories.Format(_disk, path, "cluster", TestLog.NodeId, id);
+
+    private LogDirectories Open(params string[] paths)
+    {
+        _disk.EndProcess();
+        return LogDirectories.Open(new LogDirectoriesOptions(paths, TestLog.NodeId), TestLog.ServicesOf(_disk, 1));
+    }
+}
