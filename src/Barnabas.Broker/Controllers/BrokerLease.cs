@@ -32,6 +32,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     private readonly BeatTimer _beat;
     private readonly List<Uuid> _offlineDirectories = [];
     private readonly LeaseConfirmation _confirmation;
+    private readonly ReplicaLogRounds _logs = new();
     private long _awaitedOffset = -1;
     private MonotonicTime _sentAt;
     private int _refusals;
@@ -108,6 +109,16 @@ internal sealed class BrokerLease : IMetadataSubscriber
         Run(() => _offlineDirectories.Add(directory));
         ReportDirectories();
     }
+
+    /// <summary>Reports the logs of partitions without a leader from now on, beginning immediately.</summary>
+    public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs) => Run(() =>
+    {
+        _logs.Set(logs);
+        if (Epoch >= 0 && _logs.IsUrgent)
+        {
+            Send();
+        }
+    });
 
     /// <summary>The log directories that take no new replicas (KIP-1066); asked for each heartbeat.</summary>
     public Func<IEnumerable<Uuid>> Cordoned { get; init; } = static () => [];
@@ -192,6 +203,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 WantShutDown = _isLeaving,
                 OfflineLogDirs = [.. _offlineDirectories],
                 CordonedLogDirs = [.. Cordoned()],
+                ReplicaLogs = _logs.Take(),
             });
             _controller.Submit(command, new Answered(this, command), _mailbox);
         }
@@ -235,6 +247,8 @@ internal sealed class BrokerLease : IMetadataSubscriber
             MayStop = response.ShouldShutDown;
             if (differs)
             {
+                // This broker may have the best logs, which could not be elected while it was fenced.
+                _logs.Repeat();
                 Changed?.Invoke();
             }
         }
@@ -252,7 +266,8 @@ internal sealed class BrokerLease : IMetadataSubscriber
         bool isEager = Epoch < 0
             || _isLeaving
             || (_isReady && IsFenced)
-            || _hasNews;
+            || _hasNews
+            || _logs.IsUrgent;
         // A refused broker retries at increasing intervals, up to a third of a second.
         TimeSpan eager = EagerInterval * (1 << Math.Min(_refusals, 4));
         _mailbox.Arm(_beat, isEager && eager < _interval ? eager : _interval);

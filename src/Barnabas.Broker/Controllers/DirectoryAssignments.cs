@@ -26,6 +26,7 @@ internal sealed class DirectoryAssignments
     private readonly SendTimer _timer;
     private readonly List<(TopicIdPartition Partition, Uuid Directory, Action? WhenTold)> _inFlight = [];
     private Queue<(TopicIdPartition Partition, Uuid Directory, Action? WhenTold)> _queue = new();
+    private Action? _whenAllTold;
     private long _epoch = -1;
 
     /// <param name="mailbox">Runs all calls.</param>
@@ -49,6 +50,19 @@ internal sealed class DirectoryAssignments
     {
         _queue.Enqueue((partition, directory, whenTold));
         SendSoon(Gathering);
+    }
+
+    /// <summary>Runs an action when the controller knows everything that was added so far.</summary>
+    public void WhenTold(Action action)
+    {
+        if (_queue.Count + _inFlight.Count == 0)
+        {
+            action();
+        }
+        else
+        {
+            _whenAllTold += action;
+        }
     }
 
     /// <summary>
@@ -133,6 +147,11 @@ internal sealed class DirectoryAssignments
         _inFlight.Clear();
         SendSoon(Gathering);
         Array.ForEach(told, static whenTold => whenTold?.Invoke());
+        if (_queue.Count == 0 && _whenAllTold is { } action)
+        {
+            _whenAllTold = null;
+            action();
+        }
     }
 
     private sealed class SendTimer(DirectoryAssignments owner) : TimerItem

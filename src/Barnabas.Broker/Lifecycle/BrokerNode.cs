@@ -245,6 +245,9 @@ public sealed class BrokerNode
         }
 
         _quorum!.Subscribe(new ClusterNews(_events, _quorum.FencingReasons, Traffic.Replication.UncleanElections));
+        LeaderlessPartitions leaderless = new(_events, _quorum.Mailbox);
+        _quorum.Subscribe(leaderless);
+        leaderless.Start(_quorum.Image);
         if (IsController && !_hasFailed)
         {
             ControllerPresence presence = new(
@@ -288,8 +291,11 @@ public sealed class BrokerNode
         }
 
         _quorum!.Subscribe(_lease);
+        _applier.Reports.Changed = _lease.ReportLogs;
+        _applier.Reports.Publish();
         _lease.Start();
-        _lease.MarkReady();
+        // Once unfenced, the broker could be elected for a replica that it has lost.
+        _assignments!.WhenTold(_lease.MarkReady);
         _quorum.Subscribe(new MetadataNews(_events));
     }
 

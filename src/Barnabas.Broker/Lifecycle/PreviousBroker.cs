@@ -6,8 +6,12 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// What this broker can prove of its last process (KIP-966): the controller keeps its replicas eligible for leadership
-/// only if no records were lost. When in doubt, they must catch up first.
+/// only if no records were lost. When in doubt, they must catch up first, or be compared with the other replicas.
 /// </summary>
+/// <remarks>
+/// Only a clean shutdown is proof. After a kill, a volume that was rolled back, or has lost its newest pages, looks like
+/// an intact one. That is accepted only where a replica is the only one, because no other could have more.
+/// </remarks>
 internal static class PreviousBroker
 {
     /// <summary>
@@ -17,12 +21,13 @@ internal static class PreviousBroker
     public static long IntactEpoch(LogDirectories directories, MetadataImage image, BrokerId self)
     {
         long epoch = directories.All[0].IntactBrokerEpoch;
+        bool wasClean = directories.All.All(static directory => directory.WasCleanShutdown);
         bool isIntact = directories.Unusable.Count == 0
             && directories.All.All(directory =>
                 directory.OfflineReason is null
                 && directory.IntactBrokerEpoch == epoch
                 && !directory.OpenLogs.Any(static log => log.HasLostRecords))
-            && image.Topics.All.All(topic => HasLogs(topic, directories, self));
+            && image.Topics.All.All(topic => HasLogs(image, topic, directories, self, wasClean));
         if (!isIntact || epoch < 0)
         {
             return -1;
@@ -37,13 +42,22 @@ internal static class PreviousBroker
     }
 
     /// <summary>True if no log is missing that may be needed for its committed records.</summary>
-    private static bool HasLogs(TopicImage topic, LogDirectories directories, BrokerId self)
+    private static bool HasLogs(
+        MetadataImage image, TopicImage topic, LogDirectories directories, BrokerId self, bool wasClean)
     {
+        // Their logs are never opened.
+        bool isTiered = TieredTopics.Contains(image, topic.Name);
         for (int number = 0; number < topic.PartitionLimit; number++)
         {
-            if (topic.TryGetPartition(number, out PartitionImage? partition)
-                && (partition.Isr.Contains(self) || partition.Elr.Contains(self))
-                && !HasLog(new TopicPartition(topic.Name, number), partition.DirectoryOf(self), directories))
+            if (!topic.TryGetPartition(number, out PartitionImage? partition)
+                || !(partition.Isr.Contains(self) || partition.Elr.Contains(self)))
+            {
+                continue;
+            }
+
+            TopicPartition id = new(topic.Name, number);
+            if ((!wasClean && partition.Replicas.Length > 1)
+                || !(isTiered || HasLog(id, partition.DirectoryOf(self), directories)))
             {
                 return false;
             }
@@ -62,9 +76,9 @@ internal static class PreviousBroker
         }
 
         // A new log is not in doubt as such: if the partition was created while the last process was cut off or dead,
-        // it has no committed records. If there had been a log, the directory has withdrawn its epoch.
+        // it has no committed records. One that was reported as lost has been repaired since, perhaps by cutting it.
         return assigned == DirectoryId.Unassigned
-            || (!log.IsNew && (assigned == DirectoryId.Migrating || assigned == DirectoryId.Lost))
+            || (!log.IsNew && assigned == DirectoryId.Migrating)
             // Otherwise the records may be in a directory that is not configured any more.
             || directories.All.Any(directory => directory.Id == assigned);
     }

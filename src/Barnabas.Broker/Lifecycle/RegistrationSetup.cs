@@ -50,6 +50,8 @@ internal static class RegistrationSetup
             });
         }
 
+        request.Features.Add(
+            new BrokerRegistrationRequest.Feature { Name = UncleanRecovery.FeatureName, MaxSupportedVersion = 1 });
         foreach (LogDirectory directory in directories.All.Where(static one => one.OfflineReason is null))
         {
             request.LogDirs.Add(directory.Id);

@@ -24,6 +24,7 @@ internal sealed class MetadataApplier : IMetadataSubscriber
     private readonly IMailbox _mailbox;
     private readonly ClusterView _cluster;
     private readonly LocalTopics _topics;
+    private readonly LostReplicas _lost;
     private readonly RetryTimer _retry;
     private List<Partition> _unopened = [];
     private TopicInForce? _lastTopic;
@@ -54,6 +55,7 @@ internal sealed class MetadataApplier : IMetadataSubscriber
         _mailbox = mailbox;
         _cluster = parts.Cluster;
         _topics = parts.Topics;
+        _lost = new LostReplicas(directories, parts.Cluster.Self);
         _retry = new RetryTimer(this);
         Coordinators = new CoordinatorLeaderships(parts.Topics);
         Configs = new ConfigApplier(parts, events);
@@ -63,6 +65,9 @@ internal sealed class MetadataApplier : IMetadataSubscriber
     public CoordinatorLeaderships Coordinators { get; }
 
     public ConfigApplier Configs { get; }
+
+    /// <summary>The logs of partitions without a leader.</summary>
+    public ReplicaLogReports Reports { get; } = new();
 
     public void Apply(MetadataImage image, MetadataDelta delta)
     {
@@ -95,6 +100,7 @@ internal sealed class MetadataApplier : IMetadataSubscriber
 
         // Last, so that whoever finds a topic in the image also finds its partitions here.
         _cluster.Publish(image);
+        Reports.Publish();
         _lastTopic = null;
         if (delta.DeletedTopics.Count > 0)
         {
@@ -120,12 +126,13 @@ internal sealed class MetadataApplier : IMetadataSubscriber
     /// </summary>
     public void Open()
     {
-        _isOpened = true;
         ApplyAll(_newest);
+        _isOpened = true;
         _lastTopic = null;
         if (!_isStopped)
         {
             SetStraysAside(_newest);
+            _lost.Describe().ToList().ForEach(_events.ClusterImpaired);
         }
     }
 
@@ -150,9 +157,15 @@ internal sealed class MetadataApplier : IMetadataSubscriber
                     Coordinators.OnGone(partition);
                     _parts.Fetchers.Leave(partition);
                     partition.NotifyWaiters();
+                    if (_newest.FindPartition(new TopicIdPartition(topic.Id, number)) is { } state)
+                    {
+                        Reports.Update(partition, state, lost: null);
+                    }
                 }
             }
         }
+
+        Reports.Publish();
     }
 
     /// <summary>
@@ -253,6 +266,14 @@ internal sealed class MetadataApplier : IMetadataSubscriber
             return;
         }
 
+        LostReplica? lost = _lost.Find(new TopicIdPartition(topicId, number));
+        if (lost is not null && partition is { IsOnline: false } && MayCreateLog(image, wanted))
+        {
+            _topics.Remove(partition);
+            Retire(partition);
+            partition = null;
+        }
+
         bool isOpened = partition is null;
         if (partition is null)
         {
@@ -276,6 +297,32 @@ internal sealed class MetadataApplier : IMetadataSubscriber
         if (isOpened && partition.IsOnline)
         {
             _moves.Resume(partition);
+        }
+
+        Report(image, partition, wanted);
+    }
+
+    private bool MayCreateLog(MetadataImage image, PartitionImage state) =>
+        _lost.MayCreateLog(image, state, leads: _mayLead && state.Leader == _cluster.Self);
+
+    /// <summary>Tells the controller what it needs to know of a replica to elect a leader.</summary>
+    private void Report(MetadataImage image, Partition partition, PartitionImage state)
+    {
+        TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+        if (_lost.Find(id) is { } lost && _lost.IsReplaced(lost, partition, state))
+        {
+            _lost.Remove(id);
+            Assign(image, id, state, _directories.Holding(partition.Log)!.Id);
+        }
+
+        Reports.Update(partition, state, _lost.Find(id));
+    }
+
+    private void Assign(MetadataImage image, TopicIdPartition id, PartitionImage state, Uuid directory)
+    {
+        if (directory != state.DirectoryOf(_cluster.Self) && image.Version is { HasDirectoryAssignment: true })
+        {
+            _assignments.Add(id, directory);
         }
     }
 
@@ -309,15 +356,24 @@ internal sealed class MetadataApplier : IMetadataSubscriber
         TopicInForce inForce = InForce(image, id.Topic);
         Partition opened;
         Uuid assigned = wanted.DirectoryOf(_cluster.Self);
-        if (TieredTopics.Contains(image, id.Topic))
+        TopicIdPartition key = new(topicId, id.Partition);
+        bool isTiered = TieredTopics.Contains(image, id.Topic);
+        if (!_isOpened && !isTiered)
+        {
+            _lost.Check(id, topicId, wanted);
+        }
+
+        if (isTiered)
         {
             opened = Partition.Offline(id, topicId, _parts.Brokers, TieredTopics.OfflineReason);
             _events.PartitionOffline(id, TieredTopics.OfflineReason);
-            if (assigned != DirectoryId.Lost && image.Version is { HasDirectoryAssignment: true })
-            {
-                // So that the controller elects another replica.
-                _assignments.Add(new TopicIdPartition(topicId, id.Partition), DirectoryId.Lost);
-            }
+            // So that the controller elects another replica.
+            Assign(image, key, wanted, DirectoryId.Lost);
+        }
+        else if (_lost.Find(key) is { } lost && !MayCreateLog(image, wanted))
+        {
+            opened = Partition.Offline(id, topicId, _parts.Brokers, $"The replica is lost: {lost.Reason}.");
+            Assign(image, key, wanted, _lost.IsElsewhere(assigned) ? assigned : DirectoryId.Lost);
         }
         else if (OpenLog(id, topicId, assigned, inForce.Config) is not var (directory, result))
         {
@@ -336,6 +392,11 @@ internal sealed class MetadataApplier : IMetadataSubscriber
                 _events.PartitionOffline(id, opened.OfflineReason!);
             }
 
+            if (!_isOpened && opened.IsOnline)
+            {
+                _lost.CheckOpened(opened.Log, wanted);
+            }
+
             // Without its log a replica can neither lead nor be in sync. The controller must know that.
             bool isLost = !opened.IsOnline && directory.OfflineReason is null;
             Uuid place = isLost ? DirectoryId.Lost : directory.Id;
@@ -344,9 +405,9 @@ internal sealed class MetadataApplier : IMetadataSubscriber
                 _unopened.Add(opened);
                 _mailbox.Arm(_retry, RetryInterval);
             }
-            else if (place != assigned && image.Version is { HasDirectoryAssignment: true })
+            else if (_lost.Find(key) is null)
             {
-                _assignments.Add(new TopicIdPartition(topicId, id.Partition), place);
+                Assign(image, key, wanted, place);
             }
         }
 
@@ -420,6 +481,8 @@ internal sealed class MetadataApplier : IMetadataSubscriber
             partition.Retire();
             Coordinators.OnApplied(partition.Id.Topic);
         }
+
+        Reports.Publish();
     }
 
     /// <summary>Takes a replica offline or back online, because remote storage was turned on or off.</summary>
@@ -453,7 +516,14 @@ internal sealed class MetadataApplier : IMetadataSubscriber
 
     private void Remove(List<Partition> partitions)
     {
-        partitions.ForEach(Retire);
+        foreach (Partition partition in partitions)
+        {
+            TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+            Retire(partition);
+            _lost.Remove(id);
+            Reports.Remove(id);
+        }
+
         List<TopicPartition> ids = partitions.ConvertAll(static partition => partition.Id);
         foreach (LogDirectory directory in _directories.All)
         {

@@ -10,16 +10,14 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class PartitionNews
 {
-    /// <summary>Of more partitions, only the number is told.</summary>
-    private const int NamesMax = 5;
-
-    private readonly SortedDictionary<(Kind Kind, BrokerId Broker, BrokerId Before), (List<string> Names, int Count)>
-        _changes = [];
+    private readonly SortedDictionary<(Kind Kind, BrokerId Broker, BrokerId Before), PartitionNames> _changes = [];
+    private readonly MetadataImage _before;
 
     /// <summary>In the order of their importance.</summary>
     private enum Kind
     {
         UncleanlyElected,
+        Recovered,
         LeaderLost,
         LeaderChanged,
         LeftIsr,
@@ -30,6 +28,7 @@ internal sealed class PartitionNews
 
     public PartitionNews(MetadataDelta delta)
     {
+        _before = delta.Before;
         foreach (TopicDelta topic in delta.ChangedTopics.Values.Where(static topic => !topic.IsNew))
         {
             foreach ((int number, PartitionImage now) in topic.ChangedPartitions)
@@ -44,21 +43,15 @@ internal sealed class PartitionNews
 
     /// <summary>The most important first; true for those that need attention.</summary>
     public IEnumerable<(string Sentence, bool IsAlarming)> Sentences => _changes.Select(static change =>
-        (Describe(change.Key.Kind, change.Key.Broker, change.Key.Before, NamesOf(change.Value)),
+        (Describe(change.Key.Kind, change.Key.Broker, change.Key.Before, change.Value.ToString()),
             change.Key.Kind <= Kind.LeaderLost));
-
-    private static string NamesOf((List<string> Names, int Count) partitions)
-    {
-        string names = string.Join(", ", partitions.Names);
-        return partitions.Count == partitions.Names.Count
-            ? names
-            : $"{names} and {partitions.Count - partitions.Names.Count} more partitions";
-    }
 
     private static string Describe(Kind kind, BrokerId broker, BrokerId before, string names) => kind switch
     {
         Kind.UncleanlyElected => $"Unclean election, which may have lost records: broker {broker}, which was not in "
             + $"sync, leads {names}",
+        Kind.Recovered => $"Unclean election: no replica was known to be complete. Broker {broker} has the best log of "
+            + $"those that reported, and leads {names}",
         Kind.LeaderLost => $"No leader for {names}, which broker {before} led",
         Kind.LeaderChanged when before == BrokerId.None => $"Broker {broker} leads {names}, which had no leader",
         Kind.LeaderChanged => $"Broker {broker} leads {names} in place of broker {before}",
@@ -72,7 +65,8 @@ internal sealed class PartitionNews
     {
         if (topic.UncleanlyElected.Contains(number))
         {
-            Add(Kind.UncleanlyElected, now.Leader, BrokerId.None, topic.Name, number);
+            Kind kind = UncleanRecovery.IsPending(_before, before) ? Kind.Recovered : Kind.UncleanlyElected;
+            Add(kind, now.Leader, BrokerId.None, topic.Name, number);
         }
         else if (now.Leader != before.Leader)
         {
@@ -114,12 +108,11 @@ internal sealed class PartitionNews
 
     private void Add(Kind kind, BrokerId broker, BrokerId before, string topic, int number)
     {
-        (List<string> names, int count) = _changes.GetValueOrDefault((kind, broker, before), ([], 0));
-        if (count < NamesMax)
+        if (!_changes.TryGetValue((kind, broker, before), out PartitionNames? names))
         {
-            names.Add($"{topic}-{number}");
+            _changes[(kind, broker, before)] = names = new PartitionNames();
         }
 
-        _changes[(kind, broker, before)] = (names, count + 1);
+        names.Add(new TopicPartition(topic, number));
     }
 }

@@ -1,0 +1,100 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Tells the operator what partitions without a leader are waiting for, and how to end the wait. On the metadata
+/// mailbox.
+/// </summary>
+internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbox) : TimerItem, IMetadataSubscriber
+{
+    private const string Force = "'barnabas leader-election --election-type unclean'";
+
+    /// <summary>While a cluster starts, a short wait is normal.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(5);
+
+    private SortedSet<TopicIdPartition> _leaderless = [];
+    private HashSet<TopicIdPartition> _atLastCheck = [];
+    private MetadataImage _image = MetadataImage.Empty;
+    private List<string> _reported = [];
+    private MonotonicTime _reportedAt;
+
+    /// <summary>To be called when it is subscribed.</summary>
+    public void Start(MetadataImage image) => Apply(image, MetadataDelta.Between(MetadataImage.Empty, image));
+
+    public void Apply(MetadataImage image, MetadataDelta delta)
+    {
+        _image = image;
+        foreach (TopicDelta topic in delta.ChangedTopics.Values)
+        {
+            foreach ((int number, PartitionImage partition) in topic.ChangedPartitions)
+            {
+                if (!partition.HasLeader)
+                {
+                    _leaderless.Add(new TopicIdPartition(topic.Id, number));
+                }
+            }
+        }
+
+        if (_leaderless.Count > 0 && !IsArmed)
+        {
+            mailbox.Arm(this, CheckInterval);
+        }
+    }
+
+    public override void Fire()
+    {
+        _leaderless = [.. _leaderless.Where(id => _image.FindPartition(id) is { HasLeader: false })];
+        List<string> messages = [.. _leaderless
+            .Where(_atLastCheck.Contains)
+            .GroupBy(id => Explain(_image.FindPartition(id)!), NameOf)
+            .Where(static waiting => waiting.Key is not null)
+            .Select(static waiting => $"No leader for {PartitionNames.Of(waiting)}: {waiting.Key}")];
+        bool isDue = mailbox.Now - _reportedAt >= RepeatInterval;
+        foreach (string message in messages.Where(message => isDue || !_reported.Contains(message)))
+        {
+            events.ClusterImpaired(message);
+            _reportedAt = mailbox.Now;
+        }
+
+        _reported = messages;
+        _atLastCheck = [.. _leaderless];
+        if (_leaderless.Count > 0)
+        {
+            mailbox.Arm(this, CheckInterval);
+        }
+    }
+
+    private TopicPartition NameOf(TopicIdPartition id) =>
+        new(_image.Topics.TryGet(id.TopicId, out TopicImage? topic) ? topic.Name : "", id.Partition);
+
+    /// <summary>Null if the metadata show no reason to wait.</summary>
+    private string? Explain(PartitionImage partition)
+    {
+        BrokerId[] complete = [.. partition.Isr, .. partition.Elr];
+        BrokerRegistration[] awaited = [.. _image.Brokers.Values.Where(broker =>
+            complete.Length > 0 ? complete.Contains(broker.Id) : partition.Replicas.Contains(broker.Id))];
+        string down = Names(awaited.Where(static broker => !broker.IsActive));
+        if (down.Length > 0)
+        {
+            string why = complete.Length > 0
+                ? "no running replica is known to have all committed records"
+                : "no replica is known to be complete, and one that is down may have more than the others";
+            return $"{why}. Start {down}. If the data there are gone for good, {Force} elects the best of the "
+                + "running replicas, which may lose records";
+        }
+
+        string offline = Names(awaited.Where(broker => !broker.HasOnline(partition.DirectoryOf(broker.Id))));
+        return offline.Length == 0
+            ? null
+            : $"the replica is offline or lost on {offline}, whose log says why. Stop the node, then mount the disk, "
+                + $"correct log.dirs or run 'barnabas fsck'. If the data are gone for good, {Force} continues "
+                + "without them";
+    }
+
+    private static string Names(IEnumerable<BrokerRegistration> brokers) =>
+        string.Join(" and ", brokers.Select(static broker => $"broker {broker.Id}"));
+}

@@ -1,0 +1,16 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>One of the <see cref="LostReplicas"/>.</summary>
+/// <param name="State">What the controller is told.</param>
+/// <param name="Reason">What the operator is told.</param>
+internal sealed record LostReplica(TopicPartition Partition, ReplicaLogState State, string Reason)
+{
+    /// <summary>
+    /// This process has seen the replica outside of ISR and ELR. If it is in one of them afterwards, that is because of
+    /// its new log.
+    /// </summary>
+    public bool WasOutOfSync { get; set; }
+}
