@@ -57,32 +57,77 @@ internal static class ConfiguredProperties
             static pair => pair.Value,
             StringComparer.OrdinalIgnoreCase);
 
-    public static Dictionary<string, string> Read(IConfigurationSection section)
+    /// <summary>
+    /// Returns the properties. A nested key that is no property is returned with its colons, and so is the path of a
+    /// value that another spelling in the same source contradicts. Clients report such keys as ignored.
+    /// </summary>
+    /// <param name="section">The section.</param>
+    /// <param name="subsection">A subsection whose keys count as those of the section; null for none.</param>
+    public static Dictionary<string, string> Read(IConfigurationSection section, string? subsection)
     {
+        ConfigurationSources sources = new(section);
+        IEnumerable<Entry> entries = section.GetChildren().SelectMany(child =>
+            child.Key.Equals(subsection, StringComparison.OrdinalIgnoreCase)
+                ? child.GetChildren().SelectMany(own => EntriesOf(own, [own.Key], sources))
+                    .Select(static entry => entry with { IsSpecific = true })
+                : EntriesOf(child, [child.Key], sources));
         Dictionary<string, string> properties = new(StringComparer.Ordinal);
-        foreach (IConfigurationSection child in section.GetChildren())
+        foreach (IGrouping<string, Entry> same in entries.GroupBy(
+            static entry => Letters(entry.CurrentName), StringComparer.OrdinalIgnoreCase))
         {
-            if (child.Value is not { } value)
+            // Within a source Confluent's spelling wins, which is also that of environment variables.
+            Entry winner = same.MaxBy(static entry =>
+                (entry.Source, entry.IsSpecific, entry.Name == entry.CurrentName, entry.IsTranslated))!;
+            properties[winner.Name] = winner.Value;
+            foreach (Entry other in same.Where(other =>
+                (other.Source, other.IsSpecific) == (winner.Source, winner.IsSpecific) && other.Value != winner.Value))
             {
-                continue;
+                properties[other.Path] = other.Value;
             }
-
-            if (!Names.TryGetValue(child.Key, out string? name))
-            {
-                if (!char.IsAsciiLetterUpper(child.Key[0]))
-                {
-                    properties.TryAdd(child.Key, value);
-                    continue;
-                }
-
-                name = NameOf(child.Key);
-            }
-
-            properties[name] = Values.GetValueOrDefault($"{name}={value}", value);
         }
 
         return properties;
     }
+
+    private static IEnumerable<Entry> EntriesOf(
+        IConfigurationSection section, string[] keys, ConfigurationSources sources)
+    {
+        List<IConfigurationSection> children = [.. section.GetChildren()];
+        if (section.Value is { } value)
+        {
+            yield return NewEntry(section.Path, keys, value, sources.PositionOf(section.Path));
+        }
+
+        if (children.Count > 0 && Names.ContainsKey(Letters(string.Concat(keys)))
+            && children.TrueForAll(static child => child.Value is not null && child.Key.All(char.IsAsciiDigit)))
+        {
+            yield return NewEntry(
+                section.Path,
+                keys,
+                string.Join(',', children.Select(static child => child.Value)),
+                children.Max(child => sources.PositionOf(child.Path)));
+            yield break;
+        }
+
+        foreach (Entry entry in children.SelectMany(child => EntriesOf(child, [.. keys, child.Key], sources)))
+        {
+            yield return entry;
+        }
+    }
+
+    private static Entry NewEntry(string path, string[] keys, string value, int source)
+    {
+        string name = Names.GetValueOrDefault(Letters(string.Concat(keys)))
+            ?? string.Join(':', keys.Select(static key =>
+                Names.GetValueOrDefault(Letters(key)) ?? (key is [>= 'A' and <= 'Z', ..] ? NameOf(key) : key)));
+        return new Entry(path, name, Values.GetValueOrDefault($"{name}={value}", value), source)
+        {
+            IsTranslated = keys is not [var only] || only != name,
+        };
+    }
+
+    private static string Letters(string name) =>
+        name.Replace(".", "", StringComparison.Ordinal).Replace(":", "", StringComparison.Ordinal);
 
     // BootstrapServers becomes bootstrap.servers.
     private static string NameOf(string key)
@@ -99,5 +144,20 @@ internal static class ConfiguredProperties
         }
 
         return name.ToString();
+    }
+
+    /// <param name="Path">The whole key in the configuration.</param>
+    /// <param name="Name">The name of the property.</param>
+    /// <param name="Value">Its value.</param>
+    /// <param name="Source">The position of its source.</param>
+    private sealed record Entry(string Path, string Name, string Value, int Source)
+    {
+        /// <summary>The name, or today's for one of librdkafka or Kafka 0.8.</summary>
+        public string CurrentName { get; } = PropertyAliases.CurrentName(Name);
+
+        public bool IsTranslated { get; init; }
+
+        /// <summary>True if it comes from the subsection.</summary>
+        public bool IsSpecific { get; init; }
     }
 }

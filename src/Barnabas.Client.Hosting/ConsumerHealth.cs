@@ -12,13 +12,18 @@ internal sealed class ConsumerHealth(IEnumerable<IHostedService> services) : IHe
         HealthStatus status = HealthStatus.Healthy;
         Exception? error = null;
         List<string> failures = [];
-        foreach (IHandlingService service in services.OfType<IHandlingService>())
+        foreach (HandlingService service in services.OfType<HandlingService>())
         {
             if (service.ExecuteTask is { IsFaulted: true, Exception: { } ended })
             {
                 status = context.Registration.FailureStatus;
                 error = ended.InnerException;
                 failures.Add($"{service.Name} has ended: {error?.Message}");
+            }
+            else if (service.Stuck is { } stuck)
+            {
+                status = context.Registration.FailureStatus;
+                failures.Add($"{service.Name} is stuck: {stuck}");
             }
             else if (service.Interruption is { } interruption)
             {

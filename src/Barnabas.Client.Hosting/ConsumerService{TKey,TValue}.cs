@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Hosting;
-
 namespace Barnabas.Client.Hosting;
 
 /// <summary>
@@ -14,20 +12,13 @@ internal sealed class ConsumerService<TKey, TValue>(
     ConsumerOptions options,
     int parallelism,
     (IDeserializer<TKey>? Keys, IDeserializer<TValue>? Values) deserializers,
-    Func<FailedRecord, FailureResponse>? recordFailed)
-    : BackgroundService, IHandlingService
+    Func<FailedRecord, FailureResponse>? recordFailed,
+    TimeSpan shutdownTimeout)
+    : HandlingService(log, options.Time, shutdownTimeout)
 {
-    private readonly RestartLoop _loop = new(log, options.Time);
-
-    /// <inheritdoc/>
-    public string Name => log.Category;
-
-    /// <inheritdoc/>
-    public Exception? Interruption => _loop.Interruption;
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ConsumeAsync(CancellationToken stop)
     {
-        ConsumerOptions logged = log.Listen(options);
+        ConsumerOptions logged = Log.Listen(options);
         KafkaConsumer<TKey, TValue> consumer = new(
             logged with
             {
@@ -37,18 +28,20 @@ internal sealed class ConsumerService<TKey, TValue>(
             },
             deserializers.Keys,
             deserializers.Values);
-        RecordFailures failures = new(recordFailed, logged, log);
+        RecordFailures failures = new(recordFailed, logged, Log, ClosingLimit);
+        consumer.LimitDisposal(ClosingLimit);
+        Control(consumer.Handlers);
         await using (failures.ConfigureAwait(false))
         await using (consumer.ConfigureAwait(false))
         {
-            consumer.Subscribe(topics, new LoggingListener(log));
-            await _loop.RunAsync(
-                token => consumer.ForEachAsync(
-                    (record, stop) => HandleAsync(record, failures, stop),
-                    (unreadable, stop) => SettleAsync(unreadable, failures, stop),
+            consumer.Subscribe(topics, new LoggingListener(Log));
+            await Loop.RunAsync(
+                starting => consumer.ForEachAsync(
+                    (record, token) => HandleAsync(record, failures, token),
+                    (unreadable, token) => SettleAsync(unreadable, failures, token),
                     parallelism,
-                    token),
-                stoppingToken,
+                    starting),
+                stop,
                 failures.TakeAreNew,
                 consumer.IdleAsync).ConfigureAwait(false);
         }

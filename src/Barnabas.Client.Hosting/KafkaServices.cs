@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Barnabas.Client.Hosting;
 
@@ -11,9 +13,48 @@ namespace Barnabas.Client.Hosting;
 public static class KafkaServices
 {
     /// <summary>
+    /// Registers a singleton <see cref="KafkaProducer"/> for bytes, with options from the configuration of the host.
+    /// </summary>
+    /// <param name="services">The services of the host.</param>
+    /// <param name="section">The section with the properties. Its subsection <c>Producer</c> applies too.</param>
+    /// <param name="serviceKey">The key of the service; null for none.</param>
+    public static IServiceCollection AddKafkaProducer(
+        this IServiceCollection services, string section = "Kafka", object? serviceKey = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(section);
+        return AddProducer(
+            services,
+            provider => ProducerOptions.From(Configured(provider, section, "Producer")),
+            static (_, options) => new KafkaProducer(options),
+            serviceKey);
+    }
+
+    /// <summary>Like the overload for finished options, with options from the configuration of the host.</summary>
+    /// <param name="services">The services of the host.</param>
+    /// <param name="section">The section with the properties. Its subsection <c>Producer</c> applies too.</param>
+    /// <param name="keys">The key serializer; null selects the one in <see cref="Serdes"/> for the type.</param>
+    /// <param name="values">The value serializer; null selects the one in <see cref="Serdes"/> for the type.</param>
+    /// <param name="serviceKey">The key of the service; null for none.</param>
+    public static IServiceCollection AddKafkaProducer<TKey, TValue>(
+        this IServiceCollection services,
+        string section = "Kafka",
+        ISerializer<TKey>? keys = null,
+        ISerializer<TValue>? values = null,
+        object? serviceKey = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(section);
+        return services.AddKafkaProducer<TKey, TValue>(
+            provider => ProducerOptions.From(Configured(provider, section, "Producer")),
+            Always(keys),
+            Always(values),
+            serviceKey);
+    }
+
+    /// <summary>
     /// Registers a singleton <see cref="KafkaProducer{TKey, TValue}"/>, also as
-    /// <see cref="IKafkaProducer{TKey, TValue}"/>. The host disposes it on shutdown, which delivers the records that
-    /// are still buffered. Failed deliveries are logged unless <see cref="ProducerOptions.DeliveryFailed"/> is set.
+    /// <see cref="IKafkaProducer{TKey, TValue}"/>. When the host stops, the records that are still buffered are
+    /// delivered, within its <see cref="HostOptions.ShutdownTimeout"/>. Failed deliveries are logged unless
+    /// <see cref="ProducerOptions.DeliveryFailed"/> is set.
     /// </summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="options">
@@ -49,12 +90,12 @@ public static class KafkaServices
         object? serviceKey = null)
     {
         ArgumentNullException.ThrowIfNull(options);
-        services.AddKeyedSingleton(serviceKey, (provider, _) =>
-        {
-            ClientLog log = new(provider.GetRequiredService<ILoggerFactory>(), "Barnabas.Client.Producer");
-            return new KafkaProducer<TKey, TValue>(
-                log.Listen(options(provider)), keys?.Invoke(provider), values?.Invoke(provider));
-        });
+        AddProducer(
+            services,
+            options,
+            (provider, logged) =>
+                new KafkaProducer<TKey, TValue>(logged, keys?.Invoke(provider), values?.Invoke(provider)),
+            serviceKey);
         return services.AddKeyedSingleton<IKafkaProducer<TKey, TValue>>(
             serviceKey, static (provider, key) => provider.GetRequiredKeyedService<KafkaProducer<TKey, TValue>>(key));
     }
@@ -80,11 +121,13 @@ public static class KafkaServices
         object? serviceKey = null)
     {
         ArgumentNullException.ThrowIfNull(options);
-        services.AddKeyedSingleton(serviceKey, (provider, _) =>
+        AddShutdown(services).AddKeyedSingleton(serviceKey, (provider, _) =>
         {
             ClientLog log = new(provider.GetRequiredService<ILoggerFactory>(), "Barnabas.Client.Consumer");
-            return new KafkaConsumer<TKey, TValue>(
-                log.Listen(options(provider)), keys?.Invoke(provider), values?.Invoke(provider));
+            KafkaConsumer<TKey, TValue> consumer =
+                new(log.Listen(options(provider)), keys?.Invoke(provider), values?.Invoke(provider));
+            provider.GetRequiredService<ClientShutdown>().Add(consumer);
+            return consumer;
         });
         return services.AddKeyedSingleton<IKafkaConsumer<TKey, TValue>>(
             serviceKey, static (provider, key) => provider.GetRequiredKeyedService<KafkaConsumer<TKey, TValue>>(key));
@@ -93,6 +136,7 @@ public static class KafkaServices
     /// <summary>
     /// Registers a consumer that runs as long as the host and passes each record to a <typeparamref name="THandler"/>.
     /// When the host stops, the consumer finishes the records in progress, commits their offsets and leaves the group.
+    /// Handlers are cancelled only shortly before <see cref="HostOptions.ShutdownTimeout"/> is over.
     /// </summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="topics">The topics to subscribe to.</param>
@@ -152,7 +196,35 @@ public static class KafkaServices
                 options(provider),
                 parallelism,
                 (keys?.Invoke(provider), values?.Invoke(provider)),
-                recordFailed));
+                recordFailed,
+                ShutdownTimeout(provider)));
+    }
+
+    /// <summary>
+    /// Like the overload for finished options, with options from this section of the host's configuration and from its
+    /// subsection <c>Consumer</c>.
+    /// </summary>
+    public static IServiceCollection AddKafkaConsumer<
+        TKey,
+        TValue,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler>(
+        this IServiceCollection services,
+        IReadOnlyCollection<string> topics,
+        string section = "Kafka",
+        int parallelism = 1,
+        IDeserializer<TKey>? keys = null,
+        IDeserializer<TValue>? values = null,
+        Func<FailedRecord, FailureResponse>? recordFailed = null)
+        where THandler : class, IRecordHandler<TKey, TValue>
+    {
+        ArgumentException.ThrowIfNullOrEmpty(section);
+        return services.AddKafkaConsumer<TKey, TValue, THandler>(
+            topics,
+            provider => ConsumerOptions.From(Configured(provider, section, "Consumer")),
+            parallelism,
+            Always(keys),
+            Always(values),
+            recordFailed);
     }
 
     /// <summary>
@@ -205,7 +277,8 @@ public static class KafkaServices
                 topics,
                 options(provider),
                 parallelism,
-                (keys?.Invoke(provider), values?.Invoke(provider))));
+                (keys?.Invoke(provider), values?.Invoke(provider)),
+                ShutdownTimeout(provider)));
     }
 
     /// <summary>Adds a health check that succeeds if a broker of the cluster answers within 5 s.</summary>
@@ -241,7 +314,7 @@ public static class KafkaServices
     /// <summary>
     /// Adds a health check of the consumers that <c>AddKafkaConsumer</c> and <c>AddKafkaShareConsumer</c> have
     /// registered with a handler. It is degraded while one of them does not get past a record or an error, and fails
-    /// when one has ended.
+    /// when one has ended or a handler has not returned within <c>max.poll.interval.ms</c>.
     /// </summary>
     /// <param name="checks">The health checks of the host.</param>
     /// <param name="name">The name of the health check.</param>
@@ -260,14 +333,53 @@ public static class KafkaServices
     /// <summary>
     /// Returns the keys and values of a configuration section such as <c>"Kafka": { "bootstrap.servers": "…" }</c>, to
     /// be passed to the <c>From</c> method of the client options. Names and values as in Confluent's options are
-    /// translated: <c>BootstrapServers</c>, <c>"SecurityProtocol": "SaslSsl"</c>. They have precedence, because the
-    /// names of environment variables (<c>Kafka__BootstrapServers</c>) rarely may contain dots.
+    /// translated: <c>BootstrapServers</c>, <c>"SecurityProtocol": "SaslSsl"</c>. So are nested sections that spell a
+    /// property (<c>Sasl:Username</c>), and arrays. If a property is given under several names, the later source of the
+    /// configuration wins. The clients list other nested keys in <see cref="ClientOptions.IgnoredProperties"/>.
     /// </summary>
     public static IReadOnlyDictionary<string, string> ToProperties(this IConfigurationSection section)
     {
         ArgumentNullException.ThrowIfNull(section);
-        return ConfiguredProperties.Read(section);
+        return ConfiguredProperties.Read(section, subsection: null);
     }
+
+    /// <summary>Like the other overload, with the properties of a subsection such as <c>Consumer</c>.</summary>
+    /// <param name="section">The section with the common properties.</param>
+    /// <param name="subsection">Its properties replace common ones, except those from a later source.</param>
+    public static IReadOnlyDictionary<string, string> ToProperties(
+        this IConfigurationSection section, string subsection)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        ArgumentException.ThrowIfNullOrEmpty(subsection);
+        return ConfiguredProperties.Read(section, subsection);
+    }
+
+    private static IReadOnlyDictionary<string, string> Configured(
+        IServiceProvider provider, string section, string subsection) =>
+        provider.GetRequiredService<IConfiguration>().GetRequiredSection(section).ToProperties(subsection);
+
+    private static IServiceCollection AddProducer<TProducer>(
+        IServiceCollection services,
+        Func<IServiceProvider, ProducerOptions> options,
+        Func<IServiceProvider, ProducerOptions, TProducer> create,
+        object? serviceKey)
+        where TProducer : KafkaProducerBase =>
+        AddShutdown(services).AddKeyedSingleton(serviceKey, (provider, _) =>
+        {
+            ClientLog log = new(provider.GetRequiredService<ILoggerFactory>(), "Barnabas.Client.Producer");
+            TProducer producer = create(provider, log.Listen(options(provider)));
+            provider.GetRequiredService<ClientShutdown>().Add(producer);
+            return producer;
+        });
+
+    private static IServiceCollection AddShutdown(IServiceCollection services)
+    {
+        services.AddOptions().TryAddSingleton<ClientShutdown>();
+        return services.AddHostedService(static provider => provider.GetRequiredService<ClientShutdown>());
+    }
+
+    private static TimeSpan ShutdownTimeout(IServiceProvider provider) =>
+        (provider.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions()).ShutdownTimeout;
 
     // Registers the application's handler and the hosted service that passes records to it.
     private static IServiceCollection AddService<

@@ -10,7 +10,10 @@ namespace Barnabas.Client.Hosting;
 /// Thread-safe.
 /// </summary>
 internal sealed class RecordFailures(
-    Func<FailedRecord, FailureResponse>? respond, ConsumerOptions options, ClientLog log) : IAsyncDisposable
+    Func<FailedRecord, FailureResponse>? respond,
+    ConsumerOptions options,
+    ClientLog log,
+    Func<CancellationToken>? closingLimit = null) : IAsyncDisposable
 {
     // Records that failed here and then moved to another consumer with their partition are never removed one by one.
     private const int CountedMax = 10_000;
@@ -78,7 +81,8 @@ internal sealed class RecordFailures(
     /// </summary>
     public bool TakeAreNew() => Interlocked.Exchange(ref _attemptsMax, 0) == 1;
 
-    public ValueTask DisposeAsync() => _deadLetters.IsValueCreated ? _deadLetters.Value.DisposeAsync() : default;
+    public ValueTask DisposeAsync() =>
+        _deadLetters.IsValueCreated ? new(_deadLetters.Value.CloseAsync(closingLimit?.Invoke() ?? default)) : default;
 
     private static (TopicPartition, Offset, long) KeyOf(in ConsumeResult record) =>
         (record.Partition, record.Offset, record.TimestampMs);

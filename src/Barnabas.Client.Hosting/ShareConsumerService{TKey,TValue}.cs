@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Hosting;
-
 namespace Barnabas.Client.Hosting;
 
 /// <summary>
@@ -12,28 +10,26 @@ internal sealed class ShareConsumerService<TKey, TValue>(
     IReadOnlyCollection<string> topics,
     ShareConsumerOptions options,
     int parallelism,
-    (IDeserializer<TKey>? Keys, IDeserializer<TValue>? Values) deserializers)
-    : BackgroundService, IHandlingService
+    (IDeserializer<TKey>? Keys, IDeserializer<TValue>? Values) deserializers,
+    TimeSpan shutdownTimeout)
+    : HandlingService(log, options.Time, shutdownTimeout)
 {
-    private readonly RestartLoop _loop = new(log, options.Time);
-
-    /// <inheritdoc/>
-    public string Name => log.Category;
-
-    /// <inheritdoc/>
-    public Exception? Interruption => _loop.Interruption;
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ConsumeAsync(CancellationToken stop)
     {
         KafkaShareConsumer<TKey, TValue> consumer =
-            new(log.Listen(options), deserializers.Keys, deserializers.Values);
-        await using (consumer.ConfigureAwait(false))
+            new(Log.Listen(options), deserializers.Keys, deserializers.Values);
+        Control(consumer.Handlers);
+        try
         {
             consumer.Subscribe(topics);
-            await _loop.RunAsync(
-                token => consumer.ForEachAsync(
-                    (record, stop) => HandleAsync(consumer, record, stop), parallelism, token),
-                stoppingToken).ConfigureAwait(false);
+            await Loop.RunAsync(
+                starting => consumer.ForEachAsync(
+                    (record, token) => HandleAsync(consumer, record, token), parallelism, starting),
+                stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            await consumer.CloseAsync(ClosingLimit()).ConfigureAwait(false);
         }
     }
 
@@ -46,7 +42,7 @@ internal sealed class ShareConsumerService<TKey, TValue>(
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
-            log.Released(record.Record.Partition, record.Record.Offset, record.DeliveryCount, error);
+            Log.Released(record.Record.Partition, record.Record.Offset, record.DeliveryCount, error);
             Release(consumer, record);
         }
     }

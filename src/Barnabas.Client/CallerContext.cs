@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Barnabas.Client;
 
 /// <summary>
@@ -12,4 +14,11 @@ internal static class CallerContext
     /// </summary>
     public static AsyncFlowControl? Leave() =>
         ExecutionContext.IsFlowSuppressed() ? null : ExecutionContext.SuppressFlow();
+
+    /// <summary>
+    /// Continues on the thread pool. <see cref="Task.Yield"/> would return to the caller's synchronization context or
+    /// task scheduler, whose thread may be blocked on this very call.
+    /// </summary>
+    public static ConfiguredTaskAwaitable SwitchToThreadPool() =>
+        Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 }

@@ -11,13 +11,15 @@ internal sealed class WakeSignal : IValueTaskSource, IDisposable
 {
     private readonly Lock _gate = new();
     private readonly ITimer _timer;
+    private readonly bool _avoidsThreadPool;
     private ManualResetValueTaskSourceCore<bool> _wait;
     private bool _isWaiting;
     private bool _isSet;
 
-    // The timer callback already runs on a pool thread, so the loop can continue on it.
+    // The loop continues on the thread of the timer callback. With an OwnThreadTime it always does.
     public WakeSignal(TimeProvider time)
     {
+        _avoidsThreadPool = time is OwnThreadTime;
         using (CallerContext.Leave())
         {
             _timer = time.CreateTimer(
@@ -70,6 +72,12 @@ internal sealed class WakeSignal : IValueTaskSource, IDisposable
             if (!_isWaiting)
             {
                 _isSet = true;
+                return;
+            }
+
+            if (_avoidsThreadPool && !inline)
+            {
+                _timer.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
                 return;
             }
 

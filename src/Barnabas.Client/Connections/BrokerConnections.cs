@@ -88,17 +88,24 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
             int failures = known && slot!.Address == address ? slot.FailuresBefore : 0;
             using (CallerContext.Leave())
             {
-                Task<KafkaConnection> opening = OpenAfterPauseAsync(broker, address, failures);
+                Task<KafkaConnection> opening = OpenAfterPauseAsync(broker, purpose, address, failures);
                 _slots[(broker, purpose)] = new ConnectionSlot(address, opening, failures);
                 return opening;
             }
         }
     }
 
-    private async Task<KafkaConnection> OpenAfterPauseAsync(int broker, BrokerAddress address, int failures)
+    // A group member must reach its coordinator in time, whatever the application does to the thread pool.
+    private ClientOptions OptionsFor(ConnectionPurpose purpose) =>
+        purpose != ConnectionPurpose.Data && options is ConsumerOptions or ShareConsumerOptions
+            ? options with { HasOwnThread = true }
+            : options;
+
+    private async Task<KafkaConnection> OpenAfterPauseAsync(
+        int broker, ConnectionPurpose purpose, BrokerAddress address, int failures)
     {
         // The caller holds the lock: do not connect under it.
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         if (failures > 0)
         {
             await Task.Delay(_backoff.Wait(failures, options.Entropy), options.Time, _closing.Token)
@@ -112,7 +119,7 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
                     ? new BrokerIdentity(cluster, broker)
                     : null;
             KafkaConnection connection = await KafkaConnection
-                .OpenAsync(address, options, _closing.Token, expected).ConfigureAwait(false);
+                .OpenAsync(address, OptionsFor(purpose), _closing.Token, expected).ConfigureAwait(false);
             _areChecking = connection.Versions.Pick(ApiKey.ApiVersions) >= BrokerIdentity.LowestVersion;
             return connection;
         }

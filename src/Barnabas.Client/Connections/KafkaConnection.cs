@@ -52,7 +52,10 @@ internal sealed class KafkaConnection : IAsyncDisposable
         _options = options;
         _name = address.ToString();
         _metrics = new RequestMetrics(address);
-        _writer = new RequestWriter(stream, CompleteOneWay, error => Close(ConnectionLost(error)));
+        _writer = new RequestWriter(stream, CompleteOneWay, error => Close(ConnectionLost(error)))
+        {
+            UsesThreadPool = !options.HasOwnThread,
+        };
     }
 
     /// <summary>
@@ -96,6 +99,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         try
         {
             stream = await options.Connect(address, limit.Token).ConfigureAwait(false);
+            stream = options.HasOwnThread && stream is TcpStream socket ? new OwnThreadStream(socket) : stream;
             stream = await EncryptAsync(stream, address, options, limit.Token).ConfigureAwait(false);
             connection = new KafkaConnection(stream, address, options);
             connection.Start();
@@ -345,7 +349,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
                 frames.Received(count);
                 while (frames.TryTake(out ReceivedFrame frame))
                 {
-                    Dispatch(frame, buffers);
+                    DispatchInTurn(frame, buffers);
                 }
             }
         }
@@ -356,6 +360,20 @@ internal sealed class KafkaConnection : IAsyncDisposable
         catch (KafkaException error)
         {
             Close(error);
+        }
+    }
+
+    private void DispatchInTurn(ReceivedFrame frame, ResponseBuffers buffers)
+    {
+        if (!_options.HasOwnThread)
+        {
+            Dispatch(frame, buffers);
+            return;
+        }
+
+        lock (OwnThreadTime.Turn)
+        {
+            Dispatch(frame, buffers);
         }
     }
 

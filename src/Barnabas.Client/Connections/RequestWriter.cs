@@ -20,6 +20,9 @@ internal sealed class RequestWriter(
     private readonly Queue<OutboundFrame> _waiting = new();
     private bool _isWriting;
 
+    /// <summary>False if the thread that writes also writes the requests that are added meanwhile.</summary>
+    public bool UsesThreadPool { get; init; } = true;
+
     /// <summary>
     /// Adds a request to the queue, which determines its order. The caller must call <see cref="Start"/> afterwards.
     /// </summary>
@@ -81,7 +84,7 @@ internal sealed class RequestWriter(
         bool isCaller = true;
         while (TryTakeNext(out OutboundFrame frame))
         {
-            if (!isCaller)
+            if (!isCaller && UsesThreadPool)
             {
                 // The calling thread writes only its own request; the thread pool writes the others.
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);

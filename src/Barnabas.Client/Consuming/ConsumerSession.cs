@@ -27,6 +27,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
     private readonly OffsetQuery _offsetQuery;
     private readonly GroupSubscription? _group;
     private readonly ConsumerMetrics _metrics;
+    private readonly CloseOnce _close;
     // The records of the last poll, which are not processed yet. Those that are handled concurrently know that by
     // themselves.
     private List<ConsumeResult> _polled = NoRecords;
@@ -40,13 +41,14 @@ internal sealed class ConsumerSession : IAsyncDisposable
     // The initial capacity of the next poll's list; it probably returns as many records as the last one.
     private int _lastCount;
     private int _busy;
-    private Task? _closed;
+    private bool? _keepsPolled;
 
     public ConsumerSession(ConsumerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Begin();
         Options = options;
+        _close = new CloseOnce(CloseOnceAsync);
         _wake = new WakeSignal(options.Time);
         _connections = new BrokerConnections(options);
         Metadata = new ClusterMetadata(options, _connections, options.AllowAutoCreateTopics) { Updated = Wake };
@@ -73,6 +75,11 @@ internal sealed class ConsumerSession : IAsyncDisposable
     public CancellationToken Closing { get; }
 
     public bool HasGroup => _group is not null;
+
+    /// <summary>Null if the options name no group.</summary>
+    public GroupSubscription? Membership => _group;
+
+    public HandlerControl Handlers { get; } = new();
 
     /// <exception cref="InvalidOperationException">The options name no group.</exception>
     public IGroupMember Group => Subscribed.Member;
@@ -331,7 +338,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
 
     /// <summary>
     /// Ends a running poll, commits the offsets of processed records if automatic commit is enabled, and leaves the
-    /// group. Further calls return the same task.
+    /// group. Further calls wait for the first.
     /// </summary>
     /// <param name="keepPolled">True if the records of the last poll do not count as processed.</param>
     /// <param name="cancellation">Stops waiting for the cluster; the consumer is closed nevertheless.</param>
@@ -339,16 +346,21 @@ internal sealed class ConsumerSession : IAsyncDisposable
     {
         lock (_gate)
         {
-            return _closed ??= CloseOnceAsync(keepPolled, cancellation);
+            _keepsPolled ??= keepPolled;
         }
+
+        return _close.RunAsync(cancellation);
     }
 
     /// <summary>Closes the consumer; the records of the last poll do not count as processed.</summary>
-    public ValueTask DisposeAsync() => new(CloseAsync(keepPolled: true, CancellationToken.None));
+    public ValueTask DisposeAsync() => new(CloseAsync(keepPolled: true, _close.DisposalLimit?.Invoke() ?? default));
 
-    private async Task CloseOnceAsync(bool keepPolled, CancellationToken cancellation)
+    /// <inheritdoc cref="CloseOnce.DisposalLimit"/>
+    public void LimitDisposal(Func<CancellationToken> limit) => _close.DisposalLimit = limit;
+
+    private async Task CloseOnceAsync(CancellationToken cancellation)
     {
-        await Task.Yield();
+        _group?.AutoCommit?.EndTimed();
         await _closing.CancelAsync().ConfigureAwait(false);
         using CancellationTokenSource timer = new(Options.RequestTimeout, Options.Time);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation);
@@ -361,7 +373,7 @@ internal sealed class ConsumerSession : IAsyncDisposable
             isPolling = !_idle.Task.IsCompleted;
         }
 
-        if (keepPolled)
+        if (_keepsPolled == true)
         {
             Unread(_polled, from: 0);
         }

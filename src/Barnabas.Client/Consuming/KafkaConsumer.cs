@@ -98,7 +98,8 @@ public sealed class KafkaConsumer : KafkaConsumerBase
     /// <summary>
     /// Handles records concurrently; records with equal keys one at a time and in order. Only offsets of handled
     /// records are committed, and before a partition is revoked, its records in progress are completed. Runs until it
-    /// is cancelled or a handler throws.
+    /// is cancelled or a handler throws. While a handler takes longer than
+    /// <see cref="ConsumerOptions.PollIntervalMax"/>, the consumer leaves its group and raises an event.
     /// </summary>
     /// <param name="handle">
     /// Handles one record. If it throws, the other handlers are cancelled and this method throws the same exception;

@@ -262,6 +262,12 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     internal async Task IdleAsync(TimeSpan time, CancellationToken cancellation) =>
         await Session.PollAsync(time, recordsMax: 0, cancellation).ConfigureAwait(false);
 
+    /// <summary>For a host: how the handlers of <c>ForEachAsync</c> stop, and whether one is stuck.</summary>
+    internal HandlerControl Handlers => Session.Handlers;
+
+    /// <inheritdoc cref="CloseOnce.DisposalLimit"/>
+    internal void LimitDisposal(Func<CancellationToken> limit) => Session.LimitDisposal(limit);
+
     /// <summary>The topics in the latest metadata, which include the subscribed ones.</summary>
     internal IReadOnlyDictionary<string, TopicInfo> KnownTopics => Session.Metadata.Current.Topics;
 

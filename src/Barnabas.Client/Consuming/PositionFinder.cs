@@ -85,7 +85,7 @@ internal sealed class PositionFinder(
     private async Task RunAsync(
         List<Lost> lost, Func<List<Lost>, CancellationToken, Task> find, CancellationToken cancellation)
     {
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         try
         {
             await find(lost, cancellation).ConfigureAwait(false);

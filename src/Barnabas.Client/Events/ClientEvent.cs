@@ -60,6 +60,18 @@ public sealed record ClientEvent(ClientEventLevel Level, ClientEventKind Kind, s
         Subject = group,
     };
 
+    internal static ClientEvent HandlerStuck(TopicPartition partition, string message) =>
+        new(ClientEventLevel.Warning, ClientEventKind.HandlerStuck, message) { Partition = partition };
+
+    internal static ClientEvent HandlerAbandoned(TopicPartition partition, Offset offset) => new(
+        ClientEventLevel.Error,
+        ClientEventKind.HandlerAbandoned,
+        $"The handler for {partition} at offset {offset} did not return before the deadline for stopping; "
+            + "the record will be delivered again")
+    {
+        Partition = partition,
+    };
+
     internal static ClientEvent CommitFailed(string group, Exception error, bool isLast) => new(
         isLast ? ClientEventLevel.Warning : ClientEventLevel.Information,
         ClientEventKind.CommitFailed,

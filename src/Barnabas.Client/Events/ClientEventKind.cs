@@ -42,4 +42,18 @@ public enum ClientEventKind
 
     /// <summary>The client was created with <see cref="ClientOptions.IgnoredProperties"/>.</summary>
     PropertiesIgnored,
+
+    /// <summary>
+    /// A handler of <c>ForEachAsync</c> has not returned within <see cref="ConsumerOptions.PollIntervalMax"/>.
+    /// </summary>
+    HandlerStuck,
+
+    /// <summary>A host has stopped without waiting any longer for a handler that ignored its cancellation.</summary>
+    HandlerAbandoned,
+
+    /// <summary>The stores of a streams task are damaged. They are deleted and restored from the changelogs.</summary>
+    StoreDamaged,
+
+    /// <summary>An internal topic of a streams application has a setting with which state is lost.</summary>
+    InternalTopicMisconfigured,
 }

@@ -130,6 +130,9 @@ public record ClientOptions
     /// <summary>Opens the stream to a broker before TLS; replaced only in tests.</summary>
     internal Func<BrokerAddress, CancellationToken, ValueTask<Stream>> Connect { get; init; } = TcpStream.OpenAsync;
 
+    /// <summary>True for a connection that works without the thread pool once it is open.</summary>
+    internal bool HasOwnThread { get; init; }
+
     /// <summary>
     /// Properties passed to <see cref="From"/> that have no effect: they belong to other kinds of clients, to Kafka's
     /// Java classes, or to features that this client does not have. Worth logging.

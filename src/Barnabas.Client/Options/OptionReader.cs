@@ -128,7 +128,9 @@ internal sealed class OptionReader
                 continue;
             }
 
-            if (!KnownProperties.IsKnown(key) && !LibrdkafkaProperties.IsKnown(key))
+            // Keys with a colon come from nested sections of a configuration, which may belong to the application.
+            if (!KnownProperties.IsKnown(key) && !LibrdkafkaProperties.IsKnown(key)
+                && !key.Contains(':', StringComparison.Ordinal))
             {
                 throw Unknown(key, _properties[key], Similar(key, KnownProperties.Names));
             }

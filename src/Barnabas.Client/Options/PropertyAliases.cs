@@ -55,6 +55,9 @@ internal static class PropertyAliases
     /// <summary>The old names.</summary>
     public static IEnumerable<string> Names => Table.Keys;
 
+    /// <summary>Today's name of a property.</summary>
+    public static string CurrentName(string key) => Table.GetValueOrDefault(key)?.Name ?? key;
+
     private const string SerializerAdvice = "pass serializers to the constructor of KafkaProducer<TKey, TValue>";
 
     /// <summary>Translates an old name and its value. Returns false if the name is current or unknown.</summary>

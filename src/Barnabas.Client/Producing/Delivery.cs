@@ -15,6 +15,10 @@ internal sealed class Delivery(int index, long timestampMs, Action<DeliveryRepor
 
     public ValueTask<RecordMetadata> Task => new(_promise!.Task);
 
+    /// <summary>Like <see cref="Task"/>, but ends with a <see cref="DeliveryCanceledException"/>.</summary>
+    public ValueTask<RecordMetadata> WaitAsync(CancellationToken cancellation) =>
+        cancellation.CanBeCanceled ? new(WaitCancellablyAsync(cancellation)) : Task;
+
     /// <summary>Reports a later record of the batch instead. Returns false if that has another callback.</summary>
     public bool TryMove(int laterIndex, in PendingRecord later)
     {
@@ -28,19 +32,28 @@ internal sealed class Delivery(int index, long timestampMs, Action<DeliveryRepor
         return true;
     }
 
-    public void Complete(in DeliveryReport report)
+    /// <summary>Returns false if nobody learns the outcome, because the caller has stopped waiting.</summary>
+    public bool Complete(in DeliveryReport report)
     {
-        if (callback is not null)
+        if (callback is null)
         {
-            callback(report);
+            return report.IsDelivered
+                ? _promise!.TrySetResult(report.Metadata)
+                : _promise!.TrySetException(report.Error);
         }
-        else if (report.IsDelivered)
+
+        callback(report);
+        return true;
+    }
+
+    private async Task<RecordMetadata> WaitCancellablyAsync(CancellationToken cancellation)
+    {
+        using (cancellation.UnsafeRegister(
+            static (promise, token) =>
+                ((TaskCompletionSource<RecordMetadata>)promise!).TrySetException(new DeliveryCanceledException(token)),
+            _promise))
         {
-            _promise!.SetResult(report.Metadata);
-        }
-        else
-        {
-            _promise!.SetException(report.Error);
+            return await _promise!.Task.ConfigureAwait(false);
         }
     }
 }

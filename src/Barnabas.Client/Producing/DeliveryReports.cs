@@ -7,7 +7,8 @@ namespace Barnabas.Client;
 /// Reports are added under the producer's lock and passed on by one thread at a time, so that the callbacks of a
 /// partition run in record order.
 /// </summary>
-internal sealed class DeliveryReports
+/// <param name="failed">Called for a failed record whose caller has stopped waiting; null for nothing.</param>
+internal sealed class DeliveryReports(Action<DeliveryFailure>? failed = null)
 {
     private List<(Delivery Delivery, DeliveryReport Report)> _due = [];
     private List<(Delivery Delivery, DeliveryReport Report)> _dispatching = [];
@@ -31,7 +32,10 @@ internal sealed class DeliveryReports
             {
                 try
                 {
-                    delivery.Complete(report);
+                    if (!delivery.Complete(report) && !report.IsDelivered)
+                    {
+                        failed?.Invoke(new DeliveryFailure(report.Metadata.Partition, 1, report.Error));
+                    }
                 }
                 catch (Exception error)
                 {

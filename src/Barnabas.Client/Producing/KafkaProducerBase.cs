@@ -163,7 +163,7 @@ public abstract class KafkaProducerBase : IAsyncDisposable, IDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await CloseAsync().ConfigureAwait(false);
+        await (_isShared ? FlushAsync() : Session.Close.RunForDisposalAsync()).ConfigureAwait(false);
         GC.SuppressFinalize(this);
     }
 
@@ -179,10 +179,14 @@ public abstract class KafkaProducerBase : IAsyncDisposable, IDisposable
 
     /// <summary>Like <see cref="DisposeAsync"/>, but can be cancelled.</summary>
     /// <param name="cancellation">
-    /// Stops delivering: records that have not been acknowledged fail, and the producer is closed.
+    /// Stops delivering: records that have not been acknowledged fail, which is reported like any failed delivery, and
+    /// the producer is closed. Also if another call has begun to close it.
     /// </param>
     public Task CloseAsync(CancellationToken cancellation = default) =>
-        _isShared ? Session.FlushAsync(cancellation) : Session.CloseAsync(cancellation);
+        _isShared ? Session.FlushAsync(cancellation) : Session.Close.RunAsync(cancellation);
+
+    /// <inheritdoc cref="CloseOnce.DisposalLimit"/>
+    internal void LimitDisposal(Func<CancellationToken> limit) => Session.Close.DisposalLimit = limit;
 
     // A commit that outlasts its call may still succeed. A caller that took it for failed would do everything twice.
     private async Task CommitPatientlyAsync(CancellationToken cancellation)

@@ -51,8 +51,8 @@ public sealed class KafkaProducer<TKey, TValue> : KafkaProducerBase, IKafkaProdu
     /// <param name="key">The key, which determines the partition; null for none.</param>
     /// <param name="value">The value; must not be null.</param>
     /// <param name="cancellation">
-    /// Stops waiting for metadata or buffer memory; the record is then not sent. Has no effect once the record is in
-    /// the buffer.
+    /// Stops waiting. A record that still waits for metadata or buffer memory is not sent. One that is in the buffer
+    /// may still be written; the exception is then a <see cref="DeliveryCanceledException"/>.
     /// </param>
     /// <exception cref="KafkaException">
     /// The record was not delivered, or may not have been: see <see cref="KafkaException.MayHaveBeenWritten"/>.

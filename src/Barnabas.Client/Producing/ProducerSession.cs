@@ -24,13 +24,13 @@ internal sealed class ProducerSession : IAsyncDisposable
     private readonly CancellationTokenSource _closing = new();
     // The end of the last transaction; null once a caller knows that it succeeded.
     private (bool Commit, Task Task)? _ending;
-    private Task? _closed;
 
     public ProducerSession(ProducerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Begin();
         Options = options;
+        Close = new CloseOnce(CloseOnceAsync);
         _missing = new MissingPartitions(options.Time);
         _connections = new BrokerConnections(options);
         _metadata = new ClusterMetadata(options, _connections, mayCreateTopics: true, options.MetadataIdleMax);
@@ -39,6 +39,11 @@ internal sealed class ProducerSession : IAsyncDisposable
     }
 
     public ProducerOptions Options { get; }
+
+    /// <summary>
+    /// Delivers all records, including those that wait for metadata or buffer memory, and closes the connections.
+    /// </summary>
+    public CloseOnce Close { get; }
 
     /// <summary>The records whose serializers are not ready yet, of all producers that share this session.</summary>
     public AppendLanes Preparing { get; } = new();
@@ -218,26 +223,13 @@ internal sealed class ProducerSession : IAsyncDisposable
     }
 
     /// <summary>Delivers all records and closes the connections.</summary>
-    public ValueTask DisposeAsync() => new(CloseAsync(CancellationToken.None));
-
-    /// <summary>
-    /// Delivers all records, including those that wait for metadata or buffer memory, and closes the connections.
-    /// Further calls return the same task.
-    /// </summary>
-    public Task CloseAsync(CancellationToken cancellation)
-    {
-        lock (_sender.Gate)
-        {
-            return _closed ??= CloseOnceAsync(cancellation);
-        }
-    }
+    public ValueTask DisposeAsync() => new(Close.RunForDisposalAsync());
 
     private TransactionCoordinator Coordinator => _sender.Transactions
         ?? throw new InvalidOperationException("Transactions require ProducerOptions.TransactionalId.");
 
     private async Task CloseOnceAsync(CancellationToken cancellation)
     {
-        await Task.Yield();
         // An open transaction would block read_committed consumers until it times out.
         await AbortIfPossibleAsync(cancellation).ConfigureAwait(false);
         if (_sender.Transaction is null)
@@ -270,7 +262,7 @@ internal sealed class ProducerSession : IAsyncDisposable
 
     private async Task EndAsync(TransactionCoordinator coordinator, bool commit)
     {
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         if (commit)
         {
             await FlushAsync(_closing.Token).ConfigureAwait(false);
@@ -316,7 +308,7 @@ internal sealed class ProducerSession : IAsyncDisposable
         {
             if (TryAppend(topic, partition, record, out Delivery? delivery))
             {
-                return delivery!.Task;
+                return delivery!.WaitAsync(cancellation);
             }
         }
         catch (KafkaException)
@@ -337,7 +329,7 @@ internal sealed class ProducerSession : IAsyncDisposable
     private async ValueTask<RecordMetadata> ProduceQueuedAsync(WaitingRecord record, CancellationToken cancellation)
     {
         Delivery? delivery = await AppendQueuedAsync(record, cancellation).ConfigureAwait(false);
-        return await delivery!.Task.ConfigureAwait(false);
+        return await delivery!.WaitAsync(cancellation).ConfigureAwait(false);
     }
 
     private async ValueTask EnqueueQueuedAsync(WaitingRecord record, CancellationToken cancellation) =>

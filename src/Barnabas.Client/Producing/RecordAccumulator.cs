@@ -36,6 +36,7 @@ internal sealed class RecordAccumulator
     {
         _options = options;
         _transaction = transaction;
+        Reports = new DeliveryReports(options.ReportFailure);
         _sequences = options.EnableIdempotence ? new SequenceTracker(transaction is not null) : null;
         _backoff = new Backoff(options.RetryBackoff, options.RetryBackoffMax);
         _builders = new BatchBuilderPool(options);
@@ -62,7 +63,7 @@ internal sealed class RecordAccumulator
     public long OldestOutstanding => _outstanding.First?.Value.Number ?? _nextNumber;
 
     /// <summary>Delivery reports to be passed to the callers.</summary>
-    public DeliveryReports Reports { get; } = new();
+    public DeliveryReports Reports { get; }
 
     /// <summary>
     /// True while a flush, a close or a wait for memory is in progress: batches are then sent without lingering.

@@ -4,8 +4,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Client;
 
 /// <summary>
-/// Commits the offsets of processed records, with one commit at a time: periodically, during polls, which do not wait
-/// for it, and before partitions are given up.
+/// Commits the offsets of processed records, with one commit at a time: periodically and before partitions are given
+/// up. Periodic commits are started by polls, which do not wait for them, and while handlers run also by a timer.
 /// </summary>
 internal sealed class AutoCommit(
     ConsumerOptions options, ConsumerPartitions partitions, GroupOffsets offsets, Action<KafkaException> fail)
@@ -16,7 +16,63 @@ internal sealed class AutoCommit(
     private readonly CancellationTokenSource _closed = new();
     private MonotonicTime _next = options.Time.Monotonic + options.AutoCommitInterval;
     private Task _committing = Task.CompletedTask;
+    // Held while a periodic commit takes its positions and the identity of the member.
+    private readonly Lock _starting = new();
+    private bool _isHeld;
+    private bool _isTimed;
+    private bool _isClosing;
 
+    /// <summary>
+    /// Call before anything that may change the assignment or the member. The timer then starts no commit until
+    /// <see cref="Resume"/>, because it could pair the offsets of one assignment with the identity of the next.
+    /// </summary>
+    public void Hold()
+    {
+        lock (_starting)
+        {
+            _isHeld = true;
+        }
+    }
+
+    public void Resume()
+    {
+        lock (_starting)
+        {
+            _isHeld = false;
+        }
+    }
+
+    /// <summary>Says whether handlers run, so that what is processed is known between polls, too.</summary>
+    public void SetTimed(bool isTimed)
+    {
+        lock (_starting)
+        {
+            _isTimed = isTimed;
+        }
+    }
+
+    /// <summary>Call when closing begins. The timer starts no commit any more.</summary>
+    public void EndTimed()
+    {
+        lock (_starting)
+        {
+            _isClosing = true;
+        }
+    }
+
+    /// <summary>For the timer, on any thread.</summary>
+    public void CommitBetweenPolls()
+    {
+        lock (_starting)
+        {
+            if (_isTimed && !_isHeld && !_isClosing)
+            {
+                CommitIfDue();
+            }
+        }
+    }
+
+    /// <summary>For polls, between <see cref="Hold"/> and <see cref="Resume"/>.</summary>
     public void CommitIfDue()
     {
         // In this order, because a running commit may change when the next one is due.
@@ -34,10 +90,10 @@ internal sealed class AutoCommit(
     public async ValueTask CommitLastAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> positions, CancellationToken cancellation)
     {
-        await _committing.WaitAsync(cancellation).ConfigureAwait(false);
+        await OwnThreadTime.LeaveAfter(_committing).WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
-            await offsets.CommitKnownAsync(positions, options.CallTimeout, cancellation).ConfigureAwait(false);
+            await offsets.CommitKnownAsync(positions, isPeriodic: false, cancellation).ConfigureAwait(false);
         }
         catch (KafkaException error)
         {
@@ -51,13 +107,19 @@ internal sealed class AutoCommit(
     {
         try
         {
-            await _committing.WaitAsync(cancellation).ConfigureAwait(false);
-            await CommitAsync(options.CallTimeout, cancellation).ConfigureAwait(false);
+            await OwnThreadTime.LeaveAfter(_committing).WaitAsync(cancellation).ConfigureAwait(false);
+            await CommitAsync(isPeriodic: false, cancellation).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is KafkaException or OperationCanceledException)
+        catch (KafkaException error)
         {
             // Uncommitted records are redelivered, in accordance with at-least-once delivery.
             options.Raise(ClientEvent.CommitFailed(options.GroupId!, error, isLast: true));
+        }
+        catch (OperationCanceledException)
+        {
+            KafkaException late = new(
+                ErrorCode.RequestTimedOut, $"the coordinator of {options.GroupId} did not answer before closing ended");
+            options.Raise(ClientEvent.CommitFailed(options.GroupId!, late, isLast: true));
         }
     }
 
@@ -73,7 +135,7 @@ internal sealed class AutoCommit(
         try
         {
             // A single attempt: a later one could replace what the application has committed meanwhile.
-            await CommitAsync(timeout: TimeSpan.Zero, _closed.Token).ConfigureAwait(false);
+            await CommitAsync(isPeriodic: true, _closed.Token).ConfigureAwait(false);
         }
         catch (KafkaException error) when (error.ErrorCode is ErrorCode.GroupAuthorizationFailed
             or ErrorCode.TopicAuthorizationFailed or ErrorCode.OffsetMetadataTooLarge)
@@ -92,12 +154,12 @@ internal sealed class AutoCommit(
         }
     }
 
-    private async Task CommitAsync(TimeSpan timeout, CancellationToken cancellation)
+    private async Task CommitAsync(bool isPeriodic, CancellationToken cancellation)
     {
         MonotonicTime now = options.Time.Monotonic;
         Dictionary<TopicPartition, CommittedOffset> positions = partitions.Processed();
         IReadOnlyCollection<TopicPartition> missing = await offsets
-            .CommitKnownAsync(_committed.Due(positions, now), timeout, cancellation).ConfigureAwait(false);
+            .CommitKnownAsync(_committed.Due(positions, now), isPeriodic, cancellation).ConfigureAwait(false);
         foreach (TopicPartition partition in missing)
         {
             positions.Remove(partition);

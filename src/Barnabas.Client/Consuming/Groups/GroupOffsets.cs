@@ -25,21 +25,25 @@ internal sealed class GroupOffsets(ConsumerOptions options, CoordinatorFinder co
     /// </exception>
     public Task CommitAsync(
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets, CancellationToken cancellation) =>
-        CommitAsync(offsets, options.CallTimeout, missing: null, cancellation);
+        CommitAsync(offsets, options.CallTimeout, missing: null, inline: false, cancellation);
 
     /// <summary>
     /// Like <see cref="CommitAsync(IReadOnlyDictionary{TopicPartition, CommittedOffset}, CancellationToken)"/>, for
     /// offsets that the application did not ask to commit. Deleted topics do not hold up the others.
     /// </summary>
     /// <param name="offsets">The offsets.</param>
-    /// <param name="timeout">How long retriable errors are retried; zero for a single attempt.</param>
+    /// <param name="isPeriodic">
+    /// True for a single attempt, after which the caller continues on the thread of the connection. False to retry for
+    /// <see cref="ConsumerOptions.CallTimeout"/>.
+    /// </param>
     /// <param name="cancellation">Stops waiting.</param>
     /// <returns>The partitions that the cluster does not know.</returns>
     public async Task<IReadOnlyCollection<TopicPartition>> CommitKnownAsync(
-        IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets, TimeSpan timeout, CancellationToken cancellation)
+        IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets, bool isPeriodic, CancellationToken cancellation)
     {
+        TimeSpan timeout = isPeriodic ? TimeSpan.Zero : options.CallTimeout;
         List<TopicPartition> missing = [];
-        await CommitAsync(offsets, timeout, missing, cancellation).ConfigureAwait(false);
+        await CommitAsync(offsets, timeout, missing, isPeriodic, cancellation).ConfigureAwait(false);
         return missing;
     }
 
@@ -83,6 +87,7 @@ internal sealed class GroupOffsets(ConsumerOptions options, CoordinatorFinder co
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
         TimeSpan timeout,
         List<TopicPartition>? missing,
+        bool inline,
         CancellationToken cancellation)
     {
         if (offsets.Count == 0)
@@ -97,7 +102,8 @@ internal sealed class GroupOffsets(ConsumerOptions options, CoordinatorFinder co
         for (int failures = 1; ; failures++)
         {
             missing?.Clear();
-            ErrorCode error = await CommitOnceAsync(identity, offsets, missing, cancellation).ConfigureAwait(false);
+            ErrorCode error = await CommitOnceAsync(identity, offsets, missing, inline, cancellation)
+                .ConfigureAwait(false);
             if (error == ErrorCode.None)
             {
                 ClientMetrics.Finished("commit", options.GroupId, options.Time.Monotonic - began);
@@ -150,6 +156,7 @@ internal sealed class GroupOffsets(ConsumerOptions options, CoordinatorFinder co
         GroupIdentity identity,
         IReadOnlyDictionary<TopicPartition, CommittedOffset> offsets,
         List<TopicPartition>? missing,
+        bool inline,
         CancellationToken cancellation)
     {
         OffsetCommitRequest request = new()
@@ -182,7 +189,7 @@ internal sealed class GroupOffsets(ConsumerOptions options, CoordinatorFinder co
         {
             KafkaConnection connection = await ConnectAsync(cancellation).ConfigureAwait(false);
             OffsetCommitResponse response = await connection
-                .SendAsync<OffsetCommitResponse>(request, CommitHighest, cancellation: cancellation)
+                .SendAsync<OffsetCommitResponse>(request, CommitHighest, inline: inline, cancellation: cancellation)
                     .ConfigureAwait(false);
             return FirstError(response, identity.Generation, missing);
         }

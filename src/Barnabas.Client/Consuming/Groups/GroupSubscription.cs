@@ -43,6 +43,12 @@ internal sealed class GroupSubscription : IAsyncDisposable
 
     public IGroupMember Member { get; private set; }
 
+    /// <summary>Null if the application commits.</summary>
+    public AutoCommit? AutoCommit => _autoCommit;
+
+    /// <summary>False if the application assigns partitions itself.</summary>
+    public bool IsSubscribed => _current is not null;
+
     /// <summary>What polls still have to give up, because the application has ended its subscription.</summary>
     public IReadOnlyCollection<TopicPartition> Ended => _handover.Ended?.Partitions ?? [];
 
@@ -123,13 +129,47 @@ internal sealed class GroupSubscription : IAsyncDisposable
         if (_handover.Ended is { } ended)
         {
             await _handover.ReleaseAsync(ended, cancellation).ConfigureAwait(false);
-            await Member.DisposeAsync().ConfigureAwait(false);
+            await Member.CloseAsync(cancellation).ConfigureAwait(false);
             Member = NewMember();
         }
     }
 
     /// <summary>Called by every poll.</summary>
     public async ValueTask StepAsync(CancellationToken cancellation)
+    {
+        _autoCommit?.Hold();
+        try
+        {
+            await StepMemberAsync(cancellation).ConfigureAwait(false);
+            _autoCommit?.CommitIfDue();
+        }
+        finally
+        {
+            _autoCommit?.Resume();
+        }
+    }
+
+    /// <summary>
+    /// Commits what is processed and leaves the group, so that other members get the partitions. Call between polls.
+    /// </summary>
+    public async Task LeaveUntilNextPollAsync(CancellationToken cancellation)
+    {
+        _autoCommit?.Hold();
+        try
+        {
+            if (_autoCommit is not null)
+            {
+                await _autoCommit.CommitLastAsync(Processed(), cancellation).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            Member.LeaveUntilNextPoll();
+            _autoCommit?.Resume();
+        }
+    }
+
+    private async ValueTask StepMemberAsync(CancellationToken cancellation)
     {
         await ReleaseAsync(cancellation).ConfigureAwait(false);
         if (_current is { } subscription)
@@ -148,8 +188,6 @@ internal sealed class GroupSubscription : IAsyncDisposable
             // Before the new assignment begins at the committed offsets.
             await ReleaseAsync(cancellation).ConfigureAwait(false);
         }
-
-        _autoCommit?.CommitIfDue();
     }
 
     /// <summary>Commits the final offsets, if automatic commit is enabled, and leaves the group.</summary>
@@ -160,7 +198,8 @@ internal sealed class GroupSubscription : IAsyncDisposable
             await _autoCommit.FinishAsync(cancellation).ConfigureAwait(false);
         }
 
-        await DisposeAsync().ConfigureAwait(false);
+        _autoCommit?.Dispose();
+        await Member.CloseAsync(cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Leaves the group.</summary>

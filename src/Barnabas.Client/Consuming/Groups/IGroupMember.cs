@@ -17,4 +17,13 @@ internal interface IGroupMember : IAsyncDisposable
 
     /// <summary>Call when the subscription has changed or the application requests a rebalance.</summary>
     void RequestRebalance();
+
+    /// <summary>
+    /// Leaves the group in place of the next heartbeat, as if <see cref="ConsumerOptions.PollIntervalMax"/> were
+    /// exceeded. The next poll after that reports the partitions as lost and joins again.
+    /// </summary>
+    void LeaveUntilNextPoll();
+
+    /// <summary>Like disposing; see <see cref="LeaveLimit"/> for the effect of the token.</summary>
+    ValueTask CloseAsync(CancellationToken cancellation);
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using Barnabas.Kernel;
 
@@ -7,7 +6,8 @@ namespace Barnabas.Client;
 
 /// <summary>
 /// Handles records concurrently; records with equal keys one at a time and in order. Commits only up to the first
-/// unprocessed record of each partition. Polls continue meanwhile, so that the consumer stays in its group.
+/// unprocessed record of each partition. Polls continue meanwhile, so that the consumer stays in its group. They
+/// pause while a handler is stuck, and the consumer then leaves it.
 /// </summary>
 internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
 {
@@ -25,8 +25,10 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
     // From before a seek, as long as handlers of them run: a revocation waits for these, too.
     private readonly List<(TopicPartition Partition, PartitionProgress Progress)> _passed = [];
     private readonly WakeSignal _room;
+    private readonly HandlerWatch _watch;
     private TaskCompletionSource? _handlerEnded;
-    private ExceptionDispatchInfo? _failure;
+    // Ends the running poll when a handler is stuck, because a revocation may be waiting for that handler.
+    private CancellationTokenSource? _polling;
     private int _open;
 
     public ParallelHandling(
@@ -49,6 +51,7 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
 
         _session = session;
         _room = new WakeSignal(session.Options.Time);
+        _watch = new HandlerWatch(session.Options, session.Options.PollIntervalMax, session.Handlers, parallelism);
         _read = read;
         _handle = handle;
         // High enough to keep all lanes busy while one is slow, and low enough for revocations to complete quickly.
@@ -63,34 +66,38 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using HandlerStop stop = new(_session.Handlers, cancellation);
         // Ends the wait for room; the next poll then says that the consumer is closed.
         using CancellationTokenRegistration closing =
             _session.Closing.UnsafeRegister(static room => ((WakeSignal)room!).Set(), _room);
         _session.Partitions.BeginHandling(this);
-        Task[] workers = Array.ConvertAll(_lanes, lane => Task.Run(() => WorkAsync(lane.Reader, stop)));
+        _session.Membership?.AutoCommit?.SetTimed(true);
+        using ITimer timer = _watch.StartTimer(Check, _session.Options.AutoCommitInterval);
+        Task[] workers = [.. Enumerable.Range(0, _lanes.Length).Select(lane => Task.Run(() => WorkAsync(lane, stop)))];
         try
         {
             while (true)
             {
-                await PollAsync(stop.Token).ConfigureAwait(false);
+                await PollUntilStuckAsync(stop.Starting).ConfigureAwait(false);
+                await SitOutAsync(stop.Starting).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (_failure is not null)
+        catch (OperationCanceledException) when (stop.Failure is not null)
         {
             // A handler failed; its exception is thrown below.
         }
         finally
         {
-            await stop.CancelAsync().ConfigureAwait(false);
+            await stop.BeginAsync().ConfigureAwait(false);
             Array.ForEach(_lanes, static lane => lane.Writer.Complete());
-            await Task.WhenAll(workers).ConfigureAwait(false);
+            await FinishAsync(workers, stop.Abandon).ConfigureAwait(false);
+            _session.Membership?.AutoCommit?.SetTimed(false);
             // Rewind first: a commit in between must see either the open records or the positions that were moved back.
             Rewind();
             _session.Partitions.EndHandling();
         }
 
-        _failure?.Throw();
+        stop.Failure?.Throw();
     }
 
     public void Dispose() => _room.Dispose();
@@ -208,6 +215,93 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
         }
     }
 
+    // Called by the timer, which works while handlers have exhausted the thread pool and no poll runs.
+    private void Check()
+    {
+        bool isMember = _session.Membership is { IsSubscribed: true };
+        lock (_gate)
+        {
+            _watch.FindStuck(isMember
+                ? "the consumer gives up its partitions and leaves its group until the handler returns"
+                : "later records with its key wait for it");
+            if (isMember && _watch.IsAnyStuck)
+            {
+                // Its callbacks run on the thread pool.
+                _ = _polling?.CancelAsync();
+            }
+        }
+
+        _session.Membership?.AutoCommit?.CommitBetweenPolls();
+    }
+
+    private async Task PollUntilStuckAsync(CancellationToken cancellation)
+    {
+        using var polling = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        lock (_gate)
+        {
+            _polling = polling;
+        }
+
+        try
+        {
+            while (true)
+            {
+                await PollAsync(polling.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (
+            polling.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            // A handler is stuck.
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _polling = null;
+            }
+        }
+    }
+
+    // A member cannot give up a single partition. It leaves, as one does that has stopped polling, and joins again
+    // when no handler is stuck any more.
+    private async Task SitOutAsync(CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            if (!_watch.IsAnyStuck)
+            {
+                return;
+            }
+
+            foreach (PartitionProgress progress in _partitions.Values)
+            {
+                progress.IsEnded = true;
+            }
+        }
+
+        await _session.Membership!.LeaveUntilNextPollAsync(cancellation).ConfigureAwait(false);
+        while (_session.Handlers.Stuck is not null && !_session.Closing.IsCancellationRequested)
+        {
+            await _room.WaitAsync(PollInterval, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task FinishAsync(Task[] workers, CancellationToken abandon)
+    {
+        try
+        {
+            await Task.WhenAll(workers).WaitAsync(abandon).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (abandon.IsCancellationRequested)
+        {
+            lock (_gate)
+            {
+                _watch.ReportAbandoned();
+            }
+        }
+    }
+
     private async Task PollAsync(CancellationToken cancellation)
     {
         int room = _openMax - Volatile.Read(ref _open);
@@ -248,48 +342,43 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
         ? Murmur2.Partition(key.Span, _lanes.Length)
         : (int)((uint)record.Offset.Value % (uint)_lanes.Length);
 
-    private async Task WorkAsync(
-        ChannelReader<(ConsumeResult Record, PartitionProgress Progress)> lane, CancellationTokenSource stop)
+    private async Task WorkAsync(int lane, HandlerStop stop)
     {
-        await foreach ((ConsumeResult record, PartitionProgress progress) in lane.ReadAllAsync().ConfigureAwait(false))
+        await foreach ((ConsumeResult record, PartitionProgress progress)
+            in _lanes[lane].Reader.ReadAllAsync().ConfigureAwait(false))
         {
+            MonotonicTime began = _session.Options.Time.Monotonic;
             bool isWanted;
             lock (_gate)
             {
-                isWanted = !progress.IsEnded && !stop.IsCancellationRequested;
+                isWanted = !progress.IsEnded && !stop.Starting.IsCancellationRequested;
                 if (isWanted)
                 {
                     progress.Begin();
+                    _watch.Begin(lane, record.Partition, record.Offset, began);
                 }
             }
 
-            bool isFinished = isWanted && await TryHandleAsync(record, stop).ConfigureAwait(false);
-            End(record, progress, isWanted, isFinished);
+            bool isFinished = isWanted && await TryHandleAsync(record, began, stop).ConfigureAwait(false);
+            End(lane, record, progress, isWanted, isFinished);
         }
     }
 
-    private async Task<bool> TryHandleAsync(ConsumeResult record, CancellationTokenSource stop)
+    private async Task<bool> TryHandleAsync(ConsumeResult record, MonotonicTime began, HandlerStop stop)
     {
         using Activity? span = ClientTraces.StartProcessing(record, _session.Options.GroupId);
-        MonotonicTime began = _session.Options.Time.Monotonic;
         Exception? failure = null;
         try
         {
-            TRecord read = await _read(record, stop.Token).ConfigureAwait(false);
-            await _handle(read, stop.Token).ConfigureAwait(false);
+            TRecord read = await _read(record, stop.Running).ConfigureAwait(false);
+            await _handle(read, stop.Running).ConfigureAwait(false);
             return true;
         }
         catch (Exception error)
         {
             failure = error;
             span?.SetStatus(ActivityStatusCode.Error, error.Message);
-            // The first exception of any type stops all handlers and is rethrown to the caller of RunAsync.
-            if (!stop.IsCancellationRequested)
-            {
-                Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
-                await stop.CancelAsync().ConfigureAwait(false);
-            }
-
+            await stop.FailAsync(error).ConfigureAwait(false);
             return false;
         }
         finally
@@ -302,24 +391,25 @@ internal sealed class ParallelHandling<TRecord> : IRecordHandling, IDisposable
         }
     }
 
-    private void End(in ConsumeResult record, PartitionProgress progress, bool wasBegun, bool isFinished)
+    private void End(int lane, in ConsumeResult record, PartitionProgress progress, bool wasBegun, bool isFinished)
     {
         TaskCompletionSource? handlerEnded;
-        bool hasRoom;
+        bool wakes = false;
         lock (_gate)
         {
             if (wasBegun)
             {
                 progress.End(record.Offset.Value, isFinished);
+                wakes = _watch.End(lane);
             }
 
             _open--;
-            hasRoom = _open <= _openMax / 2;
+            wakes |= _open <= _openMax / 2;
             handlerEnded = _handlerEnded;
             _handlerEnded = null;
         }
 
-        if (hasRoom)
+        if (wakes)
         {
             _room.Set();
         }

@@ -139,8 +139,9 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable, IDispos
 
     /// <summary>
     /// Handles records concurrently and in no particular order. A record is accepted when its handler returns. Its
-    /// acquisition lock is renewed until then if the broker supports that (KIP-1222). Acquires only as many records as
-    /// are handled concurrently. Runs until it is cancelled or a handler throws.
+    /// acquisition lock is renewed until then if the broker supports that (KIP-1222), for at most
+    /// <see cref="ShareConsumerOptions.PollIntervalMax"/>. Acquires only as many records as are handled concurrently.
+    /// Runs until it is cancelled or a handler throws.
     /// </summary>
     /// <param name="handle">
     /// Handles one record; it may call <see cref="Acknowledge"/>. If it throws, the other handlers are cancelled and
@@ -192,6 +193,16 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable, IDispos
 
     /// <summary>Releases all records that were not acknowledged, leaves the group and closes the consumer.</summary>
     public ValueTask DisposeAsync() => _session.DisposeAsync();
+
+    /// <summary>Like <see cref="DisposeAsync"/>, but can be cancelled.</summary>
+    /// <param name="cancellation">
+    /// Stops waiting for the cluster; the consumer is closed nevertheless. Acknowledgements that were not confirmed are
+    /// reported to <see cref="ShareConsumerOptions.AcknowledgementFailed"/>.
+    /// </param>
+    public Task CloseAsync(CancellationToken cancellation = default) => _session.Close.RunAsync(cancellation);
+
+    /// <summary>For a host: how the handlers of <c>ForEachAsync</c> stop, and whether one is stuck.</summary>
+    internal HandlerControl Handlers => _session.Handlers;
 
     /// <summary>Like <see cref="DisposeAsync"/>, but blocks the thread.</summary>
     public void Dispose() => BlockingDisposal.Of(this);

@@ -34,6 +34,12 @@ public sealed record ShareConsumerOptions : ClientOptions
     public int PollRecordsMax { get; init; } = 500;
 
     /// <summary>
+    /// <c>max.poll.interval.ms</c>, default 5 min: how long a handler of <c>ForEachAsync</c> may take. Its record is
+    /// then released for other members.
+    /// </summary>
+    public TimeSpan PollIntervalMax { get; init; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
     /// <c>fetch.min.bytes</c>, default 1: the broker delays its response until this many bytes are available, at most
     /// for <see cref="FetchWaitMax"/>.
     /// </summary>
@@ -96,6 +102,7 @@ public sealed record ShareConsumerOptions : ClientOptions
             AcquireMode = reader.OneOf("share.acquire.mode", ShareAcquireMode.BatchOptimized,
                 ("batch_optimized", ShareAcquireMode.BatchOptimized), ("record_limit", ShareAcquireMode.RecordLimit)),
             PollRecordsMax = reader.Integer("max.poll.records", 500, 1),
+            PollIntervalMax = reader.Milliseconds("max.poll.interval.ms", TimeSpan.FromMinutes(5)),
             FetchBytesMin = reader.Integer("fetch.min.bytes", 1, 0),
             FetchBytesMax = reader.Integer("fetch.max.bytes", common.FetchBytesDefault, 0),
             FetchWaitMax = reader.Milliseconds("fetch.max.wait.ms", TimeSpan.FromMilliseconds(500)),
@@ -123,6 +130,7 @@ public sealed record ShareConsumerOptions : ClientOptions
         }
 
         RequireRange("max.poll.records", PollRecordsMax, 1);
+        RequireRange("max.poll.interval.ms", PollIntervalMax, 1);
         RequireRange("fetch.min.bytes", FetchBytesMin, 0);
         RequireFetchBytes(FetchBytesMax);
         RequireRange("fetch.max.wait.ms", FetchWaitMax);

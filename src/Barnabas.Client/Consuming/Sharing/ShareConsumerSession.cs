@@ -26,6 +26,7 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         options.Begin();
         Options = options;
+        Close = new CloseOnce(CloseOnceAsync);
         _wake = new WakeSignal(options.Time);
         _connections = new BrokerConnections(options);
         _metadata = new ClusterMetadata(options, _connections, mayCreateTopics: true) { Updated = Wake };
@@ -37,6 +38,11 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
     }
 
     public ShareConsumerOptions Options { get; }
+
+    /// <summary>Releases all unacknowledged records, ends the share sessions and leaves the group.</summary>
+    public CloseOnce Close { get; }
+
+    public HandlerControl Handlers { get; } = new();
 
     /// <summary>The duration of the acquisition lock; null until a broker has answered the first fetch.</summary>
     public TimeSpan? LockDuration
@@ -228,17 +234,14 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Releases all unacknowledged records, ends the share sessions and leaves the group.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (_closing.IsCancellationRequested)
-        {
-            return;
-        }
+    public ValueTask DisposeAsync() => new(Close.RunForDisposalAsync());
 
+    private async Task CloseOnceAsync(CancellationToken cancellation)
+    {
         await _closing.CancelAsync().ConfigureAwait(false);
         AcknowledgeAll(Acknowledgement.Release);
-        using (CancellationTokenSource limit = new(Options.RequestTimeout, Options.Time))
+        using (CancellationTokenSource timer = new(Options.RequestTimeout, Options.Time))
+        using (var limit = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancellation))
         {
             try
             {
@@ -250,10 +253,13 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
             }
         }
 
-        await _group.DisposeAsync().ConfigureAwait(false);
+        await _group.CloseAsync(cancellation).ConfigureAwait(false);
         await _metadata.DisposeAsync().ConfigureAwait(false);
         await _connections.DisposeAsync().ConfigureAwait(false);
         _wake.Dispose();
+        _sessions.EndAll(new KafkaException(
+            ErrorCode.RequestTimedOut, "the consumer was closed before the broker confirmed them"));
+        await Options.FinishEventsAsync().ConfigureAwait(false);
     }
 
     private static InvalidOperationException NotAcquired(TopicPartition partition, Offset offset) => new(

@@ -32,7 +32,7 @@ internal sealed class ShareGroup : IAsyncDisposable
         _coordinator = coordinator;
         _membership = membership;
         _wake = wake;
-        _due = new WakeSignal(options.Time);
+        _due = new WakeSignal(OwnThreadTime.For(options.Time));
         _backoff = new Backoff(options.RetryBackoff, options.RetryBackoffMax);
     }
 
@@ -70,15 +70,17 @@ internal sealed class ShareGroup : IAsyncDisposable
         _due.Set();
     }
 
-    /// <summary>Leaves the group.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => CloseAsync(CancellationToken.None);
+
+    /// <summary>Leaves the group; see <see cref="LeaveLimit"/> for the effect of the token.</summary>
+    public async ValueTask CloseAsync(CancellationToken cancellation)
     {
         await _closing.CancelAsync().ConfigureAwait(false);
         _due.Set();
         if (_heartbeats is { } heartbeats)
         {
-            await heartbeats.ConfigureAwait(false);
-            await LeaveAsync().ConfigureAwait(false);
+            await OwnThreadTime.LeaveAfter(heartbeats).ConfigureAwait(false);
+            await LeaveAsync(cancellation).ConfigureAwait(false);
         }
 
         _due.Dispose();
@@ -87,7 +89,7 @@ internal sealed class ShareGroup : IAsyncDisposable
 
     private async Task HeartbeatLoopAsync()
     {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await CallerContext.SwitchToThreadPool();
         int failures = 0;
         while (!_closing.IsCancellationRequested && _membership.Failure is null)
         {
@@ -111,7 +113,8 @@ internal sealed class ShareGroup : IAsyncDisposable
         {
             KafkaConnection connection = await _coordinator.ConnectAsync(_closing.Token).ConfigureAwait(false);
             response = await connection
-                .SendAsync<ShareGroupHeartbeatResponse>(request, cancellation: _closing.Token).ConfigureAwait(false);
+                .SendAsync<ShareGroupHeartbeatResponse>(request, inline: true, cancellation: _closing.Token)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -148,11 +151,9 @@ internal sealed class ShareGroup : IAsyncDisposable
         return reaction is GroupReaction.Proceed or GroupReaction.Fail;
     }
 
-    private async Task LeaveAsync()
+    private async Task LeaveAsync(CancellationToken cancellation)
     {
-        // One attempt with a short time limit: if it fails, the coordinator removes the member after the session
-        // timeout.
-        using CancellationTokenSource limit = new(LeaveTimeout, _options.Time);
+        using LeaveLimit limit = new(LeaveTimeout, _options.Time, cancellation);
         try
         {
             KafkaConnection connection = await _coordinator.ConnectAsync(limit.Token).ConfigureAwait(false);
@@ -162,7 +163,7 @@ internal sealed class ShareGroup : IAsyncDisposable
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
-            // Ignored; see above.
+            // The coordinator removes the member after the session timeout.
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 using Barnabas.Kernel;
 
 namespace Barnabas.Client;
@@ -16,7 +15,12 @@ internal sealed class ShareHandling : IDisposable
     private readonly Func<AcquiredRecord, CancellationToken, ValueTask> _handle;
     private readonly int _parallelism;
     private readonly SemaphoreSlim _room;
-    private ExceptionDispatchInfo? _failure;
+    private readonly Lock _gate = new();
+    private readonly HandlerWatch _watch;
+    private readonly Stack<int> _freeSlots;
+    // The records of stuck handlers, until they are released.
+    private readonly List<(TopicPartition Partition, Offset Offset)> _stuck = [];
+    private bool _isAbandoned;
 
     public ShareHandling(
         ShareConsumerSession session, Func<AcquiredRecord, CancellationToken, ValueTask> handle, int parallelism)
@@ -26,12 +30,16 @@ internal sealed class ShareHandling : IDisposable
         _handle = handle;
         _parallelism = parallelism;
         _room = new SemaphoreSlim(parallelism, parallelism);
+        _watch = new HandlerWatch(session.Options, session.Options.PollIntervalMax, session.Handlers, parallelism);
+        _freeSlots = new Stack<int>(Enumerable.Range(0, parallelism));
     }
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task renewing = RenewAsync(stop.Token);
+        using HandlerStop stop = new(_session.Handlers, cancellation);
+        using CancellationTokenSource finished = new();
+        using ITimer timer = _watch.StartTimer(Check, TimeSpan.MaxValue);
+        Task renewing = RenewAsync(finished.Token);
         try
         {
             while (true)
@@ -39,43 +47,94 @@ internal sealed class ShareHandling : IDisposable
                 await PollAsync(stop).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (_failure is not null)
+        catch (OperationCanceledException) when (stop.Failure is not null)
         {
             // A handler failed; its exception is thrown below.
         }
         finally
         {
-            await stop.CancelAsync().ConfigureAwait(false);
-            for (int i = 0; i < _parallelism; i++)
-            {
-                await _room.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-
+            await stop.BeginAsync().ConfigureAwait(false);
+            await FinishAsync(stop.Abandon).ConfigureAwait(false);
+            await finished.CancelAsync().ConfigureAwait(false);
             await renewing.ConfigureAwait(false);
-            await SendAcknowledgementsAsync().ConfigureAwait(false);
+            await SendAcknowledgementsAsync(stop.Abandon).ConfigureAwait(false);
         }
 
-        _failure?.Throw();
+        stop.Failure?.Throw();
     }
 
-    public void Dispose() => _room.Dispose();
+    public void Dispose()
+    {
+        // An abandoned handler still gives its room back.
+        if (!_isAbandoned)
+        {
+            _room.Dispose();
+        }
+    }
 
-    // Sends the last acknowledgements now: there may be no further poll, and handled records would be redelivered.
-    private async Task SendAcknowledgementsAsync()
+    private void Check()
+    {
+        lock (_gate)
+        {
+            _stuck.AddRange(_watch.FindStuck("the record is released for other members"));
+        }
+    }
+
+    private async Task FinishAsync(CancellationToken abandon)
     {
         try
         {
-            await _session.CommitAsync(CancellationToken.None).ConfigureAwait(false);
+            for (int i = 0; i < _parallelism; i++)
+            {
+                await _room.WaitAsync(abandon).ConfigureAwait(false);
+            }
         }
-        catch (KafkaException)
+        catch (OperationCanceledException)
         {
-            // Reported to the application through AcknowledgementFailed.
+            _isAbandoned = true;
+            lock (_gate)
+            {
+                _watch.ReportAbandoned();
+            }
         }
     }
 
-    private async Task PollAsync(CancellationTokenSource stop)
+    // Sends acknowledgements now: there may be no further poll, and handled records would be redelivered.
+    private async Task SendAcknowledgementsAsync(CancellationToken cancellation)
     {
-        await _room.WaitAsync(stop.Token).ConfigureAwait(false);
+        try
+        {
+            await _session.CommitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is KafkaException or OperationCanceledException)
+        {
+            // Reported to the application through AcknowledgementFailed, at the latest when the consumer is closed.
+        }
+    }
+
+    private async Task ReleaseStuckAsync(CancellationToken cancellation)
+    {
+        (TopicPartition Partition, Offset Offset)[] stuck;
+        lock (_gate)
+        {
+            stuck = [.. _stuck];
+            _stuck.Clear();
+        }
+
+        foreach ((TopicPartition partition, Offset offset) in stuck)
+        {
+            _session.TryAcknowledge((partition, offset.Value), Acknowledgement.Release);
+        }
+
+        if (stuck.Length > 0)
+        {
+            await SendAcknowledgementsAsync(cancellation).ConfigureAwait(false);
+        }
+    }
+
+    private async Task PollAsync(HandlerStop stop)
+    {
+        await _room.WaitAsync(stop.Starting).ConfigureAwait(false);
         int room = 1;
         while (room < _session.Options.PollRecordsMax && _room.Wait(0, CancellationToken.None))
         {
@@ -86,7 +145,7 @@ internal sealed class ShareHandling : IDisposable
         try
         {
             foreach (AcquiredRecord record in await _session
-                .PollAsync(PollWait, room, ShareAcquireMode.RecordLimit, stop.Token).ConfigureAwait(false))
+                .PollAsync(PollWait, room, ShareAcquireMode.RecordLimit, stop.Starting).ConfigureAwait(false))
             {
                 taken++;
                 _ = Task.Run(() => WorkAsync(record, stop));
@@ -101,17 +160,24 @@ internal sealed class ShareHandling : IDisposable
         }
     }
 
-    private async Task WorkAsync(AcquiredRecord record, CancellationTokenSource stop)
+    private async Task WorkAsync(AcquiredRecord record, HandlerStop stop)
     {
         using Activity? span = ClientTraces.StartProcessing(record.Record, _session.Options.GroupId);
         MonotonicTime began = _session.Options.Time.Monotonic;
         Exception? failure = null;
         Acknowledgement acknowledgement = Acknowledgement.Release;
+        int slot;
+        lock (_gate)
+        {
+            slot = _freeSlots.Pop();
+            _watch.Begin(slot, record.Record.Partition, record.Record.Offset, began);
+        }
+
         try
         {
-            if (!stop.IsCancellationRequested)
+            if (!stop.Starting.IsCancellationRequested)
             {
-                await _handle(record, stop.Token).ConfigureAwait(false);
+                await _handle(record, stop.Running).ConfigureAwait(false);
                 acknowledgement = Acknowledgement.Accept;
             }
         }
@@ -119,16 +185,20 @@ internal sealed class ShareHandling : IDisposable
         {
             failure = error;
             span?.SetStatus(ActivityStatusCode.Error, error.Message);
-            // The first exception of any type stops all handlers and is rethrown to the caller of RunAsync.
-            if (!stop.IsCancellationRequested)
-            {
-                Interlocked.CompareExchange(ref _failure, ExceptionDispatchInfo.Capture(error), null);
-                await stop.CancelAsync().ConfigureAwait(false);
-            }
+            await stop.FailAsync(error).ConfigureAwait(false);
         }
         finally
         {
-            _session.TryAcknowledge(record.Id, acknowledgement);
+            bool isReleased;
+            lock (_gate)
+            {
+                // A record that was released may have been delivered to another handler of this consumer.
+                isReleased = _watch.IsStuck(slot) && !_stuck.Remove((record.Record.Partition, record.Record.Offset));
+                _watch.End(slot);
+                _freeSlots.Push(slot);
+            }
+
+            _ = isReleased || _session.TryAcknowledge(record.Id, acknowledgement);
             _room.Release();
             ClientMetrics.Processed(
                 record.Record.Partition.Topic,
@@ -147,7 +217,8 @@ internal sealed class ShareHandling : IDisposable
             {
                 TimeSpan time = _session.LockDuration ?? TimeSpan.FromSeconds(3);
                 await Task.Delay(time / 3, _session.Options.Time, stop).ConfigureAwait(false);
-                await _session.RenewAllAsync(CancellationToken.None).ConfigureAwait(false);
+                await ReleaseStuckAsync(stop).ConfigureAwait(false);
+                await _session.RenewAllAsync(stop).ConfigureAwait(false);
             }
             catch (Exception error) when (error is OperationCanceledException or KafkaException)
             {

@@ -106,6 +106,20 @@ internal sealed class ShareSessions(
         }
     }
 
+    /// <summary>Call after closing the connections: reports the acknowledgements that were not confirmed.</summary>
+    public void EndAll(KafkaException error)
+    {
+        lock (Gate)
+        {
+            foreach (ShareSession session in _sessions.Values)
+            {
+                EndSession(session, error);
+            }
+        }
+
+        ReportFailures();
+    }
+
     /// <summary>Reports queued failures to the application. Must not be called under the lock.</summary>
     public void ReportFailures()
     {

@@ -296,7 +296,7 @@ internal sealed class TransactionCoordinator(
 
     private async Task AddPartitionsAsync(List<TopicPartition> partitions, CancellationToken closing)
     {
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         try
         {
             await RecordErrorsAsync(async () =>

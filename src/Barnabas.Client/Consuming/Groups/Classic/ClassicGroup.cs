@@ -31,6 +31,7 @@ internal sealed class ClassicGroup : IGroupMember
     private int _failures;
     private MonotonicTime _notBefore;
     private MonotonicTime _lastPoll;
+    private bool _mustLeave;
 
     public ClassicGroup(
         ConsumerOptions options,
@@ -143,27 +144,37 @@ internal sealed class ClassicGroup : IGroupMember
         }
     }
 
+    /// <inheritdoc/>
+    public void LeaveUntilNextPoll()
+    {
+        lock (_gate)
+        {
+            _mustLeave = true;
+        }
+    }
+
+    public ValueTask DisposeAsync() => CloseAsync(CancellationToken.None);
+
     /// <summary>
     /// Leaves the group, so that the partitions are reassigned immediately. A static member does not leave (KIP-345).
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public async ValueTask CloseAsync(CancellationToken cancellation)
     {
         bool isJoining = !_rebalancing.IsCompleted;
         await _closing.CancelAsync().ConfigureAwait(false);
         // Polls report what an assignor throws; it does not prevent closing.
-        await _rebalancing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _heartbeats.ConfigureAwait(false);
+        await OwnThreadTime.LeaveAfter(_rebalancing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await OwnThreadTime.LeaveAfter(_heartbeats).ConfigureAwait(false);
         // A broker processes the requests of a connection in order, so LeaveGroup must not follow a pending JoinGroup.
-        await LeaveAsync(
-            "the consumer is being closed", isJoining ? ConnectionPurpose.DuringJoin : ConnectionPurpose.Coordination)
-            .ConfigureAwait(false);
+        ConnectionPurpose purpose = isJoining ? ConnectionPurpose.DuringJoin : ConnectionPurpose.Coordination;
+        await LeaveAsync("the consumer is being closed", purpose, cancellation).ConfigureAwait(false);
         _closing.Dispose();
     }
 
     private async Task RunAsync(Rebalance rebalance, IReadOnlyCollection<string> topics)
     {
         // Do not delay the poll.
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         try
         {
             IReadOnlyCollection<TopicPartition> owned = _options.IsCooperative ? _partitions.Owned : _lastAssigned;
@@ -281,16 +292,18 @@ internal sealed class ClassicGroup : IGroupMember
         return isNew && _leaderRacks?.HaveChanged(cluster) == true;
     }
 
+    // Runs on the library's own threads, those of the timers and of the coordinator's connection.
     private async Task HeartbeatLoopAsync(int generation, Task previous)
     {
-        await Task.Yield();
+        TimeProvider time = OwnThreadTime.For(_options.Time);
         await previous.ConfigureAwait(false);
         try
         {
             while (true)
             {
-                await Task.Delay(_options.HeartbeatInterval, _options.Time, _closing.Token).ConfigureAwait(false);
+                await Task.Delay(_options.HeartbeatInterval, time, _closing.Token).ConfigureAwait(false);
                 MonotonicTime lastPoll;
+                bool mustLeave;
                 lock (_gate)
                 {
                     // Until the next poll joins again, the member must not be removed, however long that takes.
@@ -300,13 +313,19 @@ internal sealed class ClassicGroup : IGroupMember
                         return;
                     }
 
-                    lastPoll = _lastPoll;
+                    (lastPoll, mustLeave, _mustLeave) = (_lastPoll, _mustLeave, false);
                 }
 
-                if (_options.Time.Monotonic - lastPoll > _options.PollIntervalMax)
+                if (mustLeave || _options.Time.Monotonic - lastPoll > _options.PollIntervalMax)
                 {
-                    _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
-                    await LeaveAsync("max.poll.interval.ms was exceeded").ConfigureAwait(false);
+                    if (!mustLeave)
+                    {
+                        _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
+                    }
+
+                    await LeaveAsync(
+                        "max.poll.interval.ms was exceeded", ConnectionPurpose.Coordination, _closing.Token)
+                        .ConfigureAwait(false);
                     return;
                 }
 
@@ -333,7 +352,8 @@ internal sealed class ClassicGroup : IGroupMember
         {
             KafkaConnection connection = await _coordinator.ConnectAsync(_closing.Token).ConfigureAwait(false);
             HeartbeatResponse response = await connection
-                .SendAsync<HeartbeatResponse>(request, cancellation: _closing.Token).ConfigureAwait(false);
+                .SendAsync<HeartbeatResponse>(request, inline: true, cancellation: _closing.Token)
+                .ConfigureAwait(false);
             error = (ErrorCode)response.ErrorCode;
         }
         catch (KafkaException failure)
@@ -357,7 +377,7 @@ internal sealed class ClassicGroup : IGroupMember
         }
     }
 
-    private async Task LeaveAsync(string reason, ConnectionPurpose purpose = ConnectionPurpose.Coordination)
+    private async Task LeaveAsync(string reason, ConnectionPurpose purpose, CancellationToken cancellation)
     {
         string memberId = _membership.MemberId;
         lock (_gate)
@@ -370,9 +390,7 @@ internal sealed class ClassicGroup : IGroupMember
             return;
         }
 
-        // One attempt with a short time limit: if it fails, the coordinator removes the member after the session
-        // timeout.
-        using CancellationTokenSource limit = new(_options.HeartbeatInterval, _options.Time);
+        using LeaveLimit limit = new(_options.HeartbeatInterval, _options.Time, cancellation);
         try
         {
             KafkaConnection connection = await _coordinator.ConnectAsync(limit.Token, purpose).ConfigureAwait(false);
@@ -390,7 +408,7 @@ internal sealed class ClassicGroup : IGroupMember
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
-            // Ignored; see above.
+            // The coordinator removes the member after the session timeout.
         }
     }
 }

@@ -65,11 +65,14 @@ internal sealed class Rebalance(
         };
         if (joined.Leader == joined.MemberId)
         {
+            // Assignors are code of the application, which must not run on the thread of the connection.
+            await CallerContext.SwitchToThreadPool();
             await ComputeAssignmentAsync(joined, sync, cancellation).ConfigureAwait(false);
         }
 
         SyncGroupResponse response = await connection.SendAsync<SyncGroupResponse>(
-            sync, timeout: options.PollIntervalMax + JoinSlack, cancellation: cancellation).ConfigureAwait(false);
+            sync, timeout: options.PollIntervalMax + JoinSlack, inline: true, cancellation: cancellation)
+            .ConfigureAwait(false);
         GroupReaction reaction;
         lock (gate)
         {
@@ -126,6 +129,7 @@ internal sealed class Rebalance(
         JoinGroupResponse response = await connection.SendAsync<JoinGroupResponse>(
             join,
             timeout: joinTimeout > options.RequestTimeout ? joinTimeout : options.RequestTimeout,
+            inline: true,
             cancellation: cancellation).ConfigureAwait(false);
         GroupReaction reaction;
         lock (gate)

@@ -78,6 +78,12 @@ internal abstract class EpochGroup<TRequest, TResponse>(
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _heartbeats.DisposeAsync();
 
+    /// <inheritdoc/>
+    public ValueTask CloseAsync(CancellationToken cancellation) => _heartbeats.CloseAsync(cancellation);
+
+    /// <inheritdoc/>
+    public void LeaveUntilNextPoll() => _heartbeats.LeaveUntilNextPoll();
+
     /// <summary>Makes a waiting poll continue.</summary>
     protected void Wake() => wake();
 

@@ -5,7 +5,7 @@ namespace Barnabas.Client;
 
 /// <summary>
 /// Sends the heartbeats of an <see cref="EpochMembership{TRequest, TResponse}"/> in one loop. The responses contain the
-/// assignment, which polls apply.
+/// assignment, which polls apply. The loop runs on the library's own threads, not on the thread pool.
 /// </summary>
 internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
     where TRequest : IApiMessage
@@ -17,12 +17,14 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
     private readonly Lock _gate;
     private readonly Action _wake;
     private readonly CancellationTokenSource _closing = new();
+    private readonly TimeProvider _time;
     private readonly WakeSignal _due;
     private readonly Backoff _backoff;
     private Task? _loop;
     // True while a heartbeat has no response: it may have joined the group.
     private bool _isUnanswered;
     private MonotonicTime _lastPoll;
+    private bool _mustLeave;
 
     public GroupHeartbeats(
         ConsumerOptions options,
@@ -36,7 +38,8 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
         _membership = membership;
         _gate = gate;
         _wake = wake;
-        _due = new WakeSignal(options.Time);
+        _time = OwnThreadTime.For(options.Time);
+        _due = new WakeSignal(_time);
         _backoff = new Backoff(options.RetryBackoff, options.RetryBackoffMax);
     }
 
@@ -73,18 +76,31 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
     /// <summary>Sends the next heartbeat without waiting for the interval.</summary>
     public void SendNow() => _due.Set();
 
+    /// <inheritdoc cref="IGroupMember.LeaveUntilNextPoll"/>
+    public void LeaveUntilNextPoll()
+    {
+        lock (_gate)
+        {
+            _mustLeave = true;
+        }
+
+        SendNow();
+    }
+
+    public ValueTask DisposeAsync() => CloseAsync(CancellationToken.None);
+
     /// <summary>Leaves the group, so that the partitions are reassigned immediately.</summary>
-    public async ValueTask DisposeAsync()
+    public async ValueTask CloseAsync(CancellationToken cancellation)
     {
         await _closing.CancelAsync().ConfigureAwait(false);
         if (_loop is not null)
         {
-            await _loop.ConfigureAwait(false);
+            await OwnThreadTime.LeaveAfter(_loop).ConfigureAwait(false);
         }
 
         if (_membership.Stage == MembershipStage.Member || _isUnanswered)
         {
-            await LeaveAsync().ConfigureAwait(false);
+            await LeaveAsync(cancellation).ConfigureAwait(false);
         }
 
         _closing.Dispose();
@@ -93,7 +109,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
 
     private async Task LoopAsync()
     {
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         int failures = 0;
         try
         {
@@ -103,7 +119,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
                 failures = succeeded ? 0 : failures + 1;
                 if (failures > 0)
                 {
-                    await Task.Delay(_backoff.Wait(failures, _options.Entropy), _options.Time, _closing.Token)
+                    await Task.Delay(_backoff.Wait(failures, _options.Entropy), _time, _closing.Token)
                         .ConfigureAwait(false);
                     continue;
                 }
@@ -143,7 +159,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
 
             _isUnanswered = true;
             TResponse response = await connection
-                .SendAsync<TResponse>(request, cancellation: _closing.Token).ConfigureAwait(false);
+                .SendAsync<TResponse>(request, inline: true, cancellation: _closing.Token).ConfigureAwait(false);
             _isUnanswered = false;
             return Handle(() => _membership.OnResponse(response));
         }
@@ -174,14 +190,20 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
             }
 
             if (_membership.Stage != MembershipStage.Member
-                || _options.Time.Monotonic - _lastPoll <= _options.PollIntervalMax)
+                || (!_mustLeave && _options.Time.Monotonic - _lastPoll <= _options.PollIntervalMax))
             {
                 return false;
             }
+
+            if (!_mustLeave)
+            {
+                _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
+            }
+
+            _mustLeave = false;
         }
 
-        _options.Raise(ClientEvent.PollIntervalExceeded(_options.GroupId!, _options.PollIntervalMax));
-        await LeaveAsync().ConfigureAwait(false);
+        await LeaveAsync(_closing.Token).ConfigureAwait(false);
         lock (_gate)
         {
             _membership.LeftForMissingPolls();
@@ -213,11 +235,9 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
         return reaction is not (GroupReaction.Retry or GroupReaction.FindCoordinator);
     }
 
-    private async Task LeaveAsync()
+    private async Task LeaveAsync(CancellationToken cancellation)
     {
-        // One attempt with a short time limit: if it fails, the coordinator removes the member after the session
-        // timeout.
-        using CancellationTokenSource limit = new(_options.HeartbeatInterval, _options.Time);
+        using LeaveLimit limit = new(_options.HeartbeatInterval, _options.Time, cancellation);
         try
         {
             KafkaConnection connection = await _coordinator.ConnectAsync(limit.Token).ConfigureAwait(false);
@@ -226,7 +246,7 @@ internal sealed class GroupHeartbeats<TRequest, TResponse> : IAsyncDisposable
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
-            // Ignored; see above.
+            // The coordinator removes the member after the session timeout.
         }
     }
 }

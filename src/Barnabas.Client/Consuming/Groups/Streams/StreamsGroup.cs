@@ -52,7 +52,7 @@ internal sealed class StreamsGroup(
     /// </summary>
     private async Task FindMissedTasksAsync(CancellationToken cancellation)
     {
-        await Task.Yield();
+        await CallerContext.SwitchToThreadPool();
         StreamsGroupDescribeResponse? response = null;
         try
         {

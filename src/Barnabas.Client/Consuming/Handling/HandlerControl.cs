@@ -1,0 +1,20 @@
+namespace Barnabas.Client;
+
+/// <summary>What a host controls and observes of the handlers of a consumer's <c>ForEachAsync</c>.</summary>
+internal sealed class HandlerControl
+{
+    private volatile string? _stuck;
+
+    /// <summary>
+    /// Null if running handlers are cancelled together with <c>ForEachAsync</c>. Otherwise they may finish: they are
+    /// cancelled with the first token, and <c>ForEachAsync</c> stops waiting for them with the second.
+    /// </summary>
+    public (CancellationToken Cancel, CancellationToken Abandon)? Grace { get; set; }
+
+    /// <summary>Describes a handler that runs for longer than <c>max.poll.interval.ms</c>; null for none.</summary>
+    public string? Stuck
+    {
+        get => _stuck;
+        set => _stuck = value;
+    }
+}
