@@ -40,6 +40,7 @@ internal static class KnownProperties
         "sasl.jaas.config", "sasl.kerberos.keytab", "sasl.kerberos.service.name", "sasl.mechanism", "sasl.mechanisms",
         "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.credentials.client.secret",
         "sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.extensions",
+        "sasl.oauthbearer.header.urlencode",
         "sasl.oauthbearer.scope", "sasl.oauthbearer.token.endpoint.url", "sasl.password", "sasl.username",
         "ssl.ca.certificate.stores", "ssl.ca.location", "ssl.ca.pem", "ssl.certificate.location", "ssl.certificate.pem",
         "ssl.cipher.suites", "ssl.crl.location", "ssl.curves.list", "ssl.enabled.protocols",

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -13,7 +14,13 @@ namespace Barnabas.Client;
 internal sealed class ClientCredentialsToken(Uri endpoint, string id, string secret, string? scope)
 {
     private const double CachedFraction = 0.8;
+    private const int ResponseBytesMax = 1024 * 1024;
+    private const int ReasonLengthMax = 500;
     private static readonly TimeSpan DefaultLifetime = TimeSpan.FromMinutes(5);
+
+    // For messages: without credentials and query.
+    private readonly string _name =
+        endpoint.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
 
     private Tuple<string, long>? _cached;
 
@@ -44,12 +51,20 @@ internal sealed class ClientCredentialsToken(Uri endpoint, string id, string sec
         using HttpRequestMessage request = new(HttpMethod.Post, endpoint) { Content = content };
         request.Headers.Authorization = new AuthenticationHeaderValue(
             "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}")));
-        using HttpClient http = new() { Timeout = TimeSpan.FromSeconds(10) };
+        using HttpClient http = new()
+        {
+            Timeout = TimeSpan.FromSeconds(10),
+            MaxResponseContentBufferSize = ResponseBytesMax,
+        };
         try
         {
             using HttpResponseMessage response = await http.SendAsync(request, cancellation).ConfigureAwait(false);
             string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
-            response.EnsureSuccessStatusCode();
+            if (!response.IsSuccessStatusCode)
+            {
+                throw Refusal(response.StatusCode, body);
+            }
+
             using JsonDocument json = JsonDocument.Parse(body);
             string? token = json.RootElement.GetProperty("access_token").GetString();
             // Some servers send the number as a string.
@@ -63,7 +78,35 @@ internal sealed class ClientCredentialsToken(Uri endpoint, string id, string sec
             when (error is HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             throw new KafkaException(
-                ErrorCode.NetworkException, $"{endpoint} returned no token: {error.Message}", inner: error);
+                ErrorCode.NetworkException, $"{_name} returned no token: {error.Message}", inner: error);
+        }
+    }
+
+    // A wrong id, secret or scope does not go away by retrying (RFC 6749, section 5.2).
+    private KafkaException Refusal(HttpStatusCode status, string body)
+    {
+        bool isFinal = status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
+        return new KafkaException(
+            isFinal ? ErrorCode.SaslAuthenticationFailed : ErrorCode.NetworkException,
+            $"{_name} returned no token: {(int)status} {status}{ReasonOf(body)}");
+    }
+
+    // Only the fields that are meant for it: other content might repeat the request with the secret.
+    private static string ReasonOf(string body)
+    {
+        try
+        {
+            using JsonDocument json = JsonDocument.Parse(body);
+            // Okta has names of its own.
+            IEnumerable<string> reasons = json.RootElement.EnumerateObject()
+                .Where(static one => one.Name is "error" or "error_description" or "errorCode" or "errorSummary")
+                .Select(static one => $", {one.Value}");
+            return string.Concat(
+                string.Concat(reasons).Take(ReasonLengthMax).Select(static one => char.IsControl(one) ? ' ' : one));
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return "";
         }
     }
 }

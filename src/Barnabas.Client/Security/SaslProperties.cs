@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace Barnabas.Client;
@@ -81,6 +82,12 @@ internal static partial class SaslProperties
                 "requires a URL, a client id and a client secret; or set Sasl to SaslCredentials.OAuthBearer(…)");
         }
 
+        if (reader.Flag("sasl.oauthbearer.header.urlencode", false))
+        {
+            // What RFC 6749, section 2.3.1 asks for. Not the default, because some providers do not decode them.
+            (id, secret) = (WebUtility.UrlEncode(id), WebUtility.UrlEncode(secret));
+        }
+
         Dictionary<string, string> extensions = Extensions(reader, jaas);
         try
         {
@@ -122,8 +129,15 @@ internal static partial class SaslProperties
     private static IEnumerable<(string Name, string Value)> Options(string? jaas) =>
         JaasOption().Matches(jaas ?? "").Select(static match => (
             match.Groups[1].Value,
-            match.Groups[2].Success ? Regex.Unescape(match.Groups[2].Value) : match.Groups[3].Value));
+            match.Groups[2].Success ? Unescape(match.Groups[2].Value) : match.Groups[3].Value));
 
-    [GeneratedRegex("""(\w+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s;"]+))""")]
+    // As Java reads them: before any other character, a backslash is dropped.
+    private static string Unescape(string quoted) => Escape().Replace(quoted, static match =>
+        match.Groups[1].Success ? Regex.Unescape(match.Value) : match.Value[1..]);
+
+    [GeneratedRegex(@"\\(?:([abfnrtv]|[0-7]{1,3}|u[0-9A-Fa-f]{4})|.)")]
+    private static partial Regex Escape();
+
+    [GeneratedRegex("""(\w+)\s*=\s*(?:"(?<2>(?:[^"\\]|\\.)*)"|'(?<2>(?:[^'\\]|\\.)*)'|(?<3>[^\s;"]+))""")]
     private static partial Regex JaasOption();
 }

@@ -7,7 +7,9 @@ namespace Barnabas.Client;
 /// <summary>TLS options. By default the certificate authorities of the operating system are trusted.</summary>
 public sealed record TlsOptions
 {
-    /// <summary>The certificate authorities to trust; null for those of the operating system.</summary>
+    /// <summary>
+    /// The certificate authorities to trust, roots or intermediate ones; null for those of the operating system.
+    /// </summary>
     public X509Certificate2Collection? TrustedAuthorities { get; init; }
 
     /// <summary>The client certificate with its private key, for brokers that require one; null for none.</summary>
@@ -58,15 +60,16 @@ public sealed record TlsOptions
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
+                // Otherwise each connection would try to download a root that is not needed.
+                DisableCertificateDownloads = !TrustedAuthorities.Any(TrustAnchors.IsRoot),
             };
             policy.CustomTrustStore.AddRange(TrustedAuthorities);
             options.CertificateChainPolicy = policy;
         }
 
-        if (!CheckHostName)
+        if (!CheckHostName || TrustedAuthorities?.All(TrustAnchors.IsRoot) == false)
         {
-            options.RemoteCertificateValidationCallback = static (_, _, _, errors) =>
-                (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) == SslPolicyErrors.None;
+            options.RemoteCertificateValidationCallback = (_, _, chain, errors) => Accept(chain, errors);
         }
 
         if (CipherSuites is not null && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
@@ -82,5 +85,29 @@ public sealed record TlsOptions
         }
 
         return options;
+    }
+
+    // Throws instead of returning false, for which SslStream gives no reason.
+    private bool Accept(X509Chain? chain, SslPolicyErrors errors)
+    {
+        if (!CheckHostName)
+        {
+            errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
+        }
+
+        if (TrustedAuthorities is not null && chain is not null && TrustAnchors.Cover(TrustedAuthorities, chain))
+        {
+            errors &= ~SslPolicyErrors.RemoteCertificateChainErrors;
+        }
+
+        if (errors == SslPolicyErrors.None)
+        {
+            return true;
+        }
+
+        string faults = chain is not null && errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+            ? $" ({string.Join(", ", chain.ChainStatus.Select(static one => one.Status))})"
+            : "";
+        throw new AuthenticationException($"The certificate of the broker is invalid: {errors}{faults}");
     }
 }

@@ -7,13 +7,17 @@ using System.Security.Cryptography.X509Certificates;
 namespace Barnabas.Client;
 
 /// <summary>
-/// Reads the <c>ssl.*</c> properties of Kafka and librdkafka. Key and trust stores may be PEM or PKCS#12; for JKS the
-/// error message says how to convert the store.
+/// Reads the <c>ssl.*</c> properties of Kafka and librdkafka. Key and trust stores may be PEM or PKCS#12, trust stores
+/// also DER; for JKS the error message says how to convert the store.
 /// </summary>
 internal static class TlsProperties
 {
     private const string SuitesKey = "ssl.cipher.suites";
     private const string ProtocolsKey = "ssl.enabled.protocols";
+
+    // In the order of precedence.
+    private static readonly string[] TrustKeys =
+        ["ssl.truststore.certificates", "ssl.ca.pem", "ssl.ca.location", "ssl.truststore.location"];
 
     /// <summary>
     /// Properties that restrict whom or what the client trusts, with advice. To ignore them would be dangerous.
@@ -103,38 +107,32 @@ internal static class TlsProperties
         return suites.Count > 0 ? suites : null;
     }
 
+    // Null for the authorities of the operating system, which are never the fallback for a store that is given.
     private static X509Certificate2Collection? Authorities(OptionReader reader)
     {
-        string? pem = reader.Text("ssl.truststore.certificates") ?? reader.Text("ssl.ca.pem");
-        string? path = reader.Text("ssl.truststore.location");
-        string? caPath = reader.Text("ssl.ca.location");
-        string? type = reader.Text("ssl.truststore.type");
+        _ = reader.Text("ssl.truststore.type");
         string? password = reader.Text("ssl.truststore.password");
-        X509Certificate2Collection certificates = [];
-        if (pem is not null)
+        List<string> given = [.. TrustKeys.Where(key => reader.Text(key) is not null)];
+        if (given.Count == 0)
         {
-            certificates.ImportFromPem(pem);
-        }
-        else if (caPath is not null)
-        {
-            Guard("ssl.ca.location", caPath, () => certificates.ImportFromPemFile(caPath));
-        }
-        else if (path is not null)
-        {
-            Guard("ssl.truststore.location", path, () =>
-            {
-                if (IsPem(type, path))
-                {
-                    certificates.ImportFromPemFile(path);
-                }
-                else
-                {
-                    certificates.AddRange(X509CertificateLoader.LoadPkcs12CollectionFromFile(path, password));
-                }
-            });
+            return null;
         }
 
-        return certificates.Count > 0 ? certificates : null;
+        string key = given.Find(key => reader.Text(key) != "") ?? given[0];
+        string value = reader.Text(key)!;
+        if (key == "ssl.ca.location" && value == "probe")
+        {
+            return null;
+        }
+
+        string? path = key.EndsWith(".location", StringComparison.Ordinal) && value != "" ? value : null;
+        X509Certificate2Collection certificates = [];
+        Guard(key, path, () =>
+            certificates = path is null ? TrustStore.FromPem(value) : TrustStore.Read(path, password));
+        return certificates.Count > 0
+            ? certificates
+            : throw new ClientOptionException(
+                key, path, "contains no certificate; remove the property to trust the authorities of the system");
     }
 
     // The certificate with its private key, and the others that are stored with it.
@@ -194,7 +192,7 @@ internal static class TlsProperties
             || path.EndsWith(".crt", StringComparison.OrdinalIgnoreCase)
         : type.Equals("PEM", StringComparison.OrdinalIgnoreCase);
 
-    private static void Guard(string key, string path, Action load)
+    private static void Guard(string key, string? path, Action load)
     {
         try
         {
@@ -206,7 +204,7 @@ internal static class TlsProperties
                 key, path, $"{error.Message} If this is a JKS store, convert it with keytool "
                 + "-importkeystore -deststoretype PKCS12.");
         }
-        catch (IOException error)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new ClientOptionException(key, path, error.Message);
         }

@@ -1,0 +1,98 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Client.Tests;
+
+public sealed class SaslPropertiesTests
+{
+    [Theory]
+    [InlineData("username='alice' password='a b;\"c'", "a b;\"c")]
+    [InlineData("""username="alice" password="it's" """, "it's")]
+    [InlineData(@"username='alice' password='it\'s\\\p\t'", "it's\\p\t")]
+    [InlineData("username=alice password=plain", "plain")]
+    public async Task Values_of_a_JAAS_configuration_may_have_either_quotes(string options, string password)
+    {
+        SaslCredentials credentials = Read(
+            "a:1", ("sasl.mechanism", "PLAIN"), ("sasl.jaas.config", $"PlainLoginModule required {options};")).Sasl!;
+        Assert.Equal(
+            $"\0alice\0{password}", Encoding.UTF8.GetString(await credentials.Begin("a").BeginAsync(default)));
+    }
+
+    [Theory]
+    [InlineData("false", "my id:a+b:c")]
+    [InlineData("true", "my+id:a%2Bb%3Ac")]
+    public async Task Client_credentials_are_URL_encoded_on_request(string encode, string expected)
+    {
+        using TcpListener provider = new(IPAddress.Loopback, 0);
+        provider.Start();
+        Task<string> request = AnswerAsync(provider, 200, """{"access_token":"abc"}""");
+        await OAuth("a:1", provider, encode).Sasl!.Begin("a").BeginAsync(default);
+        Assert.Contains(
+            $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(expected))}\r",
+            await request,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(400, false)]
+    [InlineData(401, false)]
+    [InlineData(429, true)]
+    [InlineData(503, true)]
+    public async Task A_refusal_of_the_provider_has_its_reason(int status, bool isRetriable)
+    {
+        using TcpListener provider = new(IPAddress.Loopback, 0);
+        provider.Start();
+        Task request = AnswerAsync(
+            provider, status, """{"error":"invalid_client","error_description":"Secret\nexpired","echo":"a+b:c"}""");
+        KafkaException error = await Assert.ThrowsAsync<KafkaException>(
+            () => OAuth("a:1", provider).Sasl!.Begin("a").BeginAsync(default).AsTask());
+        await request;
+        Assert.Equal(isRetriable, error.IsRetriable);
+        Assert.EndsWith(", invalid_client, Secret expired", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_call_does_not_wait_for_a_token_that_was_refused()
+    {
+        await using ScriptedBroker broker = ScriptedBroker.Start();
+        broker.On<SaslHandshakeRequest>(static _ => new SaslHandshakeResponse());
+        using TcpListener provider = new(IPAddress.Loopback, 0);
+        provider.Start();
+        await using KafkaProducer<Null, int> producer = new(new ProducerOptions(OAuth(broker.Address, provider)));
+        Task produced = producer.ProduceAsync("t", default, 1);
+        await AnswerAsync(provider, 401, "<html>Unauthorized</html>");
+        Assert.Equal(
+            ErrorCode.SaslAuthenticationFailed, (await Assert.ThrowsAsync<KafkaException>(() => produced)).ErrorCode);
+    }
+
+    private static ClientOptions OAuth(string server, TcpListener provider, string encode = "false") => Read(
+        server,
+        ("sasl.mechanism", "OAUTHBEARER"),
+        ("sasl.oauthbearer.token.endpoint.url", $"http://{provider.LocalEndpoint}/"),
+        ("sasl.oauthbearer.client.id", "my id"),
+        ("sasl.oauthbearer.client.secret", "a+b:c"),
+        ("sasl.oauthbearer.header.urlencode", encode));
+
+    private static ClientOptions Read(string server, params (string Key, string Value)[] properties) =>
+        ClientOptions.From(properties
+            .Concat([("bootstrap.servers", server), ("security.protocol", "SASL_PLAINTEXT")]).ToDictionary());
+
+    // Returns the request.
+    private static async Task<string> AnswerAsync(TcpListener provider, int status, string body)
+    {
+        using TcpClient client = await provider.AcceptTcpClientAsync();
+        byte[] buffer = new byte[4096];
+        string request = "";
+        while (!request.EndsWith("grant_type=client_credentials", StringComparison.Ordinal))
+        {
+            request += Encoding.ASCII.GetString(buffer, 0, await client.GetStream().ReadAtLeastAsync(buffer, 1));
+        }
+
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            $"HTTP/1.1 {status} X\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n{body}"));
+        return request;
+    }
+}
