@@ -33,6 +33,11 @@ internal sealed class ManagedZstdCodec : ICompressionCodec
     public void Decompress(
         ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int limit, int wholeBytesMax = int.MaxValue)
     {
+        if (source.IsEmpty)
+        {
+            throw new CompressionException("The Zstandard frame is missing.");
+        }
+
         Decompressor decompressor = Interlocked.Exchange(ref _decompressor, null) ?? new Decompressor();
         try
         {

@@ -20,6 +20,16 @@ public sealed class GzipCodec : ICompressionCodec
 
     public CompressionType Type => CompressionType.Gzip;
 
+    private static ReadOnlySpan<byte> EndContent => "end of the gzip members, end of the gzip members"u8;
+
+    // A member that contains EndContent.
+    private static ReadOnlySpan<byte> EndMember =>
+    [
+        0x1F, 0x8B, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0x03, 0x4B, 0xCD, 0x4B, 0x51, 0xC8, 0x4F, 0x53, 0x28,
+        0xC9, 0x48, 0x55, 0x48, 0xAF, 0xCA, 0x2C, 0x50, 0xC8, 0x4D, 0xCD, 0x4D, 0x4A, 0x2D, 0x2A, 0xD6, 0x51, 0x48,
+        0xC5, 0x2E, 0x01, 0x00, 0x2E, 0xE9, 0x6F, 0xDC, 0x30, 0x00, 0x00, 0x00,
+    ];
+
     public void Compress(ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int? level = null)
     {
         var options = new ZLibCompressionOptions
@@ -39,7 +49,7 @@ public sealed class GzipCodec : ICompressionCodec
         }
 
         // A stream cannot read from a span. Copying compressed bytes costs about a hundredth of decompressing them.
-        byte[] copy = ArrayPool<byte>.Shared.Rent(source.Length);
+        byte[] copy = ArrayPool<byte>.Shared.Rent(source.Length + EndMember.Length);
         try
         {
             source.CopyTo(copy);
@@ -47,7 +57,13 @@ public sealed class GzipCodec : ICompressionCodec
                 new MemoryStream(copy, 0, source.Length, writable: false), CompressionMode.Decompress);
             var output = new CodecOutput(destination, limit);
             Expand(gzip, ref output);
-            CheckEnd(source, output.Produced);
+
+            // Nearly every stream has one member, whose trailer ends with its size; that saves a second pass.
+            if (BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]) != (uint)output.Produced
+                && !HasWholeMembers(copy, source.Length, output.Produced))
+            {
+                throw new CompressionException("The gzip stream is cut, or followed by something else.");
+            }
         }
         finally
         {
@@ -78,13 +94,27 @@ public sealed class GzipCodec : ICompressionCodec
         }
     }
 
-    // The runtime takes the end of its input for the end of the stream. A truncated stream is only detected by the size
-    // in the trailer. This rules out several concatenated streams, which no Kafka client writes.
-    private static void CheckEnd(ReadOnlySpan<byte> source, int produced)
+    // The runtime takes the end of its input for the end of the stream, and ignores what follows a member unless that
+    // is another one. So a member of our own is appended: it is read only if the input consists of whole members.
+    private static bool HasWholeMembers(byte[] input, int length, int produced)
     {
-        if (BinaryPrimitives.ReadUInt32LittleEndian(source[^sizeof(uint)..]) != (uint)produced)
+        EndMember.CopyTo(input.AsSpan(length));
+        using var gzip = new GZipStream(
+            new MemoryStream(input, 0, length + EndMember.Length, writable: false), CompressionMode.Decompress);
+        Span<byte> buffer = stackalloc byte[4096];
+        try
         {
-            throw new CompressionException("The gzip stream is cut, or followed by something else.");
+            for (int left = produced; left > 0; left -= buffer.Length)
+            {
+                gzip.ReadExactly(buffer[..Math.Min(left, buffer.Length)]);
+            }
+
+            int read = gzip.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+            return buffer[..read].SequenceEqual(EndContent);
+        }
+        catch (Exception error) when (error is InvalidDataException or EndOfStreamException)
+        {
+            return false;
         }
     }
 }

@@ -48,21 +48,58 @@ public sealed class ManagedCodecsTests
         byte[] data = new byte[5000];
         random.NextBytes(data.AsSpan(0, 1000));
         byte[] compressed = Compress(Native, type, data);
+        for (int length = 0; length < compressed.Length; length++)
+        {
+            // A snappy stream has no mark at its end, so its header alone is an empty one.
+            if (type != CompressionType.Snappy || length != 16)
+            {
+                Assert.Throws<CompressionException>(() => Decompress(Managed, type, compressed[..length], 100_000));
+            }
+        }
+
+        int rejected = 0;
         for (int i = 0; i < 2000; i++)
         {
-            byte[] damaged = compressed[..random.Next(compressed.Length + 1)];
-            for (int flips = random.Next(4); flips > 0 && damaged.Length > 0; flips--)
+            byte[] damaged = i % 2 == 0 ? [.. compressed] : compressed[..random.Next(1, compressed.Length)];
+            for (int flips = random.Next(1, 4); flips > 0; flips--)
             {
                 damaged[random.Next(Math.Min(damaged.Length, 64))] ^= (byte)(1 << random.Next(8));
             }
 
-            try
+            // Without a checksum, a changed literal cannot be noticed. No other exception may be thrown.
+            if (Record.Exception(() => Decompress(Managed, type, damaged, 100_000)) is { } error)
             {
-                Decompress(Managed, type, damaged, 100_000);
+                Assert.IsType<CompressionException>(error);
+                rejected += i % 2 == 0 ? 1 : 0;
             }
-            catch (CompressionException)
+        }
+
+        Assert.InRange(rejected, 100, 1000);
+    }
+
+    [Fact]
+    public void Gzip_with_several_members_is_read_and_every_cut_within_one_is_rejected()
+    {
+        const CompressionType Gzip = CompressionType.Gzip;
+        Random random = new(3);
+        // Random bytes are stored, zeros are compressed. The sizes pass the end of the runtime's input buffer.
+        foreach (int length in Enumerable.Range(8150, 50).Prepend(1))
+        {
+            byte[][] parts = [new byte[length], new byte[300], new byte[40]];
+            random.NextBytes(parts[0]);
+            random.NextBytes(parts[2]);
+            byte[][] members = [.. parts.Select(part => Compress(Managed, Gzip, part))];
+            byte[] all = [.. members.SelectMany(static member => member)];
+            Assert.Equal(parts.SelectMany(static part => part), Decompress(Managed, Gzip, all, length + 340));
+            Assert.True(Assert.Throws<CompressionException>(() => Decompress(Managed, Gzip, all, length + 339))
+                .LimitExceeded);
+            Assert.Throws<CompressionException>(() => Decompress(Managed, Gzip, [.. all, 1, 2, 3], 100_000));
+            for (int cut = members[0].Length + 1; cut < all.Length; cut++)
             {
-                // The only answer that callers expect.
+                if (cut != members[0].Length + members[1].Length)
+                {
+                    Assert.Throws<CompressionException>(() => Decompress(Managed, Gzip, all[..cut], 100_000));
+                }
             }
         }
     }
