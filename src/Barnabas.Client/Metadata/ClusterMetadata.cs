@@ -376,7 +376,10 @@ internal sealed class ClusterMetadata : IAsyncDisposable
                 }
 
                 ClusterSnapshot last = isOther ? ClusterSnapshot.Empty : Current;
-                Publish(last.Merge(response, isComplete: request.Topics is null || _idleMax is not null));
+                short version = connection.Versions.Supports(ApiKey.Metadata)
+                    ? connection.Versions.Pick(ApiKey.Metadata)
+                    : short.MaxValue;
+                Publish(last.Merge(response, isComplete: request.Topics is null || _idleMax is not null, version));
                 return true;
             }
             catch (KafkaException error)

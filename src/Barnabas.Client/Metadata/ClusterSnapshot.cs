@@ -14,6 +14,12 @@ internal sealed class ClusterSnapshot
     /// </summary>
     internal const int BrokersMax = 10_000;
 
+    /// <summary>
+    /// Brokers that have no later version of Metadata return outdated leader epochs during a reassignment, and then
+    /// reject requests that name them.
+    /// </summary>
+    private const short FirstWithReliableEpochs = 9;
+
     private readonly Dictionary<int, BrokerInfo> _brokers = [];
     private readonly Dictionary<string, TopicInfo> _topics;
 
@@ -45,7 +51,8 @@ internal sealed class ClusterSnapshot
     /// <param name="isComplete">
     /// False if topics that are not in the response keep their metadata; true if they are deleted or no longer used.
     /// </param>
-    public ClusterSnapshot Merge(MetadataResponse response, bool isComplete = false)
+    /// <param name="version">The version of the response.</param>
+    public ClusterSnapshot Merge(MetadataResponse response, bool isComplete = false, short version = short.MaxValue)
     {
         if (response.Brokers.Count > BrokersMax)
         {
@@ -69,14 +76,16 @@ internal sealed class ClusterSnapshot
         {
             if (topic.Name is { Length: > 0 } name)
             {
-                next._topics[name] = Read(topic, name, _topics.GetValueOrDefault(name));
+                next._topics[name] =
+                    Read(topic, name, _topics.GetValueOrDefault(name), version >= FirstWithReliableEpochs);
             }
         }
 
         return next;
     }
 
-    private static TopicInfo Read(MetadataResponse.MetadataResponseTopic topic, string name, TopicInfo? known)
+    private static TopicInfo Read(
+        MetadataResponse.MetadataResponseTopic topic, string name, TopicInfo? known, bool hasEpochs)
     {
         bool same = known is not null && known.Id == topic.TopicId;
         PartitionInfo?[] partitions = new PartitionInfo?[topic.Partitions.Count];
@@ -91,13 +100,13 @@ internal sealed class ClusterSnapshot
             }
 
             PartitionInfo? older = same && index < known!.PartitionArray.Length ? known.PartitionArray[index] : null;
-            partitions[index] =
-                older is not null && partition.LeaderEpoch >= 0 && partition.LeaderEpoch < older.LeaderEpoch
+            int epoch = hasEpochs ? partition.LeaderEpoch : -1;
+            partitions[index] = older is not null && epoch >= 0 && epoch < older.LeaderEpoch
                 ? older
                 : new PartitionInfo(
                     index,
                     partition.ErrorCode == (short)ErrorCode.LeaderNotAvailable ? -1 : partition.LeaderId,
-                    partition.LeaderEpoch,
+                    epoch,
                     partition.ReplicaNodes,
                     partition.IsrNodes,
                     partition.OfflineReplicas);
