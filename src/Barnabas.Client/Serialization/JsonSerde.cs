@@ -1,15 +1,16 @@
 using System.Buffers;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client;
 
-/// <summary>JSON with source-generated type information, without reflection.</summary>
-internal sealed class JsonSerde<T>(JsonTypeInfo<T> type) : ISerde<T>
+/// <summary>JSON according to type information; uses no reflection itself.</summary>
+internal sealed class JsonSerde<T>(JsonTypeInfo<T> type, JavaScriptEncoder? encoder = null) : ISerde<T>
 {
     public void Serialize(T value, IBufferWriter<byte> destination, in SerializationContext context)
     {
-        using Utf8JsonWriter writer = new(destination, new JsonWriterOptions { SkipValidation = true });
+        using Utf8JsonWriter writer = new(destination, new JsonWriterOptions { SkipValidation = true, Encoder = encoder });
         JsonSerializer.Serialize(writer, value, type);
     }
 

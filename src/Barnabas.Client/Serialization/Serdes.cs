@@ -1,4 +1,7 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client;
@@ -8,6 +11,9 @@ namespace Barnabas.Client;
 /// </summary>
 public static class Serdes
 {
+    private const string NeedsReflection =
+        "JSON by reflection does not work with trimming or native AOT. Pass a source-generated JsonTypeInfo.";
+
     /// <summary>Strings in UTF-8. Invalid bytes are read as U+FFFD.</summary>
     public static ISerde<string> Utf8 { get; } = new Utf8Serde();
 
@@ -46,6 +52,21 @@ public static class Serdes
     /// </summary>
     public static ISerde<T> Json<T>(JsonTypeInfo<T> type) => new JsonSerde<T>(type);
 
+    /// <summary>
+    /// JSON by reflection, without a source-generated context: <c>Serdes.Json&lt;Order&gt;()</c>. Not for applications
+    /// that are trimmed or compiled ahead of time.
+    /// </summary>
+    /// <param name="options">Read-only from now on; null for <see cref="JsonSerializerOptions.Default"/>.</param>
+    [RequiresUnreferencedCode(NeedsReflection)]
+    [RequiresDynamicCode(NeedsReflection)]
+    [OverloadResolutionPriority(-1)]
+    public static ISerde<T> Json<T>(JsonSerializerOptions? options = null)
+    {
+        options ??= JsonSerializerOptions.Default;
+        options.MakeReadOnly(populateMissingResolver: true);
+        return new JsonSerde<T>((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)), options.Encoder);
+    }
+
     /// <summary>Returns the default serde for a type.</summary>
     /// <exception cref="NotSupportedException">There is no default serde; the application must pass one.</exception>
     internal static ISerde<T> Of<T>()
@@ -64,6 +85,7 @@ public static class Serdes
             _ => null,
         };
         return known as ISerde<T> ?? throw new NotSupportedException(
-            $"There is no default serde for {typeof(T)}: pass one, for example Serdes.Json(Context.Default.Type).");
+            $"There is no default serde for {typeof(T)}: pass one, for example Serdes.Json<{typeof(T).Name}>() or "
+            + "Serdes.Json(Context.Default.Type).");
     }
 }
