@@ -123,6 +123,8 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     public void ConsumerGroupRebalances(string groupId, int epoch, string why) =>
         Log.ConsumerGroupRebalances(_groups, groupId, epoch, why);
 
+    public void GroupIdReserved(string groupId, string type) => Log.GroupIdReserved(_groups, groupId, type);
+
     public void GroupJobFailed(string groupId, string what, Exception failure) =>
         Log.GroupJobFailed(_groups, groupId, what, failure);
 }

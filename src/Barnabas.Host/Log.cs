@@ -114,6 +114,12 @@ internal static partial class Log
     [LoggerMessage(71, LogLevel.Warning, "Retention of partition {Partition} is blocked. {What}")]
     public static partial void RetentionBlocked(ILogger log, string partition, string what);
 
+    [LoggerMessage(
+        72,
+        LogLevel.Warning,
+        "Group {Group} is a {Type} group of Apache Kafka. It is kept unchanged: consumers cannot use its id")]
+    public static partial void GroupIdReserved(ILogger log, string group, string type);
+
     [LoggerMessage(26, LogLevel.Information, "{Change}")]
     public static partial void MetadataChanged(ILogger log, string change);
 

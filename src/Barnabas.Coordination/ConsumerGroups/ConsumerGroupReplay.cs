@@ -58,6 +58,7 @@ internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSession
         // There is no such group, or a classic one without members.
         group = new ConsumerGroup(groupId);
         groups.Put(group);
+        groups.Reserved.Release(groupId);
         return group;
     }
 

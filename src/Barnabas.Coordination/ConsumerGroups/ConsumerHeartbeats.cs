@@ -85,6 +85,12 @@ internal sealed class ConsumerHeartbeats(
     {
         bool joins = request.MemberEpoch == JoinEpoch;
         group = new ConsumerGroup(request.GroupId);
+        if (groups.Reserved.Contains(request.GroupId))
+        {
+            return NotFound(
+                $"Group {request.GroupId} is not a consumer group, but a share or streams group of Apache Kafka.");
+        }
+
         if (!groups.TryFind(request.GroupId, out Group? known))
         {
             return joins ? null : NotFound($"Consumer group {request.GroupId} not found.");

@@ -12,6 +12,9 @@ internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters co
 {
     private readonly TimelineDictionary<string, Group> _groups = new(registry, StringComparer.Ordinal);
 
+    /// <summary>Ids that cannot be used. The directory has such a group only if it has offsets.</summary>
+    public ReservedGroupIds Reserved { get; } = new();
+
     public int Count => _groups.Count;
 
     public Group? Find(string groupId, long epoch = SnapshotRegistry.Latest) =>

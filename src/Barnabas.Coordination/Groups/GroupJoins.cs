@@ -26,6 +26,11 @@ internal sealed class GroupJoins(
     {
         var join = new Joining(request, context, Distinct(request.Protocols), reply, now);
         bool isNewMember = request.MemberId.Length == 0;
+        if (groups.Reserved.Contains(request.GroupId))
+        {
+            return join.Refuse("", ErrorCode.InconsistentGroupProtocol);
+        }
+
         if (groups.TryFind(request.GroupId, out ConsumerGroup? consumers) && !consumers.IsEmpty)
         {
             return consumerGroups.Join(consumers, request, context, join.Protocols, reply, now);

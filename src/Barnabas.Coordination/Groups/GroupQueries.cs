@@ -81,6 +81,12 @@ internal sealed class GroupQueries(
     /// <summary>Deletes a group without members, with its offsets and those of open transactions.</summary>
     public ErrorCode Delete(string groupId, List<CoordinatorRecord> records)
     {
+        if (groups.Reserved.Contains(groupId))
+        {
+            // It may have members: they are not known here.
+            return ErrorCode.NonEmptyGroup;
+        }
+
         if (!groups.TryFind(groupId, out Group? group))
         {
             return ErrorCode.GroupIdNotFound;

@@ -6,7 +6,7 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// One partition of <c>__consumer_offsets</c>: classic and consumer groups, and their committed offsets. Records of
-/// share and streams groups are ignored, and stay in the log.
+/// share and streams groups stay in the log, and reserve their ids.
 /// </summary>
 internal sealed class GroupShard : ICoordinatorShard
 {
@@ -14,6 +14,7 @@ internal sealed class GroupShard : ICoordinatorShard
     private readonly CoordinatorTimers _timers;
     private readonly GroupCounters _counters;
     private readonly GroupCounters _total;
+    private readonly ICoordinatorEvents _events;
     private readonly GroupDirectory _groups;
     private readonly OffsetStore _offsets;
     private readonly TransactionalOffsets _transactional;
@@ -33,6 +34,7 @@ internal sealed class GroupShard : ICoordinatorShard
         _options = options;
         _timers = context.Timers;
         _total = total;
+        _events = events;
         var counters = new GroupCounters();
         _counters = counters;
         _groups = new GroupDirectory(context.Registry, counters);
@@ -115,6 +117,8 @@ internal sealed class GroupShard : ICoordinatorShard
         }
     }
 
+    public void ReplayUnserved(IRecordMessage key, bool isTombstone) => _groups.Reserved.Replay(key, isTombstone);
+
     public void ReplayTransactional(Offset offset, long producerId, CoordinatorRecord record)
     {
         if (record.Key is not OffsetCommitKey key)
@@ -162,6 +166,11 @@ internal sealed class GroupShard : ICoordinatorShard
             }
         }
 
+        foreach ((string groupId, string type) in _groups.Reserved.All)
+        {
+            _events.GroupIdReserved(groupId, type);
+        }
+
         ArmExpiry(now);
     }
 
@@ -203,6 +212,7 @@ internal sealed class GroupShard : ICoordinatorShard
                 groupId, value.CurrentStateTimestamp == -1 ? null : value.CurrentStateTimestamp);
             group.Load(value);
             _groups.Put(group);
+            _groups.Reserved.Release(groupId);
         }
         else if (_groups.TryFind(groupId, out ClassicGroup? removed))
         {

@@ -102,7 +102,7 @@ internal sealed class OffsetCommits(
             return ErrorCode.GroupIdNotFound;
         }
 
-        if (!group.IsEmpty && group.ProtocolType != ConsumerProtocol.Type)
+        if (groups.Reserved.Contains(group.Id) || (!group.IsEmpty && group.ProtocolType != ConsumerProtocol.Type))
         {
             // The subscriptions of such a group are unknown.
             return ErrorCode.NonEmptyGroup;
@@ -167,7 +167,12 @@ internal sealed class OffsetCommits(
     private ErrorCode Validate(
         MemberClaim claim, short apiVersion, CoordinatorTime now, out Group? group, out ConsumerMember? late)
     {
-        late = null;
+        (group, late) = (null, null);
+        if (groups.Reserved.Contains(claim.GroupId))
+        {
+            return ErrorCode.GroupIdNotFound;
+        }
+
         if (!groups.TryFind(claim.GroupId, out group))
         {
             // Without membership the group comes into being with its first offset.

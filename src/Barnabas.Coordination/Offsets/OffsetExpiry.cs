@@ -15,6 +15,7 @@ namespace Barnabas.Coordination;
 /// <description>its commit</description></item>
 /// <item><term>consumer group (KIP-848), topic not subscribed to by a member</term>
 /// <description>its commit</description></item>
+/// <item><term>share or streams group of Apache Kafka</term><description>never</description></item>
 /// <item><term>anything else: the group has members, or is rebalancing</term><description>never</description></item>
 /// </list>
 /// </remarks>
@@ -28,7 +29,7 @@ internal sealed class OffsetExpiry(
     public List<CoordinatorRecord> Expire(CoordinatorTime now)
     {
         var records = new List<CoordinatorRecord>();
-        foreach (Group group in groups.Sorted())
+        foreach (Group group in groups.Sorted().Where(one => !groups.Reserved.Contains(one.Id)))
         {
             bool isBare = ExpireGroup(group, records, now.UnixMilliseconds) && !transactional.HasPending(group.Id);
             if (isBare && group.IsEmpty)

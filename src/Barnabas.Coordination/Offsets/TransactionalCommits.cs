@@ -141,6 +141,11 @@ internal sealed class TransactionalCommits(
     {
         late = null;
         int generation = request.GenerationIdOrMemberEpoch;
+        if (groups.Reserved.Contains(request.GroupId))
+        {
+            return ErrorCode.GroupIdNotFound;
+        }
+
         if (!groups.TryFind(request.GroupId, out Group? found))
         {
             return generation < 0 ? ErrorCode.None

@@ -30,7 +30,7 @@ internal sealed class CoordinatorReplay(CompressionCodecs codecs, CoordinatorCou
             return $"the batch at offset {batch.BaseOffset} has a wrong checksum";
         }
 
-        RecordReader records = _scratch.Read(batch, codecs, DecompressionLimit.Default);
+        RecordReader records = _scratch.Read(batch, codecs, DecompressionLimit.Off);
         while (records.MoveNext())
         {
             Record record = records.Current;
@@ -83,6 +83,11 @@ internal sealed class CoordinatorReplay(CompressionCodecs codecs, CoordinatorCou
             // Written by a newer broker, or for an unsupported type of group: it stays in the log for brokers that
             // support it.
             _unserved++;
+            if (key is not null)
+            {
+                shard.ReplayUnserved(key, record.Value.IsNull);
+            }
+
             return null;
         }
 

@@ -33,4 +33,12 @@ public interface ICoordinatorEvents
 
     /// <summary>A computation for a group has failed; the group keeps its current state.</summary>
     void GroupJobFailed(string groupId, string what, Exception failure);
+
+    /// <summary>
+    /// A partition that was loaded contains a group of Apache Kafka whose <paramref name="type"/> is not served, so its
+    /// id cannot be used.
+    /// </summary>
+    void GroupIdReserved(string groupId, string type)
+    {
+    }
 }

@@ -81,7 +81,7 @@ public sealed class TransactionalOffsetTests
         Assert.Equal(-1, group.Fetch("orders", 1));
     }
 
-    private static ErrorCode Commit(
+    internal static ErrorCode Commit(
         GroupWorld world, TestGroup group, long offset, string memberId = "", int generation = -1)
     {
         TxnOffsetCommitRequest request = new()

@@ -41,6 +41,10 @@ internal sealed class EventLog : ICoordinatorEvents
 
     public void ConsumerGroupRebalances(string groupId, int epoch, string why) => Rebalances.Add((groupId, epoch, why));
 
+    public List<(string Group, string Type)> Reserved { get; } = [];
+
+    public void GroupIdReserved(string groupId, string type) => Reserved.Add((groupId, type));
+
     public void GroupJobFailed(string groupId, string what, Exception failure) =>
         throw new Xunit.Sdk.XunitException($"{what} failed for {groupId}: {failure}");
 }
