@@ -30,6 +30,9 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     /// <summary>A segment that may not be written is opened for reading instead.</summary>
     public bool IsReadOnly { get; init; }
 
+    /// <summary><c>preadv2</c> with RWF_NOWAIT. Tests replace it by that of other kernels.</summary>
+    public Func<SafeFileHandle, Span<byte>, long, nint> ReadCached { get; init; } = ReadWithoutWaiting;
+
     public long Length
     {
         get
@@ -68,39 +71,35 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public int ReadNow(Span<byte> destination, long position)
     {
-        fixed (byte* start = destination)
+        int done = 0;
+        while (done < destination.Length)
         {
-            int done = 0;
-            while (done < destination.Length)
+            nint count = ReadCached(Handle, destination[done..], position + done);
+            if (count == 0)
             {
-                IoVector vector = new() { Start = start + done, Count = (nuint)(destination.Length - done) };
-                nint count = Libc.ReadVectorAt(Handle, &vector, 1, position + done, NoWait);
-                if (count == 0)
-                {
-                    break;
-                }
-
-                if (count > 0)
-                {
-                    done += (int)count;
-                    continue;
-                }
-
-                switch (Errno.Last)
-                {
-                    // The kernel has started to read the missing page, which counts as cached from now on.
-                    case Errno.TryAgain:
-                        return IDiskFile.WouldWait;
-                    case Errno.NotSupported or Errno.NotImplemented:
-                        return Read(destination, position);
-                    default:
-                        ThrowUnlessInterrupted("preadv2");
-                        break;
-                }
+                return IsEnd(position + done) ? done : IDiskFile.WouldWait;
             }
 
-            return done;
+            if (count > 0)
+            {
+                done += (int)count;
+                continue;
+            }
+
+            switch (Errno.Last)
+            {
+                // The kernel has started to read the missing page, which counts as cached from now on.
+                case Errno.TryAgain:
+                    return IDiskFile.WouldWait;
+                case Errno.NotSupported or Errno.NotImplemented:
+                    return Read(destination, position);
+                default:
+                    ThrowUnlessInterrupted("preadv2");
+                    break;
+            }
         }
+
+        return done;
     }
 
     public void Write(ReadOnlySpan<byte> source, long position)
@@ -222,13 +221,24 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public void Dispose() => Handle.Dispose();
 
+    private static nint ReadWithoutWaiting(SafeFileHandle file, Span<byte> destination, long position)
+    {
+        fixed (byte* start = destination)
+        {
+            IoVector vector = new() { Start = start, Count = (nuint)destination.Length };
+            return Libc.ReadVectorAt(file, &vector, 1, position, NoWait);
+        }
+    }
+
     // Also true if the file system does not support non-blocking reads, like tmpfs.
     private bool CanReadNow(long position)
     {
-        byte scratch;
-        IoVector vector = new() { Start = &scratch, Count = 1 };
-        return Libc.ReadVectorAt(Handle, &vector, 1, position, NoWait) >= 0 || Errno.Last != Errno.TryAgain;
+        nint count = ReadCached(Handle, stackalloc byte[1], position);
+        return count == 0 ? IsEnd(position) : count > 0 || Errno.Last != Errno.TryAgain;
     }
+
+    // Linux 5.9 and 5.10 may return 0 instead of EAGAIN for a page that is not cached (readv(2), BUGS).
+    private bool IsEnd(long position) => position >= Length;
 
     // The kernel would report a bad file descriptor or an invalid argument.
     private void RequireWritable()

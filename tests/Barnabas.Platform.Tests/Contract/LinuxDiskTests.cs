@@ -18,6 +18,37 @@ public sealed class LinuxDiskTests : DiskContract, IDisposable
         Assert.Equal(DiskError.NoSpace, Fails(() => full.Write([1], 0)));
     }
 
+    /// <remarks>Linux 5.9 and 5.10 do that for pages that are not cached.</remarks>
+    [Fact]
+    public void A_read_that_returns_nothing_before_the_end_would_wait()
+    {
+        File.WriteAllBytes(At("a"), new byte[10_000]);
+        using LinuxFile file = new(At("a"), File.OpenHandle(At("a")))
+        {
+            ReadCached = static (_, destination, position) =>
+                (nint)Math.Clamp(4096 - position, 0, destination.Length),
+        };
+
+        Assert.Equal(4096, file.ReadNow(new byte[4096], 0));
+        Assert.Equal(IDiskFile.WouldWait, file.ReadNow(new byte[5000], 0));
+        Assert.Equal(IDiskFile.WouldWait, file.ReadNow(new byte[10], 9_000));
+        Assert.Equal(0, file.ReadNow(new byte[10], 10_000));
+    }
+
+    [Fact]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public void Permissions_are_those_of_the_files()
+    {
+        File.WriteAllBytes(At("a"), [1]);
+        File.SetUnixFileMode(At("a"), UnixFileMode.UserRead);
+
+        Assert.True(Disk.IsPermitted(Root, FileOpening.ReadWrite));
+        Assert.True(Disk.IsPermitted(At("a"), FileOpening.Read));
+        Assert.Equal(Environment.IsPrivilegedProcess, Disk.IsPermitted(At("a"), FileOpening.ReadWrite));
+        using IDiskFile file = Disk.Open(At("a"), FileOpening.Read);
+        Assert.Equal(DiskError.NotPermitted, Fails(() => file.Write([2], 0)));
+    }
+
     [Fact]
     public void Syncing_a_directory_that_is_not_there_is_not_found()
     {
