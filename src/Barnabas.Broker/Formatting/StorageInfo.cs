@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Kernel;
+using Barnabas.Raft;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker;
@@ -46,6 +47,7 @@ public sealed class StorageInfo
                 continue;
             }
 
+            FindTieredTopics(disk, directory, problems);
             first ??= meta;
             if (first.ClusterId != meta.ClusterId)
             {
@@ -116,6 +118,20 @@ public sealed class StorageInfo
         }
 
         return null;
+    }
+
+    private static void FindTieredTopics(IDisk disk, string directory, List<string> problems)
+    {
+        try
+        {
+            problems.AddRange(StoredTieredTopics.Read(disk, directory).Select(static topic =>
+                $"Topic {topic} has {TieredTopics.Key}=true. Barnabas has no remote storage, and keeps its replicas "
+                + "offline and unchanged. Leave them on Apache Kafka, or turn off remote storage there first."));
+        }
+        catch (Exception failure) when (failure is DiskException or SnapshotDamagedException)
+        {
+            problems.Add($"The metadata in {directory} cannot be checked for tiered topics: {failure.Message}");
+        }
     }
 
     private static string Describe(MetaProperties meta)
