@@ -12,6 +12,8 @@ internal static class LogConfigs
     /// </summary>
     private const int IndexIntervalMax = 1 << 20;
 
+    private const int DecompressedRecordBytesDefault = int.MaxValue - 8;
+
     public static LogConfig From(TopicSettings settings) => new()
     {
         SegmentBytes = settings.SegmentBytesMax,
@@ -39,11 +41,24 @@ internal static class LogConfigs
             TimestampAfterMaxMs = Milliseconds(settings.TimestampAfterMax),
             MaxMessageBytes = settings.BatchBytesMax,
             MaxDecompressedRecordBytes = settings.DecompressedRecordBytesMax,
+            DecompressionLimit = DecompressionLimitOf(settings),
             Compression = settings.Compression,
             CompressionLevel = settings.CompressionLevel,
             IsCompacted = settings.CleanupPolicies.HasFlag(CleanupPolicies.Compact),
         },
     };
+
+    /// <summary>
+    /// What is accepted uncompressed is accepted compressed, too, and so is a record within
+    /// <c>max.decompressed.message.bytes</c> if that is set. Its default means "no limit", and does not count.
+    /// </summary>
+    private static DecompressionLimit DecompressionLimitOf(TopicSettings settings)
+    {
+        long record = settings.DecompressedRecordBytesMax < DecompressedRecordBytesDefault
+            ? settings.DecompressedRecordBytesMax
+            : 0;
+        return DecompressionLimit.Default.AtLeast(record + settings.BatchBytesMax);
+    }
 
     /// <summary>The maximum value means "unlimited" in Kafka, and here too.</summary>
     private static long Milliseconds(TimeSpan duration) =>

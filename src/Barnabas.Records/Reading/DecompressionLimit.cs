@@ -15,8 +15,14 @@ public readonly record struct DecompressionLimit(int Bytes, int Ratio)
     // Leaves room for a decoder to exceed the limit by a little, which is how that is detected.
     private const int Largest = int.MaxValue - (2 * 1024 * 1024);
 
-    /// <summary>As in Apache Kafka: limited only by the maximum size of an array.</summary>
+    /// <summary>
+    /// As in Apache Kafka: limited only by the maximum size of an array. For batches that are stored already, because
+    /// they were accepted under other settings or by Apache Kafka.
+    /// </summary>
     public static DecompressionLimit Off => new(Largest, 0);
+
+    /// <summary>This limit, raised so that a batch may always have this size.</summary>
+    public DecompressionLimit AtLeast(long bytes) => this with { Bytes = (int)Math.Clamp(bytes, Bytes, int.MaxValue) };
 
     /// <summary>The limit for a batch of this compressed size.</summary>
     public int For(int compressedBytes) =>

@@ -54,7 +54,7 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
             return MustKeepOffsets(batch) ? Rebuild(batch, default, 0, null) : default;
         }
 
-        RecordReader records = _scratch.Read(batch, codecs, terms.DecompressionLimit);
+        RecordReader records = _scratch.Read(batch, codecs, DecompressionLimit.Off);
         RecordReader again = records;
         int kept = Choose(batch, ref records, out int count, out bool hasTombstones);
         RecordsKept += kept;

@@ -1,5 +1,4 @@
 using Barnabas.Kernel;
-using Barnabas.Records;
 
 namespace Barnabas.Storage;
 
@@ -16,6 +15,4 @@ internal sealed record CompactionTerms
 
     /// <summary>The last records of the active producers, by producer id.</summary>
     public required IReadOnlyDictionary<long, LastRecord> ActiveProducers { get; init; }
-
-    public required DecompressionLimit DecompressionLimit { get; init; }
 }

@@ -59,7 +59,6 @@ internal sealed class LogCompaction
             NowMs = nowMs,
             DeleteRetentionMs = log.Config.DeleteRetentionMs,
             ActiveProducers = producers,
-            DecompressionLimit = log.Config.Append.DecompressionLimit,
         });
     }
 
@@ -191,7 +190,7 @@ internal sealed class LogCompaction
         RecordScratch scratch = _services.ScratchPool.Rent();
         try
         {
-            RecordReader records = scratch.Read(batch, _services.Codecs, _log.Config.Append.DecompressionLimit);
+            RecordReader records = scratch.Read(batch, _services.Codecs, DecompressionLimit.Off);
             bool hasRoom = true;
             while (hasRoom && records.MoveNext())
             {

@@ -125,19 +125,18 @@ internal static class LogLookup
     public static TimestampOffset FindRecord(
         LogState log, Segment[] segments, long timestamp, LogServices services)
     {
-        DecompressionLimit limit = log.Config.Append.DecompressionLimit;
         return timestamp switch
         {
             SearchedTimestamp.Max =>
-                FindMaxTimestamp(segments, log.Marks.LogStart, log.Marks.LogEnd, services, limit),
+                FindMaxTimestamp(segments, log.Marks.LogStart, log.Marks.LogEnd, services),
             < 0 => TimestampOffset.None,
-            _ => FindByTimestamp(segments, timestamp, log.Marks.LogStart, log.Marks.LogEnd, services, limit),
+            _ => FindByTimestamp(segments, timestamp, log.Marks.LogStart, log.Marks.LogEnd, services),
         };
     }
 
     /// <summary>The first record at or after <paramref name="from"/> with at least this timestamp.</summary>
     private static TimestampOffset FindByTimestamp(
-        Segment[] segments, long timestamp, Offset from, Offset end, LogServices services, DecompressionLimit limit)
+        Segment[] segments, long timestamp, Offset from, Offset end, LogServices services)
     {
         foreach (Segment segment in segments)
         {
@@ -148,7 +147,7 @@ internal static class LogLookup
 
             TimeIndexEntry near = segment.Indexes.Times.Lookup(timestamp);
             Offset start = Offset.Max(segment.BaseOffset + near.RelativeOffset, from);
-            if (TryFind(segment, timestamp, start, from, end, services, limit, out TimestampOffset found))
+            if (TryFind(segment, timestamp, start, from, end, services, out TimestampOffset found))
             {
                 return found;
             }
@@ -159,7 +158,7 @@ internal static class LogLookup
 
     /// <summary>The first record with the largest timestamp of the log.</summary>
     private static TimestampOffset FindMaxTimestamp(
-        Segment[] segments, Offset from, Offset end, LogServices services, DecompressionLimit limit)
+        Segment[] segments, Offset from, Offset end, LogServices services)
     {
         long largest = RecordBatch.NoTimestamp;
         foreach (Segment segment in segments)
@@ -167,7 +166,7 @@ internal static class LogLookup
             largest = Math.Max(largest, segment.MaxTimestampSnapshot());
         }
 
-        return largest < 0 ? TimestampOffset.None : FindByTimestamp(segments, largest, from, end, services, limit);
+        return largest < 0 ? TimestampOffset.None : FindByTimestamp(segments, largest, from, end, services);
     }
 
     private static int Count(Segment segment, in BatchPosition first, int end, int maxBytes, bool atLeastOneBatch)
@@ -210,7 +209,6 @@ internal static class LogLookup
         Offset from,
         Offset end,
         LogServices services,
-        DecompressionLimit limit,
         out TimestampOffset found)
     {
         found = default;
@@ -230,7 +228,7 @@ internal static class LogLookup
 
                 if (batch.MaxTimestamp >= timestamp
                     && batch.LastOffset >= from
-                    && TryFindRecord(scanner.ReadWhole(ref large), timestamp, from, services, limit, out found))
+                    && TryFindRecord(scanner.ReadWhole(ref large), timestamp, from, services, out found))
                 {
                     return true;
                 }
@@ -245,13 +243,12 @@ internal static class LogLookup
         long timestamp,
         Offset from,
         LogServices services,
-        DecompressionLimit limit,
         out TimestampOffset found)
     {
         RecordScratch scratch = services.ScratchPool.Rent();
         try
         {
-            RecordReader records = scratch.Read(batch, services.Codecs, limit);
+            RecordReader records = scratch.Read(batch, services.Codecs, DecompressionLimit.Off);
             while (records.MoveNext())
             {
                 if (records.Timestamp >= timestamp && records.Offset >= from)

@@ -86,7 +86,7 @@ internal sealed class JsonLogDumper(DumpSettings settings, TextWriter output)
     private void WriteRecords(Utf8JsonWriter json, RecordBatch batch)
     {
         json.WriteStartArray("records");
-        RecordReader reader = _scratch.Read(batch, _codecs, DecompressionLimit.Default);
+        RecordReader reader = _scratch.Read(batch, _codecs, DecompressionLimit.Off);
         while (reader.MoveNext())
         {
             Write(json, batch, reader.Current);

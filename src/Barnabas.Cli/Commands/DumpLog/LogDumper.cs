@@ -90,7 +90,7 @@ internal sealed class LogDumper(DumpSettings settings, DumpFindings findings, Te
 
     private void PrintRecords(RecordBatch batch, string file)
     {
-        RecordReader reader = _scratch.Read(batch, _codecs, DecompressionLimit.Default);
+        RecordReader reader = _scratch.Read(batch, _codecs, DecompressionLimit.Off);
         int index = 0;
         while (reader.MoveNext())
         {

@@ -72,7 +72,7 @@ internal sealed class TimeIndexDumper(DumpSettings settings, DumpFindings findin
             }
 
             long latest = RecordBatch.NoTimestamp;
-            foreach (Record record in _scratch.Read(batch, _codecs, DecompressionLimit.Default))
+            foreach (Record record in _scratch.Read(batch, _codecs, DecompressionLimit.Off))
             {
                 latest = Math.Max(latest, record.Timestamp);
             }
