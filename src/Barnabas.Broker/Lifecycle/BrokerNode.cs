@@ -60,7 +60,10 @@ public sealed class BrokerNode
             seams.Network.Reactors,
             seams.Scheduler.CreateBlockingMailbox("requests", LongRequestThreads),
             reactor => seams.Scheduler.CreateMailbox($"bulk-{reactor.Name}"));
-        PeerNetwork peers = new(seams, _workspaces, new PeerOptions());
+        PeerNetwork peers = new(seams, _workspaces, new PeerOptions())
+        {
+            ResponseRefused = new RefusedPeers(events.ClusterImpaired).Tell,
+        };
         _node = new NodeServices(configuration, seams, codecs, events, control, peers);
         _incarnation = Uuid.Random(seams.Entropy);
     }

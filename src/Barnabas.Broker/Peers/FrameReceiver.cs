@@ -23,7 +23,6 @@ internal sealed class FrameReceiver
     private readonly IConnection _transport;
     private readonly byte[] _slab;
     private readonly BufferPool _pool;
-    private readonly int _frameBytesMax;
     private BufferLease _partial;
     private int _partialLength;
     private byte[] _bytes;
@@ -31,15 +30,22 @@ internal sealed class FrameReceiver
     private int _end;
 
     /// <param name="slab">The receive buffer of the reactor. Its content is valid for one turn.</param>
-    /// <param name="frameBytesMax">The maximum size of a frame, including its length field.</param>
-    public FrameReceiver(IConnection transport, byte[] slab, BufferPool pool, int frameBytesMax)
+    public FrameReceiver(IConnection transport, byte[] slab, BufferPool pool)
     {
         _transport = transport;
         _slab = slab;
         _pool = pool;
-        _frameBytesMax = frameBytesMax;
         _bytes = slab;
     }
+
+    /// <summary>
+    /// The maximum size of a frame, including its length field. At first only enough for the supported versions: the
+    /// other side may speak another protocol, whose first bytes look like a huge length.
+    /// </summary>
+    public int FrameBytesMax { get; set; } = 1 << 20;
+
+    /// <summary>Why a frame could not be received because of its size; otherwise null.</summary>
+    public string? Refusal { get; private set; }
 
     /// <summary>Receives bytes. False if the stream has ended or is malformed, or if there is no memory.</summary>
     public bool Receive()
@@ -48,7 +54,7 @@ internal sealed class FrameReceiver
         _end = 0;
         if (_partialLength >= sizeof(int) && FrameBytes(_partial.Span) is var total && total > _slab.Length)
         {
-            return total <= _frameBytesMax && ReceiveInPlace(total);
+            return IsAllowed(total) && ReceiveInPlace(total);
         }
 
         _bytes = _slab;
@@ -98,7 +104,7 @@ internal sealed class FrameReceiver
         if (rest.Length >= sizeof(int))
         {
             int total = FrameBytes(rest);
-            if (total < sizeof(int) || total > _frameBytesMax)
+            if (total < sizeof(int) || !IsAllowed(total))
             {
                 return false;
             }
@@ -106,7 +112,7 @@ internal sealed class FrameReceiver
             wanted = total > _slab.Length ? Math.Min(total, RentedAheadMax) : wanted;
         }
 
-        if (!_pool.TryRent(wanted, "partial response", out _partial))
+        if (!TryRent(wanted, out _partial))
         {
             return false;
         }
@@ -141,7 +147,7 @@ internal sealed class FrameReceiver
     private bool TryGrow(int total)
     {
         // Doubling keeps the memory below twice the number of bytes that have arrived.
-        if (!_pool.TryRent((int)Math.Min(total, 2L * _partialLength), "partial response", out BufferLease larger))
+        if (!TryRent((int)Math.Min(total, 2L * _partialLength), out BufferLease larger))
         {
             return false;
         }
@@ -150,6 +156,30 @@ internal sealed class FrameReceiver
         _partial.Return();
         _partial = larger;
         return true;
+    }
+
+    private bool IsAllowed(int total)
+    {
+        if (total > FrameBytesMax)
+        {
+            Refusal = $"it announced a response of {total} bytes, more than {FrameBytesMax}";
+        }
+
+        return total <= FrameBytesMax;
+    }
+
+    private bool TryRent(int bytes, out BufferLease lease)
+    {
+        try
+        {
+            return _pool.TryRent(bytes, "partial response", out lease);
+        }
+        catch (OutOfMemoryException)
+        {
+            Refusal = $"there is no memory for {bytes} bytes of its response";
+            lease = default;
+            return false;
+        }
     }
 
     private void ReturnPartial()

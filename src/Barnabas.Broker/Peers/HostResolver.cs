@@ -9,25 +9,25 @@ namespace Barnabas.Broker;
 /// Resolves host names, again for each connection, because a node that was replaced may keep its name but not its
 /// address. Lookups run on a blocking mailbox. From any thread.
 /// </summary>
-internal sealed class HostResolver(IMailbox lookups)
+internal sealed class HostResolver(IMailbox lookups, Func<string, IPAddress[]> lookUp)
 {
     /// <summary>
-    /// Calls <paramref name="whenDone"/> on <paramref name="mailbox"/>, with null if the name cannot be resolved;
+    /// Calls <paramref name="whenDone"/> on <paramref name="mailbox"/>, with all addresses of the name, if any;
     /// immediately if the host is an IP address.
     /// </summary>
-    public void Resolve(PeerAddress address, IMailbox mailbox, Action<IPEndPoint?> whenDone)
+    public void Resolve(PeerAddress address, IMailbox mailbox, Action<IPEndPoint[]> whenDone)
     {
         if (address.Host == "localhost")
         {
-            whenDone(new IPEndPoint(IPAddress.Loopback, address.Port));
+            whenDone([new IPEndPoint(IPAddress.Loopback, address.Port)]);
         }
         else if (IPAddress.TryParse(address.Host, out IPAddress? known))
         {
-            whenDone(new IPEndPoint(known, address.Port));
+            whenDone([new IPEndPoint(known, address.Port)]);
         }
         else
         {
-            lookups.Post(new Lookup(address, mailbox, whenDone));
+            lookups.Post(new Lookup(this, address, mailbox, whenDone));
         }
     }
 
@@ -54,25 +54,23 @@ internal sealed class HostResolver(IMailbox lookups)
         }
     }
 
-    private static IPEndPoint? Find(PeerAddress address)
+    private IPEndPoint[] Find(PeerAddress address)
     {
         try
         {
-            IPAddress[] found = Dns.GetHostAddresses(address.Host);
-            IPAddress? chosen = Array.Find(found, static one => one.AddressFamily == AddressFamily.InterNetwork)
-                ?? found.FirstOrDefault();
-            return chosen is null ? null : new IPEndPoint(chosen, address.Port);
+            return Array.ConvertAll(lookUp(address.Host), one => new IPEndPoint(one, address.Port));
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            return null;
+            return [];
         }
     }
 
     /// <summary>Posted twice: to the resolver, and back with the result.</summary>
-    private sealed class Lookup(PeerAddress address, IMailbox mailbox, Action<IPEndPoint?> whenDone) : WorkItem
+    private sealed class Lookup(
+        HostResolver owner, PeerAddress address, IMailbox mailbox, Action<IPEndPoint[]> whenDone) : WorkItem
     {
-        private IPEndPoint? _found;
+        private IPEndPoint[] _found = [];
         private bool _isDone;
 
         public override void Run()
@@ -83,7 +81,7 @@ internal sealed class HostResolver(IMailbox lookups)
                 return;
             }
 
-            _found = Find(address);
+            _found = owner.Find(address);
             _isDone = true;
             mailbox.Post(this);
         }

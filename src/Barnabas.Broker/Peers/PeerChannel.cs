@@ -22,6 +22,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     private readonly Func<PeerAddress?> _address;
     private readonly ConcurrentQueue<PeerRequest> _inbox = new();
     private readonly Queue<PeerRequest> _waiting = new();
+    private readonly AddressAttempts _addresses = new();
     private readonly AttemptTimer _attempt;
     private readonly DeadlineTimer _deadline;
     private PeerConnection? _connection;
@@ -46,6 +47,8 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     }
 
     public string Name { get; }
+
+    public PeerNetwork Network => _network;
 
     public IReactor Reactor => _workspace.Reactor;
 
@@ -104,14 +107,25 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
             return null;
         }
 
+        _addresses.OnConnected();
         PeerConnection made = new(connection, this, _network.ReceiverFor(connection, _workspace));
         _connection = made;
         made.Begin();
         return made;
     }
 
-    void IConnectionAcceptor.ConnectFailed(ConnectFailure failure) => OnUnreachable(new PeerFailure(
-        failure.IsRefused ? PeerFailureKind.Refused : PeerFailureKind.Unreachable, $"{this}: {failure.Reason}."));
+    void IConnectionAcceptor.ConnectFailed(ConnectFailure failure)
+    {
+        _addresses.OnFailed(failure.IsRefused);
+        if (!_isClosed && _addresses.Next() is { } next)
+        {
+            Reactor.Connect(next, this);
+            return;
+        }
+
+        PeerFailureKind kind = _addresses.IsRefused ? PeerFailureKind.Refused : PeerFailureKind.Unreachable;
+        OnUnreachable(new PeerFailure(kind, $"{this}: {failure.Reason}."));
+    }
 
     /// <summary>The first request on a new connection.</summary>
     internal PeerRequest AskVersions(Action<ApiVersionsResponse> whenDone)
@@ -171,15 +185,16 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         _network.Resolver.Resolve(address, Reactor, OnResolved);
     }
 
-    private void OnResolved(IPEndPoint? endpoint)
+    private void OnResolved(IPEndPoint[] endpoints)
     {
-        if (endpoint is null)
+        if (endpoints.Length == 0)
         {
             OnUnreachable(new PeerFailure(PeerFailureKind.Unreachable, $"{this}: the host name has no address."));
         }
         else
         {
-            Reactor.Connect(endpoint, this);
+            _addresses.Begin(endpoints);
+            Reactor.Connect(_addresses.Next()!, this);
         }
     }
 

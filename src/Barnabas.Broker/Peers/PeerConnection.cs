@@ -109,7 +109,13 @@ internal sealed class PeerConnection : IConnectionHandler
 
         if (!_isClosed && !(_frames.KeepRest() && isOpen))
         {
-            Close(isOpen ? "it sent a response that is too long" : "the other side closed the connection");
+            if (_frames.Refusal is { } refusal)
+            {
+                _channel.Network.ResponseRefused?.Invoke($"The connection {_channel} was closed: {refusal}");
+            }
+
+            Close(_frames.Refusal
+                ?? (isOpen ? "it sent something that is no response" : "the other side closed the connection"));
         }
     }
 
@@ -144,6 +150,7 @@ internal sealed class PeerConnection : IConnectionHandler
             return;
         }
 
+        _frames.FrameBytesMax = _channel.Network.Options.ResponseBytesMax;
         _versions = new PeerVersions(response);
         _channel.OnReady();
     }

@@ -5,11 +5,10 @@ namespace Barnabas.Broker;
 /// <summary>Creates the channels to other nodes and holds what they share. From any thread.</summary>
 internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces, PeerOptions options)
 {
-    private readonly BufferPool _partials = new(new BufferPoolOptions
-    {
-        LimitBytes = options.PartialBytesMax,
-        BufferBytesMax = (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)options.ResponseBytesMax),
-    });
+    // No common limit: each channel receives one response at a time, of a size that this node has asked for. With a
+    // limit, large responses could keep each other from ever being complete.
+    private readonly BufferPool _partials =
+        new(new BufferPoolOptions { LimitBytes = long.MaxValue, BufferBytesMax = Array.MaxLength });
 
     private readonly Lock _lock = new();
     private readonly List<PeerChannel> _channels = [];
@@ -19,7 +18,11 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
     public PeerOptions Options => options;
 
     /// <summary>Looks up several names at once, because one that is not answered takes seconds.</summary>
-    public HostResolver Resolver { get; } = new(seams.Scheduler.CreateBlockingMailbox("names", threads: 4));
+    public HostResolver Resolver { get; } =
+        new(seams.Scheduler.CreateBlockingMailbox("names", threads: 4), options.LookUp);
+
+    /// <summary>Called with a message, on a reactor, when a response is too large to be received.</summary>
+    public Action<string>? ResponseRefused { get; init; }
 
     /// <summary>
     /// Creates a channel, which connects when the first request is sent. Channels are distributed over the reactors.
@@ -65,5 +68,5 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
     }
 
     internal FrameReceiver ReceiverFor(IConnection connection, ReactorWorkspace workspace) =>
-        new(connection, workspace.Slab, _partials, options.ResponseBytesMax);
+        new(connection, workspace.Slab, _partials);
 }

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Barnabas.Broker;
 
 /// <summary>Limits of requests between nodes.</summary>
@@ -10,13 +12,13 @@ internal sealed record PeerOptions
     public int RequestsMax { get; init; } = 10_000;
 
     /// <summary>
-    /// The maximum size of a response; a larger one closes the connection. A fetch returns at least one whole batch, so
-    /// this must exceed the largest batch.
+    /// The maximum size of a response; a larger one closes the connection. A fetch returns at least one whole batch,
+    /// and any topic can allow batches of any size, so the default is all that fits into an array.
     /// </summary>
-    public int ResponseBytesMax { get; init; } = 256 << 20;
+    public int ResponseBytesMax { get; init; } = Array.MaxLength;
 
-    /// <summary>Memory for partially received responses of all channels together.</summary>
-    public long PartialBytesMax { get; init; } = 1L << 30;
+    /// <summary>Finds the addresses of a host name. Blocks; throws if there are none.</summary>
+    public Func<string, IPAddress[]> LookUp { get; init; } = Dns.GetHostAddresses;
 
     /// <summary>The backoff after the first failed attempt to connect; it doubles with each further one.</summary>
     public TimeSpan BackoffMin { get; init; } = TimeSpan.FromMilliseconds(20);

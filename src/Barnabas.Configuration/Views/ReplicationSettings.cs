@@ -5,6 +5,12 @@ public sealed record ReplicationSettings
 {
     private const string RackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
+    /// <summary>
+    /// A follower asks for no more at once, whatever it may: it holds a response in memory and appends it in one turn
+    /// of its reactor. The rest comes with the next fetch.
+    /// </summary>
+    private const int AskedBytesMax = 128 << 20;
+
     /// <summary>How long a follower may lag before it leaves the in-sync replicas.</summary>
     public required TimeSpan LagMax { get; init; }
 
@@ -36,9 +42,9 @@ public sealed record ReplicationSettings
     {
         LagMax = Durations.OfMilliseconds(ReplicationKeys.LagTimeMaxMs.In(values)),
         FetchWaitMax = TimeSpan.FromMilliseconds(ReplicationKeys.FetchWaitMaxMs.In(values)),
-        FetchBytesMin = ReplicationKeys.FetchMinBytes.In(values),
+        FetchBytesMin = Math.Min(ReplicationKeys.FetchMinBytes.In(values), AskedBytesMax),
         PartitionBytesMax = ReplicationKeys.FetchMaxBytes.In(values),
-        ResponseBytesMax = ReplicationKeys.FetchResponseMaxBytes.In(values),
+        ResponseBytesMax = Math.Min(ReplicationKeys.FetchResponseMaxBytes.In(values), AskedBytesMax),
         PauseMax = TimeSpan.FromMilliseconds(ReplicationKeys.FetchBackoffMs.In(values)),
         ResponseTimeout = TimeSpan.FromMilliseconds(ReplicationKeys.SocketTimeoutMs.In(values)),
         FetchersPerBroker = ReplicationKeys.FetchersPerBroker.In(values),

@@ -28,7 +28,8 @@ public sealed class BufferPool
     public BufferPool(BufferPoolOptions? options = null)
     {
         _options = options ?? new BufferPoolOptions();
-        Invariant.That(_options.BufferBytesMax >= BufferBytesMin && BitOperations.IsPow2(_options.BufferBytesMax));
+        int largest = _options.BufferBytesMax;
+        Invariant.That(largest >= BufferBytesMin && (BitOperations.IsPow2(largest) || largest == Array.MaxLength));
         _idle = new BufferSlab?[SizeClassOf(_options.BufferBytesMax) + 1];
         _leased = _options.TrackLeases ? [] : null;
     }
@@ -113,7 +114,7 @@ public sealed class BufferPool
     private static int SizeClassOf(int bytes) =>
         bytes <= BufferBytesMin ? 0 : BitOperations.Log2((uint)bytes - 1) + 1 - MinShift;
 
-    private static long SizeOf(int sizeClass) => 1L << (sizeClass + MinShift);
+    private static long SizeOf(int sizeClass) => Math.Min(1L << (sizeClass + MinShift), Array.MaxLength);
 
     // Frees idle buffers of other sizes to make room for one that is needed now, the largest first.
     private bool MakeRoomFor(long size)

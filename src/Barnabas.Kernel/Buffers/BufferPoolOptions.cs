@@ -15,7 +15,9 @@ public sealed record BufferPoolOptions
     /// </summary>
     public long IdleBytesMax { get; init; } = 32L << 20;
 
-    /// <summary>The largest buffer that can be rented; a power of two. Default 128 MiB.</summary>
+    /// <summary>
+    /// The largest buffer that can be rented; a power of two, or <see cref="Array.MaxLength"/>. Default 128 MiB.
+    /// </summary>
     public int BufferBytesMax { get; init; } = 128 << 20;
 
     /// <summary>
