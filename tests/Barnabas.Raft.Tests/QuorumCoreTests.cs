@@ -110,6 +110,36 @@ public sealed class QuorumCoreTests
         Assert.Equal(QuorumRole.Prospective, core.Role);
     }
 
+    // I-60: its lost disk may have voted for replica 3 in epoch 5.
+    [Fact]
+    public void A_new_disk_votes_only_after_it_has_heard_all_voters_for_the_best_log_in_a_later_epoch()
+    {
+        QuorumCore core = NewCore(new FixedLog(), 1, 2, 3);
+        core.Start(null, new VoterDoubts { MayLackRecords = true }, default);
+        LogPosition shorter = new(4, 10);
+        LogPosition longer = new(4, 20);
+
+        Assert.False(IsGranted(2, epoch: 5, longer));
+        core.Step(new QuorumInput.FetchRequested(Peer(3), 5, longer), default);
+        Assert.False(IsGranted(2, epoch: 5, longer));
+        Assert.False(IsGranted(2, epoch: 6, shorter));
+        Assert.True(IsGranted(3, epoch: 6, longer));
+
+        bool IsGranted(int candidate, int epoch, LogPosition end) => core.Step(
+            new QuorumInput.VoteRequested(Peer(candidate), epoch, end, IsPreVote: false), default).Reply!.IsGranted;
+    }
+
+    [Fact]
+    public void A_leader_that_was_paused_resigns_before_it_counts_a_fetch()
+    {
+        (QuorumCore core, MonotonicTime now) = Bring(QuorumRole.Leader);
+
+        QuorumStep step = core.Step(
+            new QuorumInput.FetchRequested(Peer(2), core.Epoch, default), now + TimeSpan.FromMinutes(1));
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, step.Reply!.Error);
+    }
+
     [Theory]
     [InlineData(1, 0, false, 30)]
     [InlineData(2, 1, false, 60)]

@@ -36,7 +36,7 @@ internal sealed class SimulatedQuorum
         _lossIn = _entropy.OneIn(4) ? 0 : (int)_entropy.Between(8, 60);
         _cutIn = _entropy.OneIn(2) ? 0 : 10;
         _crashIn = _entropy.OneIn(4) ? 0 : 4;
-        _wipeIn = isDynamic && _entropy.OneIn(2) ? 4 : 0;
+        _wipeIn = voters > 1 && _entropy.OneIn(2) ? 4 : 0;
         Audit = new QuorumAudit(this);
         VoterSet initial = VoterSet.Of(Enumerable.Range(1, voters).Select(id => new Voter
         {
@@ -250,7 +250,14 @@ internal sealed class SimulatedQuorum
             victim.Wipe(new Uuid(8, _nextDirectory++));
         }
 
-        After(TimeSpan.FromMilliseconds(_entropy.Next(4000)), () =>
+        // A static voter may too, one at a time. That takes longer than a leader stays without a majority.
+        bool isReplaced = !IsDynamic && Replicas.All(static one => !one.IsCatchingUp) && _entropy.OneIn(_wipeIn / 2);
+        if (isReplaced)
+        {
+            victim.Wipe(new Uuid(8, _nextDirectory++));
+        }
+
+        After(TimeSpan.FromMilliseconds(_entropy.Next(4000) + (isReplaced ? 3500 : 0)), () =>
         {
             if (!victim.IsRunning)
             {

@@ -16,6 +16,7 @@ internal sealed class SimulatedReplica : IQuorumLog
     private VoterHistory _history = null!;
     private VoterChanges? _changes;
     private long _synced;
+    private long _syncedOnLostDisk;
     private int _snapshotParts;
     private int _life;
     private MonotonicTime _armed = MonotonicTime.Never;
@@ -51,8 +52,11 @@ internal sealed class SimulatedReplica : IQuorumLog
 
     public VoterSet Voters => _history.Current;
 
-    /// <summary>Durable if the power goes now.</summary>
-    public long SyncedOffset => _synced;
+    /// <summary>Durable if the power goes now, or on a disk that was replaced and not yet made up for.</summary>
+    public long SyncedOffset => Math.Max(_synced, _syncedOnLostDisk);
+
+    /// <summary>The disk is new, and the replica has not caught up since.</summary>
+    public bool IsCatchingUp { get; private set; } = true;
 
     public LogPosition EndOfEpoch(int epoch)
     {
@@ -96,7 +100,8 @@ internal sealed class SimulatedReplica : IQuorumLog
         {
             Transitioned = _quorum.OnTransition,
         };
-        CarryOut(Core.Start(_saved, _quorum.Now));
+        VoterDoubts doubts = new() { MayBeRolledBack = true, MayLackRecords = IsCatchingUp };
+        CarryOut(Core.Start(_saved, doubts, _quorum.Now));
     }
 
     /// <summary>The process ends; with the power, what was not synced is lost too.</summary>
@@ -117,6 +122,7 @@ internal sealed class SimulatedReplica : IQuorumLog
     {
         Key = new ReplicaKey(Key.Id, directory);
         Log.Clear();
+        (IsCatchingUp, _syncedOnLostDisk) = (true, SyncedOffset);
         (Snapshot, StartOffset, _synced, _saved) = (null, 0, 0, null);
     }
 
@@ -322,7 +328,13 @@ internal sealed class SimulatedReplica : IQuorumLog
 
     private void CarryOut(QuorumStep step)
     {
+        Assert.Null(step.Contradiction);
         _saved = step.Save ?? _saved;
+        if (step.ResolvesDoubts)
+        {
+            (IsCatchingUp, _syncedOnLostDisk) = (false, 0);
+        }
+
         if (step.TruncateTo is { } end)
         {
             Cut(end);

@@ -42,6 +42,12 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
             return ["All of the log directories are already formatted."];
         }
 
+        // A second folder for the metadata log would also keep Apache Kafka from starting.
+        if (MetadataLocation.FindMisplaced(disk, options.MetadataDirectory, options.Directories) is { } misplaced)
+        {
+            throw new StorageFormatException($"{misplaced}.");
+        }
+
         var lines = new List<string> { $"Bootstrap metadata: {Describe(bootstrap)}" };
         foreach (string directory in empty)
         {

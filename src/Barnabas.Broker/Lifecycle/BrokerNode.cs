@@ -150,7 +150,8 @@ public sealed class BrokerNode
             _seams,
             _storage.Metadata,
             new ConfigValidation(_configuration),
-            _node.Peers)
+            _node.Peers,
+            [.. _storage.All])
         {
             Failed = OnQuorumFailed,
             RoomChanged = OnMetadataRoom,
@@ -265,6 +266,12 @@ public sealed class BrokerNode
     /// <summary>Opens the listeners and then informs the controller.</summary>
     private void JoinAsBroker()
     {
+        if (MetadataLineage.OfPartitions(_quorum!.Image, _parts!.Brokers.Self, _storage!.All) is { } unknown)
+        {
+            Fail(unknown);
+            return;
+        }
+
         _applier!.Open();
         _parts!.Groups = GroupSetup.Make(_node, _parts);
         _parts.Transactions = TransactionSetup.Make(_node, _parts, _parts.Groups);

@@ -30,6 +30,12 @@ internal sealed class NodeStorage
         NodeConfiguration configuration = node.Configuration;
         LogServices services = ServicesFor(node);
         List<string> paths = [.. configuration.LogDirectories.Select(Path.GetFullPath)];
+        string metadata = Path.GetFullPath(configuration.MetadataLogDirectory);
+        if (MetadataLocation.ObjectionToStart(services.Disk, metadata, paths) is { } objection)
+        {
+            throw new LogDirectoryException(objection);
+        }
+
         LogDirectories directories =
             LogDirectories.Open(new LogDirectoriesOptions(paths, configuration.NodeId), services);
         try

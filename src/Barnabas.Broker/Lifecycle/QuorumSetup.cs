@@ -31,6 +31,7 @@ internal static class QuorumSetup
                 UncleanElectionCheckInterval = quorum.UncleanElectionCheckInterval,
             },
             StaticVoters = configuration.Voters.Count == 0 ? null : VotersFrom(configuration),
+            AbsentVoters = [.. quorum.AbsentVoters.Select(static id => new BrokerId(id))],
             OwnEndpoints = OwnEndpoints(configuration),
             ListenerName = configuration.ControllerListenerNames[0],
             BootstrapServers = BootstrapServers(configuration),

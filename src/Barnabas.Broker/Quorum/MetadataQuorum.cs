@@ -21,6 +21,8 @@ internal sealed class MetadataQuorum : IControllerChannel
     private readonly MetadataQuorumOptions _options;
     private readonly NodeSeams _seams;
     private readonly LogDirectory _directory;
+    private readonly IReadOnlyList<LogDirectory> _allDirectories;
+    private readonly AppliedRecordFiles _appliedFiles;
     private readonly IConfigValidation _configs;
     private readonly PeerNetwork _network;
     private readonly IMailbox _mailbox;
@@ -37,16 +39,21 @@ internal sealed class MetadataQuorum : IControllerChannel
     private Action? _whenStopped;
     private bool _isStopped;
 
+    /// <param name="directory">The directory of the metadata log.</param>
+    /// <param name="allDirectories">All directories of the node; null if there is no other.</param>
     public MetadataQuorum(
         MetadataQuorumOptions options,
         NodeSeams seams,
         LogDirectory directory,
         IConfigValidation configs,
-        PeerNetwork network)
+        PeerNetwork network,
+        IReadOnlyList<LogDirectory>? allDirectories = null)
     {
         _options = options;
         _seams = seams;
         _directory = directory;
+        _allDirectories = allDirectories ?? [directory];
+        _appliedFiles = new AppliedRecordFiles(seams.Disk, _allDirectories);
         _configs = configs;
         _network = network;
         _mailbox = seams.Scheduler.CreateBlockingMailbox("quorum", threads: 1);
@@ -57,6 +64,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         _addresses = new QuorumAddresses(options);
         _publisher = new MetadataPublisher(seams.Scheduler.CreateBlockingMailbox("metadata", threads: 1))
         {
+            BeforeImage = _appliedFiles.Write,
             Failed = failure => Run(() => throw new MetadataFaultException(failure.Message)),
         };
     }
@@ -319,13 +327,13 @@ internal sealed class MetadataQuorum : IControllerChannel
         try
         {
             LoadedMetadata loaded =
-                LoadedMetadata.Load(_options, _seams.Disk, _directory, _seams.Time.UnixMilliseconds);
+                LoadedMetadata.Load(_options, _seams.Disk, _directory, _allDirectories, _seams.Time.UnixMilliseconds);
             QuorumMember member = Assemble(loaded);
             member.Replica.Log.Sync();
             // From here on the disk is not needed; the steps before may have been tried more than once.
             Volatile.Write(ref _member, member);
             _publisher.Publish(new Publication(loaded.Image, loaded.Delta));
-            member.Replica.Start(loaded.Election, _mailbox.Now);
+            member.Replica.Start(loaded.Election, loaded.Doubts, _mailbox.Now);
             return true;
         }
         catch (DiskException full) when (full.IsTransient)
@@ -356,6 +364,7 @@ internal sealed class MetadataQuorum : IControllerChannel
             OwnVote = new OwnVote(_options, self, replica, peers),
             Snapshots = new MetadataSnapshots(_options, _seams, replica, _files, Run),
             Publisher = _publisher,
+            AppliedFiles = _appliedFiles,
             Room = _room,
             Reach = new QuorumReach(self.Id, _options.FetchTimeout * 2)
             {

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Raft;
 
@@ -10,6 +11,9 @@ internal sealed record MetadataQuorumOptions
 
     /// <summary><c>controller.quorum.voters</c>; null if the voters are stored in the log (KIP-853).</summary>
     public VoterSet? StaticVoters { get; init; }
+
+    /// <summary><c>barnabas.quorum.absent.voters</c>.</summary>
+    public IReadOnlyList<BrokerId> AbsentVoters { get; init; } = [];
 
     /// <summary>The endpoints of this controller; empty if the node is not a controller.</summary>
     public IReadOnlyList<VoterEndpoint> OwnEndpoints { get; init; } = [];
@@ -73,5 +77,6 @@ internal sealed record MetadataQuorumOptions
         RetryBackoff = RetryBackoff,
         BootstrapServers = BootstrapServers.Count,
         NoticesDeath = NoticesDeath,
+        AbsentVoters = AbsentVoters,
     };
 }

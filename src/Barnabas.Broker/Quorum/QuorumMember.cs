@@ -24,6 +24,8 @@ internal sealed class QuorumMember
 
     public required MetadataPublisher Publisher { get; init; }
 
+    public required AppliedRecordFiles AppliedFiles { get; init; }
+
     public required RoomWatch Room { get; init; }
 
     public required QuorumReach Reach { get; init; }
@@ -77,7 +79,7 @@ internal sealed class QuorumMember
         Publish();
         OwnVote.Turn(now);
         Fetches.Wake(now);
-        Reach.Turn(Replica.Core, now);
+        Reach.Turn(Replica.Core, Replica.Log, now);
         Snapshots.BeginIfDue(now);
     }
 
@@ -98,6 +100,8 @@ internal sealed class QuorumMember
         MetadataCommits commits = Replica.Commits;
         while (commits.Advance(highWatermark) is { } delta)
         {
+            Replica.Log.AppliedRecord = AppliedRecord.Later(Replica.Log.AppliedRecord, commits.LastChange);
+            AppliedFiles.Set(Replica.Log.AppliedRecord);
             Publisher.Publish(new Publication(commits.Replay.Image, delta));
         }
 

@@ -11,6 +11,7 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
 {
     private readonly SortedSet<BrokerId> _strangers = [];
     private MonotonicTime? _missedSince;
+    private MonotonicTime _lookedAt;
     private string? _lack;
 
     private int _epoch = -1;
@@ -26,10 +27,9 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
     /// </summary>
     public string? Lack => Volatile.Read(ref _lack);
 
-    public MonotonicTime Deadline =>
-        _missedSince is { } since && _lack is null ? since + patience : MonotonicTime.Never;
+    public MonotonicTime Deadline => _missedSince is null ? MonotonicTime.Never : _lookedAt + patience;
 
-    public void Turn(QuorumCore core, MonotonicTime now)
+    public void Turn(QuorumCore core, IQuorumLog log, MonotonicTime now)
     {
         if (core is { HasCaughtUp: true, HearsLeader: true })
         {
@@ -44,10 +44,15 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
             return;
         }
 
-        _missedSince ??= now;
-        if (now >= Deadline)
+        if (_missedSince is not { } since)
         {
-            Tell(Describe(core, _missedSince.Value));
+            _missedSince = _lookedAt = now;
+        }
+        else if (now >= Deadline)
+        {
+            _lookedAt = now;
+            bool mayWait = _strangers.Count == 0 && core is { IsVoter: true, HearsLeader: false };
+            Tell((mayWait ? DescribeWait(core, log, now) : null) ?? Describe(core, since));
         }
     }
 
@@ -91,9 +96,39 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
             .. core.SilentSince(since).Where(voter => voter.Key.Id != self).Select(AddressOf),
         ];
         string needed = $"{voters.Majority} of the {voters.Count} voters must run and reach each other";
-        return silent.Length == 0
-            ? $"{needed}; all of them answer this node and have not agreed on a leader yet"
-            : $"{needed}; no answer from {string.Join(", ", silent)}";
+        if (silent.Length == 0)
+        {
+            return $"{needed}; all of them answer this node and have not agreed on a leader yet";
+        }
+
+        string missing = $"{needed}; no answer from {string.Join(", ", silent)}";
+        return voters.Count - silent.Length < voters.Majority
+            ? missing
+            : $"{missing}. A voter with a new disk waits for all others; its log says so, and what to do";
+    }
+
+    /// <summary>Why this voter withholds its vote; null if it does not.</summary>
+    private static string? DescribeWait(QuorumCore core, IQuorumLog log, MonotonicTime now)
+    {
+        BrokerId[] unheard = [.. core.Unheard(now)];
+        BrokerId[] awaited = unheard.Length > 0 ? unheard : [.. core.Ahead(now)];
+        if (awaited.Length == 0)
+        {
+            return log.Applied.CompareTo(log.End) <= 0
+                ? null
+                : $"this node has applied the metadata up to offset {log.Applied.EndOffset - 1}, but no voter has them "
+                    + "any more. Mount or restore the disk of the metadata log. To accept the loss, remove the file "
+                    + $"{AppliedRecordFiles.Name} from each log directory and restart the node";
+        }
+
+        string why = core.Doubts.MayLackRecords
+            ? "the metadata log of this voter is new or incomplete"
+            : "controller.quorum.voters was edited";
+        string names = string.Join(
+            ", ", awaited.Select(id => core.Voters.Find(id) is { } voter ? AddressOf(voter) : $"former voter {id}"));
+        return $"{why}, so this node does not vote without {names}, where the only copy of some metadata may be. Start "
+            + "what is missing. If it is gone for good, or a new cluster is to begin without it, restart this node "
+            + $"once with barnabas.quorum.absent.voters={string.Join(',', awaited)}";
     }
 
     private static string AddressOf(Voter voter) => voter.Endpoints.IsEmpty

@@ -1,7 +1,9 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 using Barnabas.Records;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
@@ -29,6 +31,7 @@ internal sealed class QuorumReplica
     private readonly SnapshotDownload _download;
     private readonly QuorumCore _core;
     private QuorumStep? _interrupted;
+    private VoterSet? _formerVoters;
     private bool _isRead;
     private int _leadingEpoch = -1;
 
@@ -93,10 +96,17 @@ internal sealed class QuorumReplica
     public int LeadingEpoch => Volatile.Read(ref _leadingEpoch);
 
     /// <summary>Joins the quorum.</summary>
-    public void Start(ElectionState? saved, MonotonicTime now)
+    public void Start(ElectionState? saved, VoterDoubts doubts, MonotonicTime now)
     {
         Now = now;
-        CarryOut(_core.Start(saved, now));
+        _formerVoters = doubts.FormerVoters.Count == 0
+            ? null
+            : VoterSet.Of(doubts.FormerVoters.Distinct().Select(static id => new Voter
+            {
+                Key = new ReplicaKey(id, Uuid.Zero),
+                Endpoints = [],
+            }));
+        CarryOut(_core.Start(saved, doubts, now));
     }
 
     /// <summary>
@@ -153,11 +163,12 @@ internal sealed class QuorumReplica
         QuorumInput outcome;
         try
         {
-            outcome = answered.Request is QuorumRequest.FetchSnapshot fetch
-                ? TakePart(fetch.Snapshot, answer)
-                : TryAppendFetched(answer.Payload.Span)
-                    ? new QuorumInput.PayloadTaken()
-                    : new QuorumInput.PayloadRefused(_options.RetryBackoff);
+            outcome = answered.Request switch
+            {
+                QuorumRequest.FetchSnapshot fetch => TakePart(fetch.Snapshot, answer),
+                QuorumRequest.Fetch { IsCheck: true } check => Outcome(TryCompare(check, answer.Payload.Span)),
+                _ => Outcome(TryAppendFetched(answer.Payload.Span)),
+            };
         }
         catch (DiskException full) when (full.IsTransient && !IsInterrupted)
         {
@@ -190,7 +201,7 @@ internal sealed class QuorumReplica
         }
 
         _room.OnRoom();
-        Commits.Add(records, Epoch, nowMs);
+        Commits.Add(batches, records);
         CarryOut(_core.Step(new QuorumInput.Synced(EndOffset), Now));
     }
 
@@ -210,6 +221,7 @@ internal sealed class QuorumReplica
 
     private void CarryOut(QuorumStep step)
     {
+        StopIf(step.Contradiction);
         _interrupted = step;
         if (step.LostLeadership)
         {
@@ -218,7 +230,13 @@ internal sealed class QuorumReplica
 
         if (step.Save is { } state)
         {
-            _log.SaveState(state, KRaftVersion, _core.Voters);
+            // Edited voters are saved only once this node has caught up, so that a restart does not hide the edit.
+            _log.SaveState(state, KRaftVersion, _formerVoters ?? _core.Voters);
+        }
+
+        if (step.ResolvesDoubts)
+        {
+            ForgetDoubts();
         }
 
         if (step.TruncateTo is { } end)
@@ -254,6 +272,57 @@ internal sealed class QuorumReplica
         {
             CarryOut(_core.Step(new QuorumInput.Synced(EndOffset), Now));
         }
+    }
+
+    private void ForgetDoubts()
+    {
+        if (_formerVoters is not null)
+        {
+            _log.SaveState(_core.Election, KRaftVersion, _core.Voters);
+            _formerVoters = null;
+        }
+
+        _log.Markers.Clear();
+    }
+
+    /// <summary>The node must not follow a leader that lacks what is committed.</summary>
+    private void StopIf(string? contradiction)
+    {
+        if (contradiction is null)
+        {
+            return;
+        }
+
+        try
+        {
+            _log.Markers.MarkContradicted();
+        }
+        catch (DiskException)
+        {
+            // The contradiction is the reason that the operator needs.
+        }
+
+        throw new LogDirectoryException(MetadataLineage.Explain(contradiction, _log.Directory));
+    }
+
+    private QuorumInput Outcome(bool isTaken) =>
+        isTaken ? new QuorumInput.PayloadTaken() : new QuorumInput.PayloadRefused(_options.RetryBackoff);
+
+    /// <summary>False if the response does not contain the record, undamaged: it must be fetched again.</summary>
+    private bool TryCompare(QuorumRequest.Fetch check, ReadOnlySpan<byte> records)
+    {
+        AppliedRecord own = _log.AppliedRecord;
+        foreach (RecordBatch batch in new RecordBatchIterator(records))
+        {
+            if (check.LogEnd.EndOffset == own.Offset && batch.BaseOffset.Value <= own.Offset
+                && own.Offset <= batch.LastOffset.Value && batch.IsCrcValid())
+            {
+                StopIf(MetadataLineage.OfBatch(own, batch));
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private void BeginEpoch(IReadOnlyList<BrokerId> granting)
@@ -306,9 +375,14 @@ internal sealed class QuorumReplica
         }
 
         var content = new MetadataSink();
+        MetadataImage image = MetadataImage.Empty;
         try
         {
-            _download.Finish(content);
+            _download.Finish(content, () =>
+            {
+                image = MetadataSnapshots.Replay(snapshot, content).Image;
+                StopIf(ContradictionOf(image));
+            });
         }
         catch (SnapshotDamagedException)
         {
@@ -323,9 +397,17 @@ internal sealed class QuorumReplica
             _voters.Add(snapshot.EndOffset - 1, voters);
         }
 
-        Commits.Restart(MetadataSnapshots.Replay(snapshot, content).Image);
+        Commits.Restart(image);
         CarryOut(_core.Step(new QuorumInput.VotersChanged(), Now));
         return new QuorumInput.PayloadTaken(snapshot);
+    }
+
+    private string? ContradictionOf(MetadataImage snapshot)
+    {
+        AppliedRecord applied = _log.AppliedRecord;
+        long committed = Commits.Contains(applied) ? applied.End.EndOffset : 0;
+        return MetadataLineage.OfSnapshot(Commits.Preview(committed), snapshot)
+            ?? (_log.Markers.WasContradicted ? "an earlier start has found that their logs differ" : null);
     }
 
     private void AppendControl(byte[] batch, VoterSet voters)

@@ -29,6 +29,13 @@ public static class BarnabasKeys
             "after controller.quorum.fetch.timeout.ms and broker.session.timeout.ms. A broker that is lost again and " +
             "again is then taken back later each time, up to half a minute, unless a partition needs it.");
 
+    public static readonly ConfigKey<IReadOnlyList<string>> AbsentVoters =
+        Key<IReadOnlyList<string>>("barnabas.quorum.absent.voters", Names, "", Medium, Fixed,
+            "The ids of voters that are gone for good. A voter with a new disk, or with edited " +
+            "controller.quorum.voters, does not wait for them before it helps to elect a controller. Metadata that " +
+            "only they have are lost, so set this for one start only.",
+            new NodeIdsRule());
+
     public static readonly ConfigKey<string> TelemetryReceiver =
         Key<string>("barnabas.telemetry.otlp.endpoint", Text, "", Medium, Fixed,
             "Where the metrics that clients push (KIP-714) are sent, as the URL of a receiver of OTLP over HTTP: " +
@@ -41,6 +48,7 @@ public static class BarnabasKeys
         ReactorThreads,
         ConnectionInFlightMaxBytes,
         DeathDetectionEnable,
+        AbsentVoters,
         TelemetryReceiver,
     ];
 }

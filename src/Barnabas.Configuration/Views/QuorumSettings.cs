@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Barnabas.Configuration;
 
 /// <summary>The metadata quorum, its log, and the sessions of brokers.</summary>
@@ -9,6 +11,9 @@ public sealed record QuorumSettings
 
     /// <summary>A node whose process has ended is replaced without waiting for timeouts.</summary>
     public required bool NoticesDeath { get; init; }
+
+    /// <summary>The ids of voters for which a voter with a new disk does not wait.</summary>
+    public IReadOnlyList<int> AbsentVoters { get; init; } = [];
 
     public required TimeSpan ElectionBackoffMax { get; init; }
 
@@ -65,6 +70,8 @@ public sealed record QuorumSettings
         ElectionTimeout = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumElectionTimeoutMs.In(values)),
         FetchTimeout = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumFetchTimeoutMs.In(values)),
         NoticesDeath = BarnabasKeys.DeathDetectionEnable.In(values),
+        AbsentVoters =
+            [.. BarnabasKeys.AbsentVoters.In(values).Select(static id => int.Parse(id, CultureInfo.InvariantCulture))],
         ElectionBackoffMax = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumElectionBackoffMaxMs.In(values)),
         RequestTimeout = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumRequestTimeoutMs.In(values)),
         RetryBackoff = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumRetryBackoffMs.In(values)),

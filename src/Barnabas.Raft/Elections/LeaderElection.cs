@@ -18,6 +18,9 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
 
     public QuorumRole Role { get; private set; }
 
+    /// <summary>Restricts the votes of this replica, also that for itself, until it has caught up.</summary>
+    public VoterSurvey Survey { get; } = new(options, voters, log);
+
     /// <summary>The epoch, the leader and the vote, which must be durable.</summary>
     public ElectionState State { get; private set; }
 
@@ -49,10 +52,10 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
     internal Action<QuorumRole, QuorumRole>? Transitioned { get; set; }
 
     /// <summary>To be called at startup, with the state that was saved last.</summary>
-    public void Start(ElectionState? saved, MonotonicTime now)
+    public void Start(ElectionState? saved, MonotonicTime now, VoterDoubts? doubts = null)
     {
         State = saved ?? ElectionState.Initial;
-        int lastEpoch = log.End.Epoch;
+        int lastEpoch = Math.Max(log.End.Epoch, log.Applied.Epoch);
         if (State.Epoch < lastEpoch)
         {
             // The log contains a later epoch, so the state file was lost or is outdated. This replica may have voted in
@@ -61,6 +64,7 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
             State = new ElectionState(lastEpoch, BrokerId.None, null);
         }
 
+        Survey.Start(doubts ?? VoterDoubts.None, State.Epoch, now);
         // A leader may have lost unsynced records. If it led the same epoch again, it could use an offset twice.
         Role = State.Leader == options.Self.Id ? QuorumRole.Resigned
             : State.HasLeader ? QuorumRole.Follower
@@ -104,6 +108,8 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
         }
 
         bool isUpToDate = vote.LogEnd.CompareTo(log.End) >= 0;
+        Survey.Note(vote.Candidate.Id, vote.Epoch, vote.LogEnd);
+        isUpToDate &= Survey.Allows(vote.LogEnd, vote.IsPreVote ? vote.Epoch + 1 : vote.Epoch, now);
         bool isGranted = vote.IsPreVote
             ? VoteRules.WouldGrant(Role, HearsLeader, isUpToDate)
             : VoteRules.MayGrant(Role, State, vote.Candidate, isUpToDate);
@@ -185,7 +191,22 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
     {
         if (Role == (asked.IsPreVote ? QuorumRole.Prospective : QuorumRole.Candidate))
         {
+            if (isGranted)
+            {
+                Survey.Note(asked.Voter.Id, asked.Epoch, asked.LogEnd);
+            }
+
             _votes.Record(asked.Voter, isGranted);
+            Count(now);
+        }
+    }
+
+    /// <summary>Another replica has fetched from this one, perhaps only to ask for the leader.</summary>
+    public void OnFetch(QuorumInput.FetchRequested fetch, MonotonicTime now)
+    {
+        Survey.Note(fetch.Replica.Id, fetch.Epoch, fetch.LogEnd);
+        if (Role == QuorumRole.Prospective && Survey.IsOpen)
+        {
             Count(now);
         }
     }
@@ -193,7 +214,7 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
     /// <summary>KIP-996: an older voter does not support pre-votes.</summary>
     public void OnPreVoteUnsupported(MonotonicTime now)
     {
-        if (Role == QuorumRole.Prospective)
+        if (Role == QuorumRole.Prospective && MayVoteForSelf(now))
         {
             BecomeCandidate(now);
         }
@@ -275,13 +296,13 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
     {
         if (_votes.IsWon(voters.Current))
         {
-            if (Role == QuorumRole.Prospective)
-            {
-                BecomeCandidate(now);
-            }
-            else
+            if (Role != QuorumRole.Prospective)
             {
                 BecomeLeader();
+            }
+            else if (MayVoteForSelf(now))
+            {
+                BecomeCandidate(now);
             }
         }
         else if (_votes.IsLost(voters.Current))
@@ -297,6 +318,8 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
             }
         }
     }
+
+    private bool MayVoteForSelf(MonotonicTime now) => Survey.Allows(log.End, State.Epoch + 1, now);
 
     private void GiveUp(MonotonicTime now)
     {

@@ -22,6 +22,7 @@ public sealed class QuorumCore
     private readonly FollowerFetch _fetch;
     private readonly OpenRequests _open;
     private readonly LeaderSearch _search;
+    private readonly OutdatedLeaders _outdated;
     private readonly PeerContacts _contacts = new();
     private ElectionState _saved;
     private int _transitions;
@@ -43,11 +44,15 @@ public sealed class QuorumCore
         _fetch = new FollowerFetch(log);
         _open = new OpenRequests(options);
         _search = new LeaderSearch(options, _open);
+        _outdated = new OutdatedLeaders(options, log);
     }
 
     public QuorumRole Role => _election.Role;
 
     public int Epoch => _election.State.Epoch;
+
+    /// <summary>What the last <see cref="QuorumStep.Save"/> contained.</summary>
+    public ElectionState Election => _election.State;
 
     /// <summary>The leader of the epoch; <see cref="BrokerId.None"/> if unknown.</summary>
     public BrokerId Leader => _election.State.Leader;
@@ -102,12 +107,24 @@ public sealed class QuorumCore
     /// <summary>The voters without any contact since a point in time. Includes this replica if it is a voter.</summary>
     public IEnumerable<Voter> SilentSince(MonotonicTime from) => _contacts.SilentSince(from, Voters);
 
+    /// <summary>The doubts of the start that still hold.</summary>
+    public VoterDoubts Doubts => _election.Survey.Doubts;
+
+    /// <summary>The voters that this one must hear before it votes, because of its <see cref="Doubts"/>.</summary>
+    public IEnumerable<BrokerId> Unheard(MonotonicTime now) => _election.Survey.Unheard(now);
+
+    /// <summary>The voters whose records this one lacks, and whose equal it requires as the leader.</summary>
+    public IEnumerable<BrokerId> Ahead(MonotonicTime now) => _election.Survey.Ahead(now);
+
+    /// <summary>To be called at startup, with the state that was saved last on a disk that is beyond doubt.</summary>
+    public QuorumStep Start(ElectionState? saved, MonotonicTime now) => Start(saved, VoterDoubts.None, now);
+
     /// <summary>To be called at startup, with the state that was saved last.</summary>
-    public QuorumStep Start(ElectionState? saved, MonotonicTime now)
+    public QuorumStep Start(ElectionState? saved, VoterDoubts doubts, MonotonicTime now)
     {
         Begin(now);
         _saved = saved ?? ElectionState.Initial;
-        _election.Start(saved, now);
+        _election.Start(saved, now, doubts);
         FollowElection();
         return End();
     }
@@ -118,6 +135,12 @@ public sealed class QuorumCore
         Begin(now);
         long highWatermark = HighWatermark;
         _contacts.Note(input, Voters, now);
+        if (now >= SteppingDownAt())
+        {
+            // Before the input: after a pause of this process, a voter with a new disk would confirm its old epoch.
+            Resign();
+        }
+
         switch (input)
         {
             case QuorumInput.TimePassed: break;
@@ -149,6 +172,12 @@ public sealed class QuorumCore
 
     private QuorumStep End()
     {
+        if (_election.Survey.IsOpen && HasCaughtUp)
+        {
+            _election.Survey.Close();
+            _step.ResolvesDoubts = true;
+        }
+
         if (_election.State != _saved)
         {
             _saved = _election.State;
@@ -249,6 +278,8 @@ public sealed class QuorumCore
 
     private void OnFetchRequested(QuorumInput.FetchRequested fetch)
     {
+        _election.OnFetch(fetch, _now);
+        FollowElection();
         ErrorCode refusal = RefusalOf(fetch.Epoch);
         bool isSelf = fetch.Replica.Id == _options.Self.Id;
         if (refusal != ErrorCode.None || isSelf)
@@ -299,6 +330,7 @@ public sealed class QuorumCore
             return;
         }
 
+        _step.Contradiction = _outdated.Note(asked.To, reply, _now);
         _election.Learn(reply.Epoch, reply.Leader, _now);
         FollowElection();
         if (reply.Epoch != Epoch || asked.Epoch != Epoch)
@@ -316,14 +348,17 @@ public sealed class QuorumCore
                 break;
             case QuorumRequest.Fetch or QuorumRequest.FetchSnapshot
                 when Role == QuorumRole.Follower && asked.To == Leader:
-                OnFetchAnswered(reply);
+                OnFetchAnswered(asked, reply);
                 break;
         }
     }
 
-    private void OnFetchAnswered(QuorumReply reply)
+    private void OnFetchAnswered(QuorumRequest asked, QuorumReply reply)
     {
-        if (!_fetch.Take(reply, HighWatermark))
+        bool isTaken = asked is QuorumRequest.Fetch { IsCheck: true }
+            ? _fetch.TakeCheck(reply, _now + _options.RetryBackoff)
+            : _fetch.Take(reply, HighWatermark);
+        if (!isTaken)
         {
             if (reply.Error == ErrorCode.NotLeaderOrFollower && _options.NoticesDeath)
             {
@@ -335,6 +370,7 @@ public sealed class QuorumCore
         }
 
         _election.OnLeaderHeard(_now);
+        _step.Contradiction = _fetch.Contradiction;
         _step.TruncateTo = _fetch.TruncateTo;
         _step.TakePayload = _fetch.IsTakingPayload;
         HighWatermark = Math.Max(HighWatermark, _fetch.HighWatermark);
@@ -369,6 +405,7 @@ public sealed class QuorumCore
         }
         else if (Role == QuorumRole.Follower && asked.To == Leader)
         {
+            _fetch.OnContactLost();
             if (failed.Failure == RequestFailure.Disconnected && !wasFailing)
             {
                 // Retried immediately, which shows whether the process still exists.
@@ -457,9 +494,18 @@ public sealed class QuorumCore
         _nextRequest = Earlier(_nextRequest, next);
     }
 
-    private QuorumRequest NewFetch(BrokerId to, long number) => _fetch.Snapshot is { } snapshot && to == Leader
-        ? new QuorumRequest.FetchSnapshot(to, number, Epoch, snapshot)
-        : new QuorumRequest.Fetch(to, number, Epoch, _log.End, HighWatermark, MayWait: to == Leader);
+    private QuorumRequest NewFetch(BrokerId to, long number)
+    {
+        if (to == Leader && _fetch.MustCheck)
+        {
+            LogPosition before = _log.Applied with { EndOffset = _log.Applied.EndOffset - 1 };
+            return new QuorumRequest.Fetch(to, number, Epoch, before, HighWatermark, MayWait: false) { IsCheck = true };
+        }
+
+        return _fetch.Snapshot is { } snapshot && to == Leader
+            ? new QuorumRequest.FetchSnapshot(to, number, Epoch, snapshot)
+            : new QuorumRequest.Fetch(to, number, Epoch, _log.End, HighWatermark, MayWait: to == Leader);
+    }
 
     private void TrySend(
         BrokerId peer, Func<BrokerId, long, QuorumRequest> request, MonotonicTime? notBefore = null)

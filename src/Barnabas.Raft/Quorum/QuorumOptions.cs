@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Raft;
 
 /// <summary>The options of the quorum. The defaults are Kafka's.</summary>
@@ -37,4 +39,9 @@ public sealed record QuorumOptions
     /// <see cref="FetchTimeout"/>.
     /// </summary>
     public bool NoticesDeath { get; init; } = true;
+
+    /// <summary>
+    /// <c>barnabas.quorum.absent.voters</c>: a replica with <see cref="VoterDoubts"/> does not wait for these.
+    /// </summary>
+    public IReadOnlyList<BrokerId> AbsentVoters { get; init; } = [];
 }

@@ -10,6 +10,15 @@ public sealed class QuorumStep
 {
     private readonly List<QuorumRequest> _requests = [];
 
+    /// <summary>
+    /// How the leader's log contradicts committed records of this replica; null if it does not. The driver must then
+    /// stop, without carrying out anything else.
+    /// </summary>
+    public string? Contradiction { get; internal set; }
+
+    /// <summary>This replica has caught up, so the <see cref="VoterDoubts"/> of its start no longer hold.</summary>
+    public bool ResolvesDoubts { get; internal set; }
+
     /// <summary>The state to be saved; null if it has not changed.</summary>
     public ElectionState? Save { get; internal set; }
 

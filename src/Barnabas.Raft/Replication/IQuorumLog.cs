@@ -16,6 +16,12 @@ public interface IQuorumLog
     SnapshotId? LatestSnapshot { get; }
 
     /// <summary>
+    /// The epoch of a record that this node has applied, and the offset after it; zero if there is none. Every leader
+    /// must have that record. This log lacks it if it was lost or rolled back, and the node remembers it elsewhere.
+    /// </summary>
+    LogPosition Applied => default;
+
+    /// <summary>
     /// The end of the highest epoch in the log that is not above <paramref name="epoch"/>. If there is none, epoch 0
     /// and the start of the log.
     /// </summary>

@@ -31,7 +31,14 @@ public abstract record QuorumRequest(BrokerId To, long Number, int Epoch)
     /// <param name="MayWait">The leader may delay the response until there are new records.</param>
     public sealed record Fetch(
         BrokerId To, long Number, int Epoch, LogPosition LogEnd, long HighWatermark, bool MayWait)
-        : QuorumRequest(To, Number, Epoch);
+        : QuorumRequest(To, Number, Epoch)
+    {
+        /// <summary>
+        /// Fetches the leader's copy of <see cref="IQuorumLog.Applied"/>, which the driver compares instead of
+        /// appending it. Sent without the id of this replica, because it says nothing about its progress.
+        /// </summary>
+        public bool IsCheck { get; init; }
+    }
 
     /// <summary>Fetches the next part of a snapshot. The driver knows the position.</summary>
     public sealed record FetchSnapshot(BrokerId To, long Number, int Epoch, SnapshotId Snapshot)

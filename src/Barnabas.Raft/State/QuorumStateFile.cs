@@ -17,6 +17,9 @@ public sealed class QuorumStateFile(IDisk disk, string directory)
 
     private readonly string _path = $"{directory}/{Name}";
 
+    /// <summary>The static voters in the file that was loaded; empty if it has none.</summary>
+    public IReadOnlyList<BrokerId> LoadedVoters { get; private set; } = [];
+
     /// <summary>The last saved state; null if there is none. Throws <see cref="QuorumStateException"/>.</summary>
     public ElectionState? Load()
     {
@@ -93,6 +96,14 @@ public sealed class QuorumStateFile(IDisk disk, string directory)
             if (epoch < 0)
             {
                 throw new QuorumStateException($"{_path} has the epoch {epoch}.");
+            }
+
+            if (root.TryGetProperty("currentVoters", out JsonElement voters) && voters.ValueKind == JsonValueKind.Array)
+            {
+                LoadedVoters =
+                [
+                    .. voters.EnumerateArray().Select(static id => new BrokerId(id.GetProperty("voterId").GetInt32())),
+                ];
             }
 
             return new ElectionState(

@@ -19,7 +19,7 @@ public sealed class SnapshotDownloadTests
         Assert.True(download.Add([1, 2, 3], size: 3));
 
         disk.FailNext(call, DiskError.TooManyOpen);
-        Assert.True(Assert.Throws<DiskException>(() => download.Finish(new MetadataSink())).IsTransient);
+        Assert.True(Assert.Throws<DiskException>(() => download.Finish(new MetadataSink(), () => { })).IsTransient);
 
         Assert.Equal(0, download.Position);
         Assert.Empty(disk.List(Directory));

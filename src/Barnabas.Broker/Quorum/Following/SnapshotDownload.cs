@@ -44,12 +44,14 @@ internal sealed class SnapshotDownload(IDisk disk, string directory)
     /// Validates the snapshot and renames it to its final name, durably. After any exception the download starts again;
     /// <see cref="SnapshotDamagedException"/> if the snapshot is damaged.
     /// </summary>
-    public void Finish(IRecordSink content)
+    /// <param name="beforeRename">Called when the content was read. It throws to refuse the snapshot.</param>
+    public void Finish(IRecordSink content, Action beforeRename)
     {
         try
         {
             _file!.Sync();
             SnapshotReader.Read(disk, PartialPath, content);
+            beforeRename();
             disk.Rename(PartialPath, $"{directory}/{_current!.Value.Snapshot.FileName}");
             disk.SyncDirectory(directory);
         }

@@ -1,5 +1,6 @@
 using Barnabas.Metadata;
 using Barnabas.Protocol;
+using Barnabas.Raft;
 using Barnabas.Records;
 
 namespace Barnabas.Broker;
@@ -18,6 +19,37 @@ internal sealed class MetadataCommits(MetadataImage start)
 
     public bool IsInTransaction => Replay.TransactionStartOffset >= 0;
 
+    /// <summary>The last replayed record that has changed the metadata.</summary>
+    public AppliedRecord LastChange { get; private set; }
+
+    /// <summary>The last record before an offset that changes the metadata and has not been replayed yet.</summary>
+    public AppliedRecord LastChangeBefore(long end) =>
+        _entries.LastOrDefault(entry => entry.Offset < end && entry.IsChange) is { IsChange: true } last
+            ? last.Identity
+            : default;
+
+    /// <summary>True if the log has this record, or has replayed its offset.</summary>
+    public bool Contains(AppliedRecord record) =>
+        record.Offset < Replay.NextOffset || _entries.Any(entry => entry.Identity == record);
+
+    /// <summary>The state before an offset that is known to be committed, without publishing it.</summary>
+    public MetadataImage Preview(long end)
+    {
+        if (IsInTransaction || Replay.NextOffset != Replay.Image.Offset + 1)
+        {
+            return Replay.Image;
+        }
+
+        MetadataReplay preview = new(Replay.Image);
+        foreach (Entry entry in _entries.TakeWhile(entry => entry.Offset < end))
+        {
+            entry.ReplayIn(preview);
+        }
+
+        preview.Publish();
+        return preview.Image;
+    }
+
     /// <summary>A batch of the log and its records; none if it is a control batch.</summary>
     public void Add(RecordBatch batch, List<(long Offset, MessageAndVersion Record)> records)
     {
@@ -32,12 +64,16 @@ internal sealed class MetadataCommits(MetadataImage start)
         }
     }
 
-    /// <summary>Adds records that were just appended.</summary>
-    public void Add(IEnumerable<MessageAndVersion> records, int epoch, long timestampMs)
+    /// <summary>Adds the batches that were just appended, and their records.</summary>
+    public void Add(ReadOnlySpan<byte> batches, IEnumerable<MessageAndVersion> records)
     {
-        foreach (MessageAndVersion record in records)
+        using IEnumerator<MessageAndVersion> next = records.GetEnumerator();
+        foreach (RecordBatch batch in new RecordBatchIterator(batches))
         {
-            Add(new Entry(_nextOffset, epoch, timestampMs, record.Message));
+            while (_nextOffset < batch.NextOffset.Value && next.MoveNext())
+            {
+                Add(new Entry(_nextOffset, batch.PartitionLeaderEpoch.Value, batch.MaxTimestamp, next.Current.Message));
+            }
         }
     }
 
@@ -83,14 +119,8 @@ internal sealed class MetadataCommits(MetadataImage start)
         while (_entries.TryPeek(out Entry entry) && entry.Offset < highWatermark)
         {
             _entries.Dequeue();
-            if (entry.Message is { } message)
-            {
-                Replay.Replay(message, entry.Offset, entry.Epoch, entry.TimestampMs);
-            }
-            else
-            {
-                Replay.Skip(entry.Offset, entry.Epoch, entry.TimestampMs);
-            }
+            entry.ReplayIn(Replay);
+            LastChange = entry.IsChange ? entry.Identity : LastChange;
         }
 
         return Replay.NextOffset > before ? Replay.Publish() : null;
@@ -108,5 +138,22 @@ internal sealed class MetadataCommits(MetadataImage start)
     }
 
     /// <param name="Message">Null for a control record.</param>
-    private readonly record struct Entry(long Offset, int Epoch, long TimestampMs, IRecordMessage? Message);
+    private readonly record struct Entry(long Offset, int Epoch, long TimestampMs, IRecordMessage? Message)
+    {
+        public bool IsChange => Message is not (null or NoOpRecord);
+
+        public AppliedRecord Identity => new(new LogPosition(Epoch, Offset + 1), TimestampMs);
+
+        public void ReplayIn(MetadataReplay replay)
+        {
+            if (Message is { } message)
+            {
+                replay.Replay(message, Offset, Epoch, TimestampMs);
+            }
+            else
+            {
+                replay.Skip(Offset, Epoch, TimestampMs);
+            }
+        }
+    }
 }

@@ -31,6 +31,9 @@ internal sealed class MetadataPublisher(IMailbox mailbox) : WorkItem
     /// </summary>
     public Action<Exception>? Failed { get; set; }
 
+    /// <summary>Runs on the mailbox before the subscribers get an image.</summary>
+    public Action? BeforeImage { get; init; }
+
     /// <summary>Before the first image, or on the mailbox.</summary>
     public void Subscribe(IMetadataSubscriber subscriber) => _subscribers.Add(subscriber);
 
@@ -90,6 +93,7 @@ internal sealed class MetadataPublisher(IMailbox mailbox) : WorkItem
     {
         if (publication.Image is { } image)
         {
+            BeforeImage?.Invoke();
             MetadataDelta delta = publication.Delta ?? MetadataDelta.Between(_image, image);
             foreach (IMetadataSubscriber subscriber in _subscribers)
             {

@@ -86,7 +86,8 @@ internal static class FetchMessages
         {
             ClusterId = clusterId,
             MaxWaitMs = (int)wait.TotalMilliseconds,
-            MaxBytes = bytesMax,
+            // The first batch is sent whatever its size.
+            MaxBytes = fetch.IsCheck ? 1 : bytesMax,
             Topics =
             [
                 new FetchRequest.FetchTopic
@@ -107,7 +108,7 @@ internal static class FetchMessages
                 },
             ],
         };
-        request.ReplicaState.ReplicaId = self.Id.Value;
+        request.ReplicaState.ReplicaId = (fetch.IsCheck ? BrokerId.None : self.Id).Value;
         return request;
     }
 

@@ -37,8 +37,13 @@ internal sealed class LoadedMetadata
     /// <summary>Null if this replica has never been part of a quorum.</summary>
     public required ElectionState? Election { get; init; }
 
+    /// <summary>Why this node cannot rely on the log in an election.</summary>
+    public VoterDoubts Doubts { get; private set; } = VoterDoubts.None;
+
     /// <summary>Reads everything. Throws a transient <see cref="DiskException"/> if it must be retried later.</summary>
-    public static LoadedMetadata Load(MetadataQuorumOptions options, IDisk disk, LogDirectory directory, long nowMs)
+    /// <param name="all">All directories of the node, which show what the metadata log must contain.</param>
+    public static LoadedMetadata Load(
+        MetadataQuorumOptions options, IDisk disk, LogDirectory directory, IReadOnlyList<LogDirectory> all, long nowMs)
     {
         var config = LogConfig.Default with
         {
@@ -73,7 +78,52 @@ internal sealed class LoadedMetadata
             Election = log.LoadState(),
         };
         log.Read(Math.Max(image.Offset + 1, log.StartOffset), loaded.Add);
+        log.AppliedRecord = new AppliedRecordFiles(disk, all).Read();
+        // Earlier releases have no such files. The epoch of a batch is outside of its checksum and may be damaged.
+        if (log.AppliedRecord == default
+            && loaded.Commits.LastChangeBefore(log.HighWatermark) is var last
+            && last.End.CompareTo(log.End) <= 0)
+        {
+            log.AppliedRecord = last;
+        }
+
+        loaded.FindDoubts(new ReplicaKey(options.Controller.NodeId, directory.Id), all);
         return loaded;
+    }
+
+    private void FindDoubts(ReplicaKey self, IReadOnlyList<LogDirectory> all)
+    {
+        VoterSet voters = Voters.Current;
+        bool isEdited = Voters.Offset is null
+            && !Log.SavedVoters.ToHashSet().SetEquals(voters.Voters.Select(static voter => voter.Key.Id));
+        bool hasLost = !Commits.Contains(Log.AppliedRecord) || Log.Applied.CompareTo(Log.End) > 0;
+        bool isAlone = voters.IsOnlyVoter(self);
+        if (isAlone && (hasLost || (Log.EndOffset == 0 && MetadataLineage.PartitionsIn(all).Any())))
+        {
+            string loss = hasLost
+                ? $"lacks the record at {Log.AppliedRecord}, which this node has applied"
+                : "is empty, but the log directories contain partitions";
+            throw new LogDirectoryException(
+                $"The metadata log {Log.Directory} {loss}, and there is no other voter. Check metadata.log.dir and "
+                + "log.dirs, and that all disks are mounted. If the log is lost, copy that folder from a stopped "
+                + $"broker or a backup. To go on with an older log, remove the file {AppliedRecordFiles.Name} from "
+                + "each log directory; to begin with an empty one, also move the partitions out of them");
+        }
+
+        bool mayLack = Log.Markers.IsCatchingUp;
+        if (!mayLack && !isAlone && (hasLost || Log.EndOffset == 0 || Election is null))
+        {
+            mayLack = true;
+            Log.Markers.MarkCatchingUp();
+        }
+
+        Doubts = new VoterDoubts
+        {
+            MayBeRolledBack = true,
+            MayLackRecords = mayLack,
+            // Without records it does not matter whose follower this node was.
+            FormerVoters = isEdited && Log.EndOffset > 0 ? Log.SavedVoters : [],
+        };
     }
 
     private void Add(RecordBatch batch)

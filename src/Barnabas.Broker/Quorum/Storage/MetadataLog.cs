@@ -25,6 +25,7 @@ internal sealed class MetadataLog : IQuorumLog
         _log = log;
         Directory = log.Identity.Directory;
         _stateFile = new QuorumStateFile(disk, Directory);
+        Markers = new DoubtMarkers(disk, Directory);
     }
 
     public string Directory { get; }
@@ -32,6 +33,19 @@ internal sealed class MetadataLog : IQuorumLog
     public long StartOffset => _log.LogStartOffset.Value;
 
     public long EndOffset => _log.LogEndOffset.Value;
+
+    /// <summary>After opening, the high watermark of the last checkpoint.</summary>
+    public long HighWatermark => _log.HighWatermark.Value;
+
+    /// <summary>The last committed change that this node knows of.</summary>
+    public AppliedRecord AppliedRecord { get; set; }
+
+    public LogPosition Applied => AppliedRecord.End;
+
+    public DoubtMarkers Markers { get; }
+
+    /// <summary>The static voters according to <see cref="LoadState"/>; empty if unknown.</summary>
+    public IReadOnlyList<BrokerId> SavedVoters => _stateFile.LoadedVoters;
 
     public long SizeInBytes => _log.SizeInBytes;
 

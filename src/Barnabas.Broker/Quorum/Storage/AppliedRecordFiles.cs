@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text;
+
+using Barnabas.Kernel;
+using Barnabas.Raft;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Records in each log directory the last change of the metadata that this node has applied, before it acts on it. So
+/// the node notices a metadata log, its own or a leader's, that is older than its partitions. Apache Kafka ignores the
+/// files. Blocks.
+/// </summary>
+/// <remarks>
+/// Text of a fixed length: <c>1 endOffset epoch timestamp checksum</c>. It is overwritten in place and never synced: an
+/// older record is committed too, and an unreadable file only proves nothing.
+/// </remarks>
+internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory> directories)
+{
+    public const string Name = "barnabas-applied-metadata";
+
+    private static readonly int Length = Format(default).Length;
+
+    private readonly Lock _lock = new();
+    private AppliedRecord _latest;
+    private AppliedRecord _written;
+
+    /// <summary>The latest record in any of the files.</summary>
+    public AppliedRecord Read() => directories.Select(TryRead).Aggregate(default(AppliedRecord), AppliedRecord.Later);
+
+    /// <summary>Sets what <see cref="Write"/> writes. From any thread.</summary>
+    public void Set(AppliedRecord record)
+    {
+        lock (_lock)
+        {
+            _latest = record;
+        }
+    }
+
+    /// <summary>On the mailbox of the subscribers, so that votes do not wait for the disks of the partitions.</summary>
+    public void Write()
+    {
+        lock (_lock)
+        {
+            if (_written == _latest)
+            {
+                return;
+            }
+
+            _written = _latest;
+        }
+
+        byte[] text = Format(_written);
+        foreach (LogDirectory directory in directories.Where(static one => one.OfflineReason is null))
+        {
+            try
+            {
+                using IDiskFile file = disk.Open($"{directory.Path}/{Name}", FileOpening.CreateOrKeep);
+                file.Write(text, 0);
+            }
+            catch (DiskException)
+            {
+                // The file keeps an older record. A full or failing disk is reported by those who need it.
+            }
+        }
+    }
+
+    private static byte[] Format(AppliedRecord record)
+    {
+        string text = string.Create(
+            CultureInfo.InvariantCulture,
+            $"1 {record.End.EndOffset,20} {record.End.Epoch,11} {record.TimestampMs,20}");
+        return Encoding.ASCII.GetBytes($"{text} {Crc32C.Compute(Encoding.ASCII.GetBytes(text)):x8}\n");
+    }
+
+    private AppliedRecord TryRead(LogDirectory directory)
+    {
+        string path = $"{directory.Path}/{Name}";
+        byte[] content = new byte[Length];
+        try
+        {
+            if (!disk.FileExists(path))
+            {
+                return default;
+            }
+
+            using IDiskFile file = disk.Open(path, FileOpening.Read);
+            file.Read(content, 0);
+        }
+        catch (DiskException failure) when (!failure.IsTransient)
+        {
+            return default;
+        }
+
+        if (Encoding.ASCII.GetString(content).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                is [_, string first, string second, string third, _]
+            && long.TryParse(first, CultureInfo.InvariantCulture, out long end)
+            && int.TryParse(second, CultureInfo.InvariantCulture, out int epoch)
+            && long.TryParse(third, CultureInfo.InvariantCulture, out long timestampMs))
+        {
+            AppliedRecord record = new(new LogPosition(epoch, end), timestampMs);
+            return content.AsSpan().SequenceEqual(Format(record)) ? record : default;
+        }
+
+        return default;
+    }
+}

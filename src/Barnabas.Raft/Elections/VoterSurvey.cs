@@ -1,0 +1,82 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Raft;
+
+/// <summary>
+/// Takes the place of a disk that a voter cannot rely on (<see cref="VoterDoubts"/>): the voter first hears how far
+/// the other voters are, and then supports only a candidate that is behind none of them.
+/// </summary>
+/// <remarks>
+/// A committed record was on a majority of the disks. If this disk has lost it, a single other voter may have it now,
+/// so all of them must be heard. Any candidate that got a forgotten vote is among them too, and reports at least the
+/// epoch of that vote. No messages are needed for this: a replica without a leader keeps sending fetches and pre-votes,
+/// which contain its epoch and the end of its log.
+/// </remarks>
+internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQuorumLog log)
+{
+    private readonly SortedDictionary<BrokerId, LogPosition> _ends = [];
+    private MonotonicTime _graceEnds;
+    private int _epoch;
+
+    public VoterDoubts Doubts { get; private set; } = VoterDoubts.None;
+
+    public bool IsOpen { get; private set; }
+
+    public void Start(VoterDoubts doubts, int epoch, MonotonicTime now)
+    {
+        Doubts = doubts;
+        IsOpen = doubts.MayBeRolledBack || doubts.MayLackRecords || doubts.FormerVoters.Count > 0;
+        _epoch = epoch;
+        // Every start may follow a rollback, and a majority must be enough to start a cluster, so this wait is short.
+        // A running voter is heard within it.
+        _graceEnds = doubts.MayBeRolledBack ? now + (options.FetchTimeout * 2) : now;
+    }
+
+    /// <summary>This replica has everything that is committed.</summary>
+    public void Close()
+    {
+        (Doubts, IsOpen) = (VoterDoubts.None, false);
+        _ends.Clear();
+    }
+
+    /// <param name="end">The log of the replica ends here or earlier.</param>
+    public void Note(BrokerId replica, int epoch, LogPosition end)
+    {
+        if (IsOpen && replica != options.Self.Id
+            && (voters.Current.Find(replica) is not null || Doubts.FormerVoters.Contains(replica)))
+        {
+            // Only the first report: this replica remembers its votes in the epochs that begin after its start.
+            _epoch = _ends.ContainsKey(replica) ? _epoch : Math.Max(_epoch, epoch);
+            _ends[replica] = end;
+        }
+    }
+
+    /// <summary>True if this replica may vote in an epoch for a candidate, which may be itself.</summary>
+    public bool Allows(LogPosition candidate, int epoch, MonotonicTime now) =>
+        candidate.CompareTo(log.Applied) >= 0
+        && (!IsBinding(now)
+            || (epoch > _epoch && !Unheard(now).Any() && _ends.Values.All(end => candidate.CompareTo(end) >= 0)));
+
+    /// <summary>The voters that must be heard before this replica votes.</summary>
+    public IEnumerable<BrokerId> Unheard(MonotonicTime now)
+    {
+        IEnumerable<BrokerId> current = Doubts.MayLackRecords || (IsOpen && now < _graceEnds)
+            ? voters.Current.Voters.Select(static voter => voter.Key.Id)
+            : [];
+        return current
+            .Union(HasFormerMajority ? [] : Doubts.FormerVoters)
+            .Where(id => id != options.Self.Id && !_ends.ContainsKey(id) && !options.AbsentVoters.Contains(id));
+    }
+
+    /// <summary>The voters whose logs were ahead of this one when they were last heard.</summary>
+    public IEnumerable<BrokerId> Ahead(MonotonicTime now) =>
+        IsBinding(now) ? _ends.Where(one => one.Value.CompareTo(log.End) > 0).Select(static one => one.Key) : [];
+
+    private bool HasFormerMajority => Doubts.FormerVoters.Count(HasRecords) > Doubts.FormerVoters.Count / 2;
+
+    private bool HasRecords(BrokerId voter) =>
+        voter == options.Self.Id ? !Doubts.MayLackRecords : _ends.GetValueOrDefault(voter).EndOffset > 0;
+
+    private bool IsBinding(MonotonicTime now) =>
+        IsOpen && (Doubts.MayLackRecords || Doubts.FormerVoters.Count > 0 || now < _graceEnds);
+}
