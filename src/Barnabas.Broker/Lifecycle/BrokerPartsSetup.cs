@@ -74,7 +74,7 @@ internal static class BrokerPartsSetup
             ColdReads = seams.Scheduler.CreateBlockingMailbox("cold-reads", ColdReadThreads),
             Flushes = new FlushBeforeAcknowledge(
                 seams.Scheduler.CreateBlockingMailbox("flusher", FlusherThreads), node.Control),
-            Cleaner = CleanerFor(node, storage),
+            Cleaner = CleanerFor(node, storage, new TombstoneHold(topics, quorum, seams.Time, node.Events)),
             AutoCreation = new TopicAutoCreation(configs, controller, node.Control, node.Events),
             ProducerIds = new ProducerIds(cluster, controller, node.Control),
             Controller = controller,
@@ -103,10 +103,14 @@ internal static class BrokerPartsSetup
         };
     }
 
-    private static LogCleaner CleanerFor(NodeServices node, NodeStorage storage)
+    private static LogCleaner CleanerFor(NodeServices node, NodeStorage storage, TombstoneHold hold)
     {
         LogCleaner cleaner = new(
-            storage.Directories, storage.Services, node.Seams.Time, node.Seams.Scheduler, new LogCleanerOptions());
+            storage.Directories, storage.Services, node.Seams.Time, node.Seams.Scheduler, new LogCleanerOptions())
+        {
+            ReplicatedTo = hold.ReplicatedTo,
+        };
+        cleaner.Compacted += hold.OnCompacted;
         cleaner.FoundUncleanable += node.Events.LogUncleanable;
         cleaner.Compacted += node.Events.LogCompacted;
         return cleaner;

@@ -82,6 +82,12 @@ internal sealed class MetadataQuorum : IControllerChannel
         Volatile.Read(ref _member)?.Replica.Commits.Replay.Image ?? MetadataImage.Empty;
 
     /// <summary>
+    /// <see cref="CommittedImage"/>, if it is read afterwards, contains everything that was committed before this time.
+    /// Null until this node has caught up. From any thread.
+    /// </summary>
+    public MonotonicTime? CommittedAsOf => Volatile.Read(ref _member)?.CommittedAsOf;
+
+    /// <summary>
     /// From any thread, so related figures may differ slightly in time; null before the log is loaded.
     /// </summary>
     public QuorumFigures? Figures => Volatile.Read(ref _member) is { } member

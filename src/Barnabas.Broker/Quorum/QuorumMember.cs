@@ -8,6 +8,9 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class QuorumMember
 {
+    private const long Unknown = long.MinValue;
+
+    private long _committedAsOf = Unknown;
     private bool _wasCaughtUp;
 
     public required QuorumReplica Replica { get; init; }
@@ -35,6 +38,10 @@ internal sealed class QuorumMember
     /// Only then a topic that is missing in the image does not exist.
     /// </summary>
     public required Action WhenCaughtUp { get; init; }
+
+    /// <summary>See <see cref="MetadataQuorum.CommittedAsOf"/>.</summary>
+    public MonotonicTime? CommittedAsOf =>
+        Volatile.Read(ref _committedAsOf) is var ticks and not Unknown ? new MonotonicTime(ticks) : null;
 
     public MonotonicTime Deadline
     {
@@ -103,6 +110,11 @@ internal sealed class QuorumMember
             Replica.Log.AppliedRecord = AppliedRecord.Later(Replica.Log.AppliedRecord, commits.LastChange);
             AppliedFiles.Set(Replica.Log.AppliedRecord);
             Publisher.Publish(new Publication(commits.Replay.Image, delta));
+        }
+
+        if (Replica.Core.CommittedAsOf is { } asOf && !commits.IsInTransaction)
+        {
+            Volatile.Write(ref _committedAsOf, asOf.Ticks);
         }
 
         Controller.OnCommitted(highWatermark, commits.Replay.Image);

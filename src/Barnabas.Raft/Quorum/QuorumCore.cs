@@ -29,6 +29,7 @@ public sealed class QuorumCore
     private bool _isLeading;
     private QuorumStep _step = new();
     private MonotonicTime _now;
+    private MonotonicTime _askedAt;
     private MonotonicTime _nextRequest = MonotonicTime.Never;
     private IReadOnlyList<ReplicaKey> _successors = [];
     private List<ReplicaKey> _untold = [];
@@ -71,6 +72,15 @@ public sealed class QuorumCore
 
     /// <summary>True if this replica has all records that were committed according to the last response.</summary>
     public bool HasCaughtUp => Role == QuorumRole.Leader ? HasCommittedInEpoch : _fetch.HasCaughtUp;
+
+    /// <summary>
+    /// Everything that was committed before this time is below <see cref="HighWatermark"/>; null if unknown. A leader
+    /// that was replaced may answer until it resigns, which is allowed for.
+    /// </summary>
+    public MonotonicTime? CommittedAsOf => !HasCaughtUp
+        ? null
+        : (Role == QuorumRole.Leader ? Earlier(_now, _progress.HeardOfMajority(Voters)) : _askedAt)
+            + -(_options.FetchTimeout * 1.5);
 
     /// <summary>True if this replica is the leader, or has had a recent response from it.</summary>
     public bool HearsLeader => Role == QuorumRole.Leader || _election.HearsLeader;
@@ -322,6 +332,7 @@ public sealed class QuorumCore
         (QuorumRequest asked, QuorumReply reply) = (answered.Request, answered.Reply);
         // A voter that has acknowledged the leader is only informed again if it does not fetch.
         TimeSpan pause = asked is QuorumRequest.BeginEpoch ? _options.FetchTimeout / 2 : TimeSpan.Zero;
+        MonotonicTime sentAt = _open.SentAt(asked.To);
         bool isExpected = reply.Error == ErrorCode.None
             ? _open.TryClose(asked.To, asked.Number, _now, pause)
             : _open.TryFail(asked.To, asked.Number, _now);
@@ -348,6 +359,9 @@ public sealed class QuorumCore
                 break;
             case QuorumRequest.Fetch or QuorumRequest.FetchSnapshot
                 when Role == QuorumRole.Follower && asked.To == Leader:
+                bool tellsCommits = asked is QuorumRequest.Fetch { IsCheck: false }
+                    && reply is { Error: ErrorCode.None, Diverging: null, Snapshot: null };
+                _askedAt = tellsCommits ? sentAt : _askedAt;
                 OnFetchAnswered(asked, reply);
                 break;
         }

@@ -26,6 +26,9 @@ internal sealed class OpenRequests(QuorumOptions options)
 
     public bool IsOpen(BrokerId peer) => _peers.TryGetValue(peer, out Peer known) && known.Number != 0;
 
+    /// <summary>When the outstanding request was sent.</summary>
+    public MonotonicTime SentAt(BrokerId peer) => _peers.GetValueOrDefault(peer).SentAt;
+
     /// <summary>True if the last request to the peer has failed.</summary>
     public bool IsFailing(BrokerId peer) => _peers.TryGetValue(peer, out Peer known) && known.Failures > 0;
 

@@ -7,8 +7,8 @@ namespace Barnabas.Storage;
 /// <remarks>
 /// A record is kept if no later one has the same key. A tombstone is kept only until its delete horizon, which the
 /// first compaction that finds it sets (KIP-534). A transaction marker is kept until all records of its transaction are
-/// gone, and then as long as a tombstone. Records of aborted transactions are removed at once. Offsets and sequence
-/// numbers never change: a batch keeps its first and last ones.
+/// gone, and then as long as a tombstone. Neither is removed before all replicas have it. Records of aborted
+/// transactions are removed at once. Offsets and sequence numbers never change: a batch keeps its first and last ones.
 /// </remarks>
 internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, CompactionTerms terms)
 {
@@ -35,6 +35,9 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
     /// <summary>Records without a key, which a compacted topic should not have. They are removed.</summary>
     public long RecordsWithoutKey { get; private set; }
 
+    /// <summary>See <see cref="CompactionReport.RecordsHeld"/>.</summary>
+    public long RecordsHeld { get; private set; }
+
     /// <summary>Must be called with the aborted transactions of a segment before its first batch.</summary>
     public void Add(IEnumerable<AbortedTransaction> aborted) => _transactions.Add(aborted);
 
@@ -48,7 +51,8 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
             ? _transactions.PassMarker(batch, out aborted)
             : _transactions.PassBatch(batch);
         RecordsRead += Math.Max(1, batch.RecordCount);
-        bool isDue = !batch.IsControl || batch.DeleteHorizonMs <= terms.NowMs;
+        bool isHeld = batch.DeleteHorizonMs <= terms.NowMs && batch.NextOffset > terms.ReplicatedTo;
+        bool isDue = !batch.IsControl || (batch.DeleteHorizonMs <= terms.NowMs && !isHeld);
         if (isOver && isDue)
         {
             return MustKeepOffsets(batch) ? Rebuild(batch, default, 0, null) : default;
@@ -56,8 +60,9 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
 
         RecordReader records = _scratch.Read(batch, codecs, DecompressionLimit.Off);
         RecordReader again = records;
-        int kept = Choose(batch, ref records, out int count, out bool hasTombstones);
+        int kept = Choose(batch, isHeld, ref records, out int count, out bool hasTombstones);
         RecordsKept += kept;
+        RecordsHeld += !isHeld ? 0 : batch.IsControl ? kept : _tombstonesKept;
         if (kept == 0)
         {
             return MustKeepOffsets(batch) ? Rebuild(batch, default, 0, null) : default;
@@ -74,12 +79,13 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
     }
 
     /// <summary>Determines for each record whether it is kept, and returns how many are.</summary>
-    private int Choose(RecordBatch batch, ref RecordReader records, out int count, out bool hasTombstones)
+    private int Choose(RecordBatch batch, bool isHeld, ref RecordReader records, out int count, out bool hasTombstones)
     {
         count = 0;
         _kept = 0;
         _tombstonesKept = 0;
         bool keepsTombstones = batch.DeleteHorizonMs is not { } horizon || terms.NowMs < horizon;
+        keepsTombstones |= isHeld;
         while (records.MoveNext())
         {
             Record record = records.Current;

@@ -125,7 +125,7 @@ internal sealed class CleanerThread : WorkItem
         _began = _cleaner.Time.Monotonic;
         dirty.Directory.BeginCompaction();
         _compaction = new LogCompaction(
-            dirty.Log, dirty.Dirtiness, _memory, _cleaner.Services, _cleaner.Time.UnixMilliseconds);
+            dirty.Log, dirty.Dirtiness, _memory, _cleaner.Services, _cleaner.Time.UnixMilliseconds, dirty.ReplicatedTo);
         return _compaction.Run().GetEnumerator();
     }
 
@@ -147,6 +147,7 @@ internal sealed class CleanerThread : WorkItem
             BytesWritten = _compaction.BytesWritten,
             RecordsRead = _compaction.RecordsRead,
             RecordsKept = _compaction.RecordsKept,
+            RecordsHeld = _compaction.RecordsHeld,
             RecordsWithoutKey = _compaction.RecordsWithoutKey,
             MapUtilization = _memory!.Map.Utilization,
         };

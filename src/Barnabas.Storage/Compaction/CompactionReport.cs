@@ -27,6 +27,9 @@ public sealed record CompactionReport
     /// <summary>Records without a key, which were removed.</summary>
     public required long RecordsWithoutKey { get; init; }
 
+    /// <summary>Expired tombstones and markers that were kept, because a replica may not have them yet.</summary>
+    public long RecordsHeld { get; init; }
+
     /// <summary>How much of the memory for keys was used, from 0 to 1.</summary>
     public required double MapUtilization { get; init; }
 }

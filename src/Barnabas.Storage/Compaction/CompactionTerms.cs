@@ -8,6 +8,9 @@ internal sealed record CompactionTerms
     /// <summary>The end of the compacted range, exclusive.</summary>
     public required Offset End { get; init; }
 
+    /// <summary>Tombstones and markers from this offset on are kept after their delete horizon, too.</summary>
+    public required Offset ReplicatedTo { get; init; }
+
     public required long NowMs { get; init; }
 
     /// <summary><c>delete.retention.ms</c></summary>

@@ -48,6 +48,12 @@ public sealed class LogCleaner
     /// </summary>
     public event Action<TopicPartition, string>? FoundUncleanable;
 
+    /// <summary>
+    /// Returns the offset below which all replicas have a log. Tombstones and transaction markers are only removed
+    /// below it. Called for each compacted log whenever a thread looks for work. Null if there are no other replicas.
+    /// </summary>
+    public Func<PartitionLog, Offset>? ReplicatedTo { get; init; }
+
     /// <summary>The last compaction of each thread.</summary>
     public IReadOnlyList<CompactionReport> LastReports =>
         [.. Volatile.Read(ref _threads).Select(static thread => thread.LastReport).OfType<CompactionReport>()];
@@ -157,12 +163,13 @@ public sealed class LogCleaner
                         continue;
                     }
 
+                    Offset? replicatedTo = ReplicatedTo?.Invoke(log);
                     double ratio = dirty.Dirtiness.Ratio;
                     dirtiest = Math.Max(dirtiest, ratio);
                     overdue = Math.Max(overdue, dirty.Dirtiness.OverdueMs);
                     if (dirty.Dirtiness.IsDue(log.Config) && (chosen is null || ratio > chosen.Dirtiness.Ratio))
                     {
-                        chosen = dirty;
+                        chosen = dirty with { ReplicatedTo = replicatedTo };
                     }
                 }
             }

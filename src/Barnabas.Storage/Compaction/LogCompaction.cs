@@ -31,8 +31,14 @@ internal sealed class LogCompaction
     private delegate bool Predicate(RecordBatch batch);
 
     /// <param name="dirtiness">Must have something to compact.</param>
+    /// <param name="replicatedTo">See <see cref="DirtyLog.ReplicatedTo"/>.</param>
     public LogCompaction(
-        PartitionLog log, Dirtiness dirtiness, CompactionMemory memory, LogServices services, long nowMs)
+        PartitionLog log,
+        Dirtiness dirtiness,
+        CompactionMemory memory,
+        LogServices services,
+        long nowMs,
+        Offset? replicatedTo = null)
     {
         _log = log;
         _services = services;
@@ -56,6 +62,7 @@ internal sealed class LogCompaction
         _filter = new BatchFilter(memory.Map, services.Codecs, new CompactionTerms
         {
             End = dirtiness.End,
+            ReplicatedTo = replicatedTo ?? dirtiness.End,
             NowMs = nowMs,
             DeleteRetentionMs = log.Config.DeleteRetentionMs,
             ActiveProducers = producers,
@@ -73,6 +80,8 @@ internal sealed class LogCompaction
     public long RecordsRead => _filter.RecordsRead;
 
     public long RecordsKept => _filter.RecordsKept;
+
+    public long RecordsHeld => _filter.RecordsHeld;
 
     public long RecordsWithoutKey => _filter.RecordsWithoutKey;
 

@@ -33,6 +33,9 @@ internal sealed class CompactedTopic
 
     public PartitionLog Log { get; }
 
+    /// <summary>How far all replicas have the log; null if there are no others.</summary>
+    public Offset? ReplicatedTo { get; set; }
+
     /// <summary>A null value deletes the key.</summary>
     public static byte[] Batch(
         IEnumerable<(string? Key, string? Value)> records,
@@ -114,7 +117,7 @@ internal sealed class CompactedTopic
 
         Test.Directory.BeginCompaction();
         var memory = new CompactionMemory(mapBytes, 0.9, bufferSize, Test.Services.Entropy);
-        return new LogCompaction(Log, dirtiness, memory, Test.Services, now);
+        return new LogCompaction(Log, dirtiness, memory, Test.Services, now, ReplicatedTo);
     }
 
     /// <summary>What a consumer gets that reads from the start: offset, key and value of each record.</summary>

@@ -86,6 +86,38 @@ public sealed class LogCompactionTests
         Assert.Equal([true, true, false], hasMarker);
     }
 
+    // I-63
+    [Fact]
+    public void Expired_markers_and_tombstones_stay_until_all_replicas_have_them()
+    {
+        CompactedTopic topic = Open();
+        topic.Log.AppendTransactional(
+            CompactedTopic.Batch([("a", "1")], producerId: 5, baseSequence: 0, transactional: true));
+        topic.Log.AppendTransactional(TestLog.Marker(5, isAbort: true));
+        topic.Log.AppendTransactional(
+            CompactedTopic.Batch([("b", "2")], producerId: 5, baseSequence: 1, transactional: true));
+        topic.Log.AppendTransactional(TestLog.Marker(5, isAbort: false));
+        topic.Append(("b", null));
+        long now = TestLog.Now;
+
+        Compact(replicatedTo: 0);
+        Assert.Equal((3, "1,3,4"), Compact(replicatedTo: 0));
+        Assert.Equal((2, "3,4"), Compact(replicatedTo: 3));
+        Assert.Equal((0, ""), Compact(replicatedTo: 5));
+
+        (long Held, string Offsets) Compact(long replicatedTo)
+        {
+            topic.Append(("x", "1"));
+            topic.Roll();
+            topic.ReplicatedTo = new Offset(replicatedTo);
+            long held = topic.Compact(now += CompactedTopic.DeleteRetentionMs)!.RecordsHeld;
+            return (held, string.Join(',', LogScript.BatchesOf(topic.Log)
+                .Where(static batch => new RecordBatch(batch).RecordCount > 0)
+                .Select(static batch => new RecordBatch(batch).BaseOffset.Value)
+                .Where(static offset => offset < 5)));
+        }
+    }
+
     [Fact]
     public void The_last_batch_of_a_producer_keeps_its_sequence_number()
     {
