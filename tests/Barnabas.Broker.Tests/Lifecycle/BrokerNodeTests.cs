@@ -71,6 +71,7 @@ public sealed class BrokerNodeTests
     public void Files_of_no_partition_in_the_metadata_are_set_aside_and_told_of()
     {
         NodeSeams seams = Format();
+        QuorumNode.Start(_world, seams, Directory).Shutdown();
         seams.Disk.CreateDirectory($"{Directory}/gone-3");
         Open(seams);
         Assert.True(_world.RunUntil(() => _isReady, TimeSpan.FromSeconds(30)), _failure);
