@@ -24,7 +24,7 @@ public sealed class LogDirectories
     /// <summary>Those that could not, with the reason: offline from the start.</summary>
     public IReadOnlyDictionary<string, string> Unusable { get; }
 
-    /// <summary>The ids and last paths of directories that this node has used, has not replaced, and lacks now.</summary>
+    /// <summary>The last paths of directories that this node has used, has not replaced, and lacks now.</summary>
     public IReadOnlyDictionary<Uuid, string> Absent { get; private init; } = new Dictionary<Uuid, string>();
 
     /// <summary>

@@ -1,0 +1,196 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Records;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// What the operator is told, and can do, when a partition waits for data that are gone. Node 1 is the controller;
+/// brokers 2 and 3 have the replicas.
+/// </summary>
+public sealed class LostReplicaTests
+{
+    private const string Folder = $"{SimulatedBroker.FirstDirectory}/t-0";
+
+    private readonly SimulatedWorld _world = new(1);
+    private readonly List<SimulatedBroker> _nodes = [];
+    private NodeSeams? _client;
+
+    private PartitionImage Partition =>
+        _nodes[0].Image.Topics.TryGet("t", out TopicImage? topic) && topic.TryGetPartition(0, out PartitionImage? found)
+            ? found
+            : throw new InvalidOperationException("There is no topic.");
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_only_replica_stays_offline_through_restarts_until_the_operator_gives_it_up(bool isNewDisk)
+    {
+        Begin(replicas: [2]);
+        Stop(2);
+        Lose(2, isNewDisk);
+        Start(2);
+        Assert.Contains(_nodes[1].Events, static line => line.Contains("lacks its replicas of t-0"));
+        Stop(2);
+        Start(2);
+
+        Assert.False(Partition.HasLeader);
+        Assert.False(_nodes[1].Node.Disk.DirectoryExists(Folder));
+        Assert.Contains(_nodes[0].Events, static line => line.Contains("offline or lost on broker 2"));
+
+        ElectUncleanly();
+        Assert.Equal(0, Produce(2));
+        Stop(2);
+        Start(2);
+        Assert.Equal(1, Produce(2));
+    }
+
+    [Fact]
+    public void A_folder_that_is_brought_back_is_served_again()
+    {
+        Begin(replicas: [2]);
+        Stop(2);
+        _nodes[1].Start(static seams => seams.Disk.Rename(Folder, "/elsewhere"));
+        Wait();
+        Stop(2);
+        _nodes[1].Start(static seams => seams.Disk.Rename("/elsewhere", Folder));
+        Wait();
+
+        Assert.Equal(3, Produce(2));
+    }
+
+    [Fact]
+    public void A_topic_that_is_created_again_in_place_of_a_lost_one_is_served()
+    {
+        Begin(replicas: [2]);
+        Stop(2);
+        Lose(2, isNewDisk: false);
+        Start(2);
+
+        Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 5000 }, 5);
+        Stop(2);
+        CreateTopic([3, 2]);
+        Start(2);
+
+        Assert.DoesNotContain(_nodes[1].Events, static line => line.Contains("lacks its replicas"));
+        Assert.Equal(2, Partition.Isr.Length);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    // Without eligible leader replicas, and also without directories in the metadata.
+    [InlineData("3.9")]
+    [InlineData("3.6")]
+    public void The_last_leader_with_a_new_disk_waits_for_the_other_replica_and_copies_it(string? release)
+    {
+        Begin(replicas: [2, 3], release);
+        Stop(3);
+        Stop(2);
+        Lose(2, isNewDisk: true);
+        Start(2);
+        Assert.False(Partition.HasLeader);
+        Assert.Contains(_nodes[0].Events, static line => line.Contains("Start broker 3."));
+
+        Start(3);
+        Assert.Equal(2, Partition.Isr.Length);
+        Stop(3);
+        Assert.Equal(3, Produce(2));
+    }
+
+    [Fact]
+    public void A_replica_that_returns_after_an_unclean_election_keeps_a_copy_of_what_it_truncates()
+    {
+        Begin(replicas: [2, 3]);
+        Stop(3);
+        Assert.Equal(3, Produce(2));
+        Stop(2);
+        Start(3);
+        ElectUncleanly();
+        Start(2);
+
+        Assert.Contains("Offsets 3 to 3 of t-0 were committed", _nodes[1].ToldDamage);
+        Assert.Contains(
+            _nodes[1].Node.Disk.List(SimulatedBroker.FirstDirectory), static name => name.Contains("-stray"));
+        Assert.Equal(2, Partition.Isr.Length);
+    }
+
+    /// <summary>Starts the cluster, and writes three records.</summary>
+    private void Begin(List<int> replicas, string? release = null)
+    {
+        for (int id = 1; id <= 3; id++)
+        {
+            ClusterPlace place = ClusterPlace.Alone with { Id = id, Release = release };
+            place = id == 1 ? place : place with { Roles = ProcessRoles.Broker };
+            _nodes.Add(new SimulatedBroker(_world, place: place));
+        }
+
+        _client = _world.AddNode("client").Start();
+        _nodes.ForEach(static node => node.Start());
+        Wait();
+        CreateTopic(replicas);
+        Assert.Equal([0, 1, 2], Enumerable.Range(0, 3).Select(_ => Produce(replicas[0])).ToList());
+    }
+
+    private void CreateTopic(List<int> replicas)
+    {
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.Add(new() { BrokerIds = replicas });
+        CreateTopicsRequest request = new() { TimeoutMs = 5000, Topics = [topic] };
+        Assert.Equal(0, Ask<CreateTopicsResponse>(1, request, 7).Topics[0].ErrorCode);
+        Wait();
+    }
+
+    private void Lose(int broker, bool isNewDisk)
+    {
+        SimulatedBroker node = _nodes[broker - 1];
+        node.Node.Disk.Restore(
+            isNewDisk ? SimulatedBroker.FirstDirectory : Folder, isNewDisk ? SimulatedSnapshot.Empty : null);
+        node.Format(null);
+    }
+
+    private void Stop(int broker)
+    {
+        Assert.True(_nodes[broker - 1].Close(TimeSpan.FromSeconds(30)));
+        Wait();
+    }
+
+    private void Start(int broker)
+    {
+        _nodes[broker - 1].Start();
+        Wait();
+    }
+
+    private void Wait() => _world.RunFor(TimeSpan.FromSeconds(10));
+
+    private void ElectUncleanly()
+    {
+        ElectLeadersRequest request = new() { ElectionType = 1, TopicPartitions = null, TimeoutMs = 5000 };
+        ElectLeadersResponse response = Ask<ElectLeadersResponse>(1, request, 2);
+        Assert.Equal(0, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
+        Wait();
+    }
+
+    /// <summary>Returns the offset of the record.</summary>
+    private long Produce(int leader)
+    {
+        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _client!.Time);
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
+        request.TopicData.Add(new() { Name = "t", PartitionData = [new() { Records = batch }] });
+        var answer = Ask<ProduceResponse>(leader, request, 9).Responses[0].PartitionResponses[0];
+        Assert.Equal(0, answer.ErrorCode);
+        return answer.BaseOffset;
+    }
+
+    private TResponse Ask<TResponse>(int broker, IApiMessage request, short version)
+        where TResponse : class, IMessage<TResponse>, new()
+    {
+        SimulatedClient client =
+            new(_client!.Network.Reactors[0], _nodes[broker - 1].Address, "operator", new Findings(_world));
+        TResponse? answer = null;
+        client.Reactor.Post(new Turn(() => client.Send<TResponse>(request, version, told => answer = told)));
+        Assert.True(_world.RunUntil(() => answer is not null, TimeSpan.FromSeconds(30)));
+        return answer!;
+    }
+}
