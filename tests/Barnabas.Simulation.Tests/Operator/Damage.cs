@@ -25,6 +25,14 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
         () => node.Node.Disk.Restore(path, null),
         removesFolders: true);
 
+    /// <param name="file">One file of the metadata log's folder; null for the whole folder.</param>
+    public void RemoveMetadata(SimulatedBroker node, string? file = null)
+    {
+        string path = $"{SimulatedBroker.FirstDirectory}/{StoredLog.MetadataFolder}{(file is null ? "" : $"/{file}")}";
+        machines.Tell($"{path} of node {node.Id} is removed", OperatorActs.MetadataRemoved);
+        node.Node.Disk.Restore(path, null);
+    }
+
     /// <param name="number">Which of the node's snapshots.</param>
     public void RollBack(SimulatedBroker node, int number, params IReadOnlyList<string> paths) => Destroy(
         OperatorActs.Snapshot,
@@ -49,8 +57,7 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
 
     /// <summary>True if a node has lost synced batches, and says that it keeps a log offline for that reason.</summary>
     public bool ReportsDamage(SimulatedBroker node) => _withoutSyncedData.Contains(node)
-        && node.Events.Exists(static line => line.Contains(" offline: ", StringComparison.Ordinal)
-            && line.Contains(" up to offset ", StringComparison.Ordinal));
+        && node.Events.Exists(static line => line.Contains(" offline: /", StringComparison.Ordinal));
 
     /// <summary><c>fsck --set-aside</c>. What is set aside counts as destroyed.</summary>
     public void SetDamagedLogsAside(SimulatedBroker node, IEntropy entropy) => Destroy(
@@ -121,9 +128,9 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
 
     private void Destroy(OperatorActs act, string step, Action destroy, bool removesFolders = false)
     {
-        List<SimulatedSnapshot> before = volumes.ReadAll();
+        List<(SimulatedBroker, SimulatedSnapshot)> before = volumes.ReadAll();
         destroy();
-        List<SimulatedSnapshot> after = volumes.ReadAll();
+        List<(SimulatedBroker, SimulatedSnapshot)> after = volumes.ReadAll();
         machines.Tell(step, act);
         foreach (WrittenTopic topic in topics)
         {
@@ -141,9 +148,16 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
             {
                 topic.OnLastFolderDestroyed();
             }
+            else if (act == OperatorActs.Snapshot && left.Count > 0)
+            {
+                topic.OnFolderRestored();
+            }
         }
     }
 
-    private static List<SimulatedSnapshot> Folders(List<SimulatedSnapshot> disks, WrittenTopic topic) =>
-        [.. disks.Select(disk => disk.Directories.GetValueOrDefault(topic.Folder)).OfType<SimulatedSnapshot>()];
+    private static List<SimulatedSnapshot> Folders(
+        List<(SimulatedBroker Node, SimulatedSnapshot Disk)> disks, WrittenTopic topic) =>
+        [.. disks.Where(one => topic.IsOn(one.Node))
+            .Select(one => one.Disk.Directories.GetValueOrDefault(topic.Folder))
+            .OfType<SimulatedSnapshot>()];
 }

@@ -6,6 +6,9 @@ namespace Barnabas.Simulation.Tests;
 /// </summary>
 internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
 {
+    /// <summary>A node that starts and catches up makes about this many calls to its disk.</summary>
+    private const int StartCallsMax = 200;
+
     private readonly Machines _machines = run.Machines;
     private readonly OperatorPlan _plan = run.Plan;
     private readonly HashSet<SimulatedBroker> _damagedBrokers = [];
@@ -27,6 +30,11 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
         for (int round = random.OneIn(3) ? 2 : 1; round > 0; round--)
         {
             Pause(2000);
+            for (int moves = _plan.Acts.HasFlag(OperatorActs.Moves) ? 1 + random.Next(3) : 0; moves > 0; moves--)
+            {
+                Move();
+            }
+
             List<SimulatedBroker> stopped = Stop();
             for (int acts = 1 + random.Next(2); acts > 0; acts--)
             {
@@ -61,7 +69,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
             _machines.Stop(stopped);
         }
 
-        _machines.Tell($"snapshot {run.Volumes.SnapshotsOf(_machines[1]).Count} of all nodes is taken");
+        _machines.Tell("a snapshot of each node is taken");
         _machines.All.ToList().ForEach(run.Volumes.TakeSnapshot);
         if (stopped is not null)
         {
@@ -70,6 +78,26 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
         }
 
         _machines.RunFor(TimeSpan.FromSeconds(1));
+    }
+
+    private void Move()
+    {
+        string topic = Pick(run.Users.Topics).Name;
+        if (run.Cluster.Newest(topic, 0) is not { IsReassigning: false } state)
+        {
+            return;
+        }
+
+        SimulatedBroker node = _machines[Pick(state.Replicas).Value];
+        if (node.Directories.Count > 1 && random.OneIn(2))
+        {
+            run.Users.Move(topic, node, Pick(node.Directories));
+        }
+        else
+        {
+            run.Users.Reassign(
+                topic, [.. Shuffle(run.Cluster.Brokers).Take(state.Replicas.Length).Select(static one => one.Id)]);
+        }
     }
 
     /// <summary>Stops all nodes, all brokers, or a few nodes, and returns them in that order.</summary>
@@ -152,13 +180,17 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
         IReadOnlyList<string> paths = run.Volumes.PathsOf(node);
         string path = Pick(paths);
         IReadOnlyList<string> oneOrAll = random.OneIn(2) ? [path] : [.. paths];
-        switch (Pick([.. Enum.GetValues<OperatorActs>().Where(act => (_plan.Acts & act) != 0)]))
+        OperatorActs planned = _plan.Acts & ~OperatorPlan.Additions;
+        switch (Pick([.. Enum.GetValues<OperatorActs>().Where(act => (planned & act) != 0)]))
         {
             case OperatorActs.NewDisk:
                 ReplaceDisks(node, oneOrAll);
                 break;
             case OperatorActs.FolderRemoved:
                 RemoveFolder(node, path);
+                break;
+            case OperatorActs.MetadataRemoved:
+                RemoveMetadata(node);
                 break;
             case OperatorActs.Snapshot:
                 RollBack(node, oneOrAll);
@@ -205,6 +237,8 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
             _damagedVoters.Add(node);
         }
 
+        // The old disk may be put back later.
+        run.Volumes.TakeSnapshot(node);
         run.Damage.ReplaceDisks(node, paths);
         if (random.OneIn(5))
         {
@@ -214,6 +248,22 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
         {
             run.Mistakes.Format(node, asAtFirst: random.OneIn(3));
         }
+    }
+
+    private void RemoveMetadata(SimulatedBroker node)
+    {
+        if ((node.IsController && !MayLoseMetadata(node))
+            || !node.Node.Disk.DirectoryExists($"{SimulatedBroker.FirstDirectory}/{StoredLog.MetadataFolder}"))
+        {
+            return;
+        }
+
+        if (node.IsController)
+        {
+            _damagedVoters.Add(node);
+        }
+
+        run.Damage.RemoveMetadata(node, random.OneIn(3) ? "quorum-state" : null);
     }
 
     private void RemoveFolder(SimulatedBroker node, string path)
@@ -305,10 +355,17 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
 
     private void Start(SimulatedBroker node)
     {
-        if (node != _forgetful)
+        if (node == _forgetful || node.Node.IsRunning)
         {
-            _machines.Start(node);
+            return;
         }
+
+        if (_plan.Acts.HasFlag(OperatorActs.CrashAtStart) && random.OneIn(2))
+        {
+            _machines.StartAndCrash(node, random.Next(StartCallsMax));
+        }
+
+        _machines.Start(node);
     }
 
     /// <summary>Holds when all other voters have applied records that were committed from now on.</summary>

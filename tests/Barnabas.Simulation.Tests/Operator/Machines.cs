@@ -59,6 +59,25 @@ internal sealed class Machines(SimulatedWorld world, SimulatedCluster cluster, F
         }
     }
 
+    /// <summary>
+    /// Starts a node, and kills it when it has made this many modifying calls to its disk, if that happens soon.
+    /// </summary>
+    public void StartAndCrash(SimulatedBroker node, int calls)
+    {
+        try
+        {
+            node.Node.Disk.CrashAfter(calls);
+            Start(node);
+            world.RunUntil(() => !node.Node.IsRunning || node.Failure is not null, TimeSpan.FromSeconds(2));
+            node.Node.Disk.CrashAfter(null);
+        }
+        catch (SimulatedCrashException)
+        {
+            Tell($"node {node.Id} crashes after {calls} calls to its disk", OperatorActs.CrashAtStart);
+            node.Stop(SimulatedEnd.Kill);
+        }
+    }
+
     /// <summary>SIGTERM. Does nothing if the node is down.</summary>
     public void Stop(SimulatedBroker node)
     {

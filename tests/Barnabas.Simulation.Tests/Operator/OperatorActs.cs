@@ -35,4 +35,13 @@ public enum OperatorActs
 
     /// <summary>Nodes stay away for longer than the retention of records, tombstones and metadata.</summary>
     LongAbsence = 512,
+
+    /// <summary>Replicas are moving to other brokers or log directories when the nodes stop.</summary>
+    Moves = 1024,
+
+    /// <summary>A process that starts is killed between two calls to its disk, or within one.</summary>
+    CrashAtStart = 2048,
+
+    /// <summary>The folder of the metadata log, or its <c>quorum-state</c>, is removed.</summary>
+    MetadataRemoved = 4096,
 }

@@ -10,7 +10,8 @@ internal sealed record OperatorPlan(ClusterLayout Layout)
 
         """;
 
-    private static readonly OperatorActs[] AllActs = Enum.GetValues<OperatorActs>()[1..];
+    /// <summary>These matter together with other acts.</summary>
+    public const OperatorActs Additions = OperatorActs.Moves | OperatorActs.CrashAtStart;
 
     /// <summary>Few in each run, because faults hide each other.</summary>
     public OperatorActs Acts { get; init; }
@@ -56,10 +57,12 @@ internal sealed record OperatorPlan(ClusterLayout Layout)
             7 when random.OneIn(2) => new(5, 0, 0),
             _ => new(3, 0, 0),
         };
+        OperatorActs[] possible = [.. Enum.GetValues<OperatorActs>().Where(act =>
+            (act & ~Additions) != 0 && (act != OperatorActs.VotersEdited || layout.Voters > 1))];
         OperatorActs acts = OperatorActs.None;
         for (int i = random.OneIn(2) ? 1 : 2 + random.Next(3); i > 0; i--)
         {
-            acts |= AllActs[random.Next(AllActs.Length)];
+            acts |= possible[random.Next(possible.Length)];
         }
 
         bool needsDirectories = (acts & (OperatorActs.DirectoryLeftOut | OperatorActs.DirectoriesReordered)) != 0;
@@ -67,11 +70,15 @@ internal sealed record OperatorPlan(ClusterLayout Layout)
         {
             HasDynamicVoters = layout.Voters >= 3 && !acts.HasFlag(OperatorActs.VotersEdited) && random.OneIn(3),
             Directories = needsDirectories || random.OneIn(3) ? 2 + random.Next(2) : 1,
+            // Has no eligible leader replicas.
+            Release = random.OneIn(8) ? "4.0" : null,
             MinInSync = layout.Replicas == 3 ? 1 + random.Next(2) : 1,
         };
         return new OperatorPlan(layout)
         {
-            Acts = acts,
+            Acts = acts
+                | (random.OneIn(4) ? OperatorActs.Moves : 0)
+                | (random.OneIn(4) ? OperatorActs.CrashAtStart : 0),
             Incidents = 1 + random.Next(2),
             LosesNothing = acts == OperatorActs.LongAbsence || (layout.MinInSync > 1 && random.OneIn(3)),
             HasSingleReplicas = random.OneIn(3),
@@ -85,5 +92,6 @@ internal sealed record OperatorPlan(ClusterLayout Layout)
         + $"{(Layout.HasDynamicVoters ? " with dynamic voters" : "")}, {Layout.Directories} directories, "
         + $"min.insync.replicas={Layout.MinInSync}{(LosesNothing ? ", a table" : "")}"
         + $"{(HasSingleReplicas ? ", single replicas" : "")}{(FetchBytes is { } bytes ? $", fetches {bytes}" : "")}"
-        + $"{(HasShortMetadataLog ? ", short metadata log" : "")}";
+        + $"{(HasShortMetadataLog ? ", short metadata log" : "")}"
+        + $"{(Layout.Release is null ? "" : $", release {Layout.Release}")}";
 }

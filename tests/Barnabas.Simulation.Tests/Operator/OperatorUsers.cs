@@ -78,6 +78,24 @@ internal sealed class OperatorUsers
         }
     }
 
+    /// <summary>Asks once for other replicas, and does not wait for them.</summary>
+    public void Reassign(string topic, List<int> replicas)
+    {
+        _machines.Tell($"{topic} is reassigned to {string.Join(',', replicas)}", OperatorActs.Moves);
+        Ask<AlterPartitionReassignmentsResponse>(_admin.Any, Reassignment(topic, replicas), 0);
+    }
+
+    /// <summary>Asks once for a move to another log directory, and does not wait for it.</summary>
+    public void Move(string topic, SimulatedBroker node, string path)
+    {
+        _machines.Tell($"{topic} on node {node.Id} is moved to {path}", OperatorActs.Moves);
+        AlterReplicaLogDirsRequest request = new()
+        {
+            Dirs = [new() { Path = path, Topics = [new() { Name = topic, Partitions = [0] }] }],
+        };
+        Ask<AlterReplicaLogDirsResponse>(_admin.Broker(new BrokerId(node.Id)), request, 2);
+    }
+
     /// <summary>Deletes the topics of which nothing is left, as an operator does who accepts the loss.</summary>
     public void DeleteLostTopics()
     {
@@ -179,9 +197,10 @@ internal sealed class OperatorUsers
         WrittenTopic topic = new(name, NewClient(name), _cluster, _machine.Time, _findings) { Retention = retention };
         _topics.Add(topic);
         (string, string)[] more = retention is { } kept ? [("retention.ms", $"{kept.TotalMilliseconds}")] : [];
-        if (Create(name, replicas, configs, more) is { } id)
+        topic.Id = Create(name, replicas, configs, more);
+        if (topic.Id is not null)
         {
-            InTurn(() => topic.Begin(id));
+            InTurn(topic.Begin);
         }
 
         return topic;
@@ -203,15 +222,19 @@ internal sealed class OperatorUsers
             is [{ ErrorCode: 0 } created] ? created.TopicId : null;
     }
 
+    private static AlterPartitionReassignmentsRequest Reassignment(string topic, List<int> replicas) => new()
+    {
+        TimeoutMs = TimeoutMs,
+        Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = 0, Replicas = replicas }] }],
+    };
+
     private void Elect(string topic, List<int> replicas)
     {
-        AlterPartitionReassignmentsRequest order = new()
-        {
-            TimeoutMs = TimeoutMs,
-            Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = 0, Replicas = replicas }] }],
-        };
         Repeat<AlterPartitionReassignmentsResponse>(
-            order, 0, () => _cluster.Newest(topic, 0)!.Replicas[0].Value == replicas[0], "reorder replicas");
+            Reassignment(topic, replicas),
+            0,
+            () => _cluster.Newest(topic, 0)!.Replicas[0].Value == replicas[0],
+            "reorder replicas");
         Repeat<ElectLeadersResponse>(
             new ElectLeadersRequest { TopicPartitions = null, TimeoutMs = TimeoutMs },
             2,

@@ -46,6 +46,6 @@ internal sealed class Volumes(IReadOnlyList<SimulatedBroker> nodes)
         _unmounted.GetValueOrDefault((node, path)) ?? node.Node.Disk.TakeSnapshot(path) ?? SimulatedSnapshot.Empty;
 
     /// <summary>The content of all disks of all nodes.</summary>
-    public List<SimulatedSnapshot> ReadAll() =>
-        [.. nodes.SelectMany(node => _paths[node].Select(path => Read(node, path)))];
+    public List<(SimulatedBroker Node, SimulatedSnapshot Disk)> ReadAll() =>
+        [.. nodes.SelectMany(node => _paths[node].Select(path => (node, Read(node, path))))];
 }

@@ -36,7 +36,7 @@ internal sealed class WrittenTopic(
     public TimeSpan? Retention { get; init; }
 
     /// <summary>Null until the creation was acknowledged.</summary>
-    public Uuid? Id { get; private set; }
+    public Uuid? Id { get; set; }
 
     /// <summary>No disk had any of its records at some time, so the operator may have to give it up.</summary>
     public bool MayStayOffline { get; set; }
@@ -51,9 +51,8 @@ internal sealed class WrittenTopic(
     public int Destroyed => _acknowledged.Count(IsDestroyed);
 
     /// <summary>The topic was created: begins to write and to read.</summary>
-    public void Begin(Uuid id)
+    public void Begin()
     {
-        Id = id;
         Write();
         Read();
     }
@@ -68,6 +67,16 @@ internal sealed class WrittenTopic(
 
     /// <summary>Whoever leads from now on serves an empty log in place of a lost one.</summary>
     public void OnLastFolderDestroyed() => _withoutFolderSince ??= time.GetUtcNow();
+
+    /// <summary>A folder has come back with a snapshot.</summary>
+    public void OnFolderRestored() => _withoutFolderSince = null;
+
+    /// <summary>False for a broker whose replica was moved away: what it may still have is no copy any more.</summary>
+    public bool IsOn(SimulatedBroker node)
+    {
+        FindLeader();
+        return _state?.Replicas.Contains(new BrokerId(node.Id)) ?? true;
+    }
 
     /// <summary>
     /// Reads everything again. The returned condition holds when that is done and a new record was written and read.
