@@ -105,8 +105,7 @@ def all_parts() -> list[Part]:
         Part("Form", "default", ("tests/Form/run",), needs=(), packages=("shellcheck", "mypy")),
         script("MainJob", "default", three_nodes, native=False, load=0.5, packages=CLIENTS),
         *project_parts(),
-        *([script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1)]
-          if (ROOT / "tests/ApiCompat/run").exists() else []),
+        script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1),
         script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
 
         script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",
@@ -118,7 +117,7 @@ def all_parts() -> list[Part]:
         script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
                packages=(*with_kafka, *KERBEROS)),
 
-        script("Cluster.faults", "faults", "tests/Cluster/run --legs checker,faults --nodes 4", short="--ci",
+        script("Cluster.faults", "faults", "tests/Cluster/run --legs checker,faults,rewind --nodes 4", short="--ci",
                packages=(*CLIENTS, *NAMESPACES)),
         script("MainJob.faults", "faults", "tests/MainJob/run --without-java --legs crash,leader,disk", short="--ci",
                load=1, packages=CLIENTS),

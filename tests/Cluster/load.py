@@ -6,6 +6,7 @@
     load.py copy    NAME ADDRESS TOPIC GROUP TARGET               consume, process, produce: exactly once, by transactions
     load.py read    NAME ADDRESS TOPIC GROUP                      a member of a group that commits what it has read
 
+SIGUSR1 makes a producer go on with five requests in flight, SIGUSR2 with one; it writes that down when it has changed.
 SIGTERM ends a producer when everything sent has been answered, the others when their group has committed the end of all partitions.
 """
 
@@ -14,7 +15,7 @@ import signal
 import sys
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
 # A reader that has been told to end gives up after so long; what it has not read by then is a finding.
 LAST_SECONDS = 90
@@ -24,10 +25,29 @@ ABORT_EVERY = 8
 KEYS, DELETE_EVERY = 40, 7
 
 
+def assign_with_offsets(consumer, given):
+    """A partition without a committed offset is read from offset 0. If librdkafka looks that offset up itself, it may go back
+    to it later; see rewind.py."""
+    deadline = time.monotonic() + 120
+    while True:
+        try:
+            places = consumer.committed(given, timeout=5) if given else []
+            if errors := [place.error for place in places if place.error]:
+                raise KafkaException(errors[0])
+            return consumer.assign([TopicPartition(place.topic, place.partition, max(place.offset, 0)) for place in places])
+        except KafkaException:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
+
 class Load:
     def __init__(self, name, address):
         self.name, self.address, self.ending = name, address, False
         self.deadline, self.in_flight = float("inf"), 5
+        self.wanted_in_flight = None
+        signal.signal(signal.SIGUSR1, lambda _signal, _frame: setattr(self, "wanted_in_flight", 5))
+        signal.signal(signal.SIGUSR2, lambda _signal, _frame: setattr(self, "wanted_in_flight", 1))
         signal.signal(signal.SIGTERM, self.end)
 
     def end(self, _signal, _frame):
@@ -58,9 +78,9 @@ class Load:
         return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True, "debug": "eos",
                          "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000, "max.in.flight": self.in_flight, **more})
 
-    def consumer(self, group):
+    def consumer(self, group, reset="earliest"):
         return Consumer({"bootstrap.servers": self.address, "client.id": self.name, "group.id": group,
-                         "auto.offset.reset": "earliest", "enable.auto.commit": False, "session.timeout.ms": 10000,
+                         "auto.offset.reset": reset, "enable.auto.commit": False, "session.timeout.ms": 10000,
                          "isolation.level": "read_committed", "partition.assignment.strategy": "range"})
 
     def answer(self, call, seconds):
@@ -75,6 +95,15 @@ class Load:
     def successor(self, producer):
         """Of one that is of no more use: with an identity, and an order, of its own."""
         self.answer(producer.flush, 1)
+        return self.producer()
+
+    def with_wanted_in_flight(self, producer):
+        """A new producer, once everything that this one has sent is answered."""
+        self.in_flight, self.wanted_in_flight = self.wanted_in_flight, None
+        if left := self.answer(producer.flush, 180):
+            self.tell("unanswered", left)
+        self.tell("in flight", self.in_flight)
+        sys.stdout.flush()
         return self.producer()
 
     def produce(self, topic, partitions, rate, in_flight):
@@ -94,6 +123,8 @@ class Load:
                 number += 1
             if self.answer(producer.poll, 0.01) is None:
                 producer, generation = self.successor(producer), generation + 1
+            if self.wanted_in_flight:
+                producer, generation = self.with_wanted_in_flight(producer), generation + 1
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
 
@@ -115,6 +146,8 @@ class Load:
                 number += 1
             if self.answer(producer.poll, 0.01) is None:
                 producer = self.successor(producer)
+            if self.wanted_in_flight:
+                producer = self.with_wanted_in_flight(producer)
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
 
@@ -162,10 +195,10 @@ class Load:
             producer, consumer = self.producer(**{"transactional.id": self.name, "message.timeout.ms": 50000}), None
             try:
                 producer.init_transactions(60)
-                consumer = self.consumer(group)
-                consumer.subscribe([topic])
+                consumer = self.consumer(group, reset="error")
+                consumer.subscribe([topic], on_assign=assign_with_offsets)
                 while not done:
-                    messages = [m for m in consumer.consume(200, 0.2) if not m.error()]
+                    messages = self.without_errors(consumer.consume(200, 0.2))
                     if messages:
                         transaction += 1
                         self.copy_some(producer, consumer, messages, target, f"{self.name}.{generation}.{transaction}",
@@ -178,6 +211,14 @@ class Load:
             finally:
                 if consumer:
                     consumer.close()
+
+    @staticmethod
+    def without_errors(messages):
+        """No broker may tell a copier that its position is out of range."""
+        for message in messages:
+            if message.error() and message.error().code() == KafkaError._AUTO_OFFSET_RESET:
+                sys.exit(f"{message.topic()}-{message.partition()}: {message.error()}")
+        return [message for message in messages if not message.error()]
 
     def copy_some(self, producer, consumer, messages, target, name, abort):
         self.tell("begin", name)

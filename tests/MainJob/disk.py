@@ -14,8 +14,8 @@ WAIT_SECONDS = 120
 
 
 def produce_through_replacements(cluster, topic, lines, seconds):
-    """Returns what was done, in words. The producer is held back between the steps, so that each step has records before it
-    and after it however slow the machine is."""
+    """Returns what was done, in words. The producer is held back between the steps, so that each step has
+    records before and after it however slow the machine is."""
     producer = SteadyProducer(cluster, topic, "lz4", lines, seconds, limit=0.3)
     try:
         wait_until_stored(cluster, topic, 0.2 * len(lines))
