@@ -13,28 +13,6 @@ public sealed partial class BrokerLayerTests
 {
     private const string Project = "src/Barnabas.Broker/";
 
-    /// <summary>References that point the wrong way. Entries are removed, never added.</summary>
-    private static readonly string[] Remaining =
-    [
-        "Configs/ConfigApplier -> BrokerParts",
-        "Controllers/BrokerLease -> IMetadataSubscriber",
-        "Controllers/CommandHandler -> MessageHandler",
-        "Controllers/ControllerChannel -> MetadataQuorum",
-        "Controllers/ControllerPresence -> IMetadataSubscriber",
-        "Controllers/LeaderHandler -> MessageHandler",
-        "Metadata/ClusterNews -> FencingReasons",
-        "Metadata/ClusterNews -> IMetadataSubscriber",
-        "Metadata/MetadataApplier -> IMetadataSubscriber",
-        "Metadata/MetadataApplier -> BrokerParts",
-        "Metadata/MetadataApplier -> DirectoryAssignments",
-        "Metadata/MetadataApplier -> ReplicaMoves",
-        "Metadata/MetadataApplier -> CoordinatorLeaderships",
-        "Metadata/MetadataApplier -> InternalTopics",
-        "Metadata/MetadataNews -> IMetadataSubscriber",
-        "Quotas/ClientQuotas -> IMetadataSubscriber",
-        "Replication/FetchingFollower -> FetchItem",
-    ];
-
     private static readonly string[] Folders = ReadFolders();
 
     private static readonly SourceFile[] Sources =
@@ -67,8 +45,7 @@ public sealed partial class BrokerLayerTests
                 .Where(name => types.TryGetValue(name, out SourceFile? home) && RankOf(home) < RankOf(file))
                 .Select(name => $"{file.Path[Project.Length..^".cs".Length]} -> {name}")),
         ];
-        Assert.True(!upward.Except(Remaining).Any(), "Upward:\n" + string.Join('\n', upward.Except(Remaining)));
-        Assert.Empty(Remaining.Except(upward));
+        Assert.True(upward.Length == 0, string.Join('\n', upward));
     }
 
     /// <summary>An append that does not request its flush may never be committed.</summary>

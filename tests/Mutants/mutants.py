@@ -98,7 +98,7 @@ MUTANTS = [
     Mutant("only-the-last-after-a-snapshot", "the last five batches are recognized after a start from a snapshot (I-29)",
            STORAGE + "Producers/ProducerStateEntry.cs", "_mayLackBatches = true;", "_mayLackBatches = !ON;"),
     Mutant("controller-without-housekeeping", "a controller writes checkpoints and removes deleted segments",
-           BROKER + "Lifecycle/BrokerNode.cs", "IsBroker ? _storage.All : [_storage.Metadata]",
+           BROKER + "Lifecycle/KRaftNode.cs", "IsBroker ? _storage.All : [_storage.Metadata]",
            "IsBroker ? _storage.All : ON ? [] : [_storage.Metadata]", NONE, "ControllerLogTests"),
     Mutant("epochs-wiped", "an older leadership wipes out no epoch of the log (I-02)",
            STORAGE + "Log/PartitionLog.cs",

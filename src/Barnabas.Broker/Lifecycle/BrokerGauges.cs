@@ -10,30 +10,36 @@ namespace Barnabas.Broker;
 /// </summary>
 public sealed class BrokerGauges
 {
-    private readonly BrokerParts _parts;
+    private readonly ClusterView _cluster;
+    private readonly LocalTopics _topics;
     private readonly LogDirectories _directories;
+    private readonly MetadataQuorum _quorum;
 
-    internal BrokerGauges(BrokerParts parts, LogDirectories directories)
+    internal BrokerGauges(ClusterView cluster, ReplicaServices replicas, MetadataQuorum quorum)
     {
-        _parts = parts;
-        _directories = directories;
+        _cluster = cluster;
+        _topics = replicas.Topics;
+        _directories = replicas.Directories;
+        _quorum = quorum;
+        FetchSessions = replicas.FetchSessions;
+        Cleaner = replicas.Cleaner;
     }
 
     /// <summary>The replicas on this broker, ordered by name.</summary>
-    public IReadOnlyList<LocalTopic> Topics => _parts.Topics.All();
+    public IReadOnlyList<LocalTopic> Topics => _topics.All();
 
     public IEnumerable<Partition> Partitions => Topics.SelectMany(static topic =>
         Enumerable.Range(0, topic.PartitionCount).Select(topic.Find).OfType<Partition>());
 
     /// <summary>The cluster according to the metadata of this node.</summary>
-    public MetadataImage Image => _parts.Cluster.Image;
+    public MetadataImage Image => _cluster.Image;
 
-    public FetchSessionCache FetchSessions => _parts.FetchSessions;
+    public FetchSessionCache FetchSessions { get; }
 
     /// <summary>The usable log directories, and the id of their cluster.</summary>
     public LogDirectories Directories => _directories;
 
-    public LogCleaner Cleaner => _parts.Cleaner;
+    public LogCleaner Cleaner { get; }
 
     /// <summary>
     /// For each log directory: the logs that cannot be compacted, and the size of their uncompacted part.
@@ -44,7 +50,7 @@ public sealed class BrokerGauges
         {
             foreach (LogDirectory directory in _directories.All)
             {
-                (int logs, long bytes) = _parts.Cleaner.UncleanableIn(directory);
+                (int logs, long bytes) = Cleaner.UncleanableIn(directory);
                 yield return (directory.Path, logs, bytes);
             }
         }
@@ -54,5 +60,5 @@ public sealed class BrokerGauges
         _directories.Unusable.Count + _directories.All.Count(static directory => directory.OfflineReason is not null);
 
     /// <summary>Null before the metadata log is loaded.</summary>
-    public QuorumFigures? Quorum => _parts.Quorum.Figures;
+    public QuorumFigures? Quorum => _quorum.Figures;
 }

@@ -2,6 +2,7 @@ using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Replication;
 
 namespace Barnabas.Broker;
 
@@ -14,25 +15,25 @@ internal static class GroupSetup
     /// </summary>
     private const int LoadersMax = 4;
 
-    public static GroupCoordinator Make(NodeServices node, BrokerParts parts)
+    public static GroupCoordinator Make(NodeServices node, SharedState shared, LocalTopics topics, LogAppender appender)
     {
         // The partition of a group depends on the number of partitions. So that of the existing topic counts; the
         // setting is only used to create it.
         GroupSettings settings = node.Configuration.Groups;
-        int partitions = parts.Cluster.Image.Topics.TryGet(InternalTopics.ConsumerOffsets, out TopicImage? topic)
+        int partitions = shared.Cluster.Image.Topics.TryGet(InternalTopics.ConsumerOffsets, out TopicImage? topic)
             ? topic.PartitionLimit
             : settings.OffsetsTopicPartitionCount;
         int loaders = Math.Min(node.Seams.Network.Reactors.Count, LoadersMax);
         return new GroupCoordinator(
-            Options(settings, partitions, node.Codecs, new ConsumerGroupConfigs(parts.Cluster, parts.Configs)) with
+            Options(settings, partitions, node.Codecs, new ConsumerGroupConfigs(shared.Cluster, shared.Configs)) with
             {
                 ParallelLoads = loaders,
             },
-            new CoordinatorLog(InternalTopics.ConsumerOffsets, parts.Topics, parts.Appender),
-            new CoordinatorTopics(parts.Cluster),
+            new CoordinatorLog(InternalTopics.ConsumerOffsets, topics, appender),
+            new CoordinatorTopics(shared.Cluster),
             node.Events,
-            parts.Time,
-            parts.Entropy,
+            node.Seams.Time,
+            node.Seams.Entropy,
             node.Control,
             node.Seams.Scheduler.CreateBlockingMailbox("group-loader", loaders),
             // Two, so that one long assignment does not delay those of all other groups.

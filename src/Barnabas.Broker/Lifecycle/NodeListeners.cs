@@ -24,13 +24,12 @@ internal sealed class NodeListeners
     /// <summary>
     /// Blocks while names are looked up. Throws <see cref="NetworkException"/> if one is unknown.
     /// </summary>
-    public NodeListeners(
-        NodeServices node, ReactorWorkspaces workspaces, ConnectionCounters counters, ClientQuotas clientQuotas)
+    public NodeListeners(NodeServices node, ClientQuotas clientQuotas)
     {
         _seams = node.Seams;
-        _workspaces = workspaces;
+        _workspaces = node.Workspaces;
         _configuration = node.Configuration;
-        _counters = counters;
+        _counters = node.Connections;
         _clientQuotas = clientQuotas;
         _limits = ConnectionQuotas.LimitsFrom(_configuration.Network);
         _quotas = new ConnectionQuotas(_configuration.Network, _limits, node.Peers.Resolver, node.Events);

@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Broker;
 
-/// <summary>What all parts of a node use. Available before the node opens.</summary>
+/// <summary>What a node has before it opens. Only the classes that assemble the node see it.</summary>
 /// <param name="Control">The mailbox of the coordinators and of everything that need not run on a reactor.</param>
 internal sealed record NodeServices(
     NodeConfiguration Configuration,
@@ -11,8 +11,16 @@ internal sealed record NodeServices(
     CompressionCodecs Codecs,
     IBrokerEvents Events,
     IMailbox Control,
-    PeerNetwork Peers)
+    PeerNetwork Peers,
+    ReactorWorkspaces Workspaces)
 {
+    public BrokerId Self => new(Configuration.NodeId);
+
+    /// <summary>Identifies this start of the broker.</summary>
+    public Uuid Incarnation { get; } = Uuid.Random(Seams.Entropy);
+
+    public ConnectionCounters Connections { get; } = new(Seams.Time);
+
     public RefusedPeers Refused { get; } = new(Events.PeerRefused);
 
     public TrafficCounters Traffic { get; } = new();
@@ -22,24 +30,4 @@ internal sealed record NodeServices(
 
     /// <summary>See <see cref="BrokerNode.Loggers"/>.</summary>
     public IBrokerLoggers? Loggers { get; init; }
-
-    /// <summary>Opens a connection of its own to the active controller.</summary>
-    /// <param name="purpose">Part of the client id.</param>
-    /// <param name="home">Where commands wait; null for the control mailbox.</param>
-    /// <param name="awaitsBroker">See <see cref="ControllerChannel.AwaitsBroker"/>.</param>
-    public ControllerChannel ChannelFor(
-        MetadataQuorum quorum,
-        string purpose,
-        TimeSpan timeout,
-        IMailbox? home = null,
-        bool awaitsBroker = true) => new(
-        quorum,
-        new BrokerId(Configuration.NodeId),
-        Peers,
-        $"node-{Configuration.NodeId}-{purpose}",
-        timeout,
-        home ?? Control)
-        {
-            AwaitsBroker = awaitsBroker,
-        };
 }

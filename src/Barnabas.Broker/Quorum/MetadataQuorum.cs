@@ -16,7 +16,7 @@ internal sealed class MetadataQuorum : IControllerChannel
     /// How long a stopping leader tries to inform the others. Without that they elect a new leader only after a
     /// timeout.
     /// </summary>
-    private static readonly TimeSpan HandoverPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(1);
 
     private readonly MetadataQuorumOptions _options;
     private readonly NodeSeams _seams;
@@ -112,7 +112,7 @@ internal sealed class MetadataQuorum : IControllerChannel
     /// <summary>
     /// Why no controller has been active for a while, and what it takes to have one; null if one is. From any thread.
     /// </summary>
-    public string? Lack => Volatile.Read(ref _member)?.Reach.Lack;
+    public string? UnavailableReason => Volatile.Read(ref _member)?.Reach.UnavailableReason;
 
     /// <summary>What stopped this part of the node; null while it works. The node cannot go on without it.</summary>
     public Action<Exception>? Failed { get; set; }
@@ -248,7 +248,7 @@ internal sealed class MetadataQuorum : IControllerChannel
             member.Replica.Resign();
         }
 
-        _stopsAt ??= _mailbox.Now + HandoverPatience;
+        _stopsAt ??= _mailbox.Now + HandoverTimeout;
     });
 
     private QuorumAnswer AnswerNow(QuorumMember member, QuorumInput input, MonotonicTime now)

@@ -5,14 +5,14 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Explains to the operator why the controllers cannot elect a leader, and which of them are missing. On the quorum's
-/// mailbox, but for <see cref="Lack"/>.
+/// mailbox, but for <see cref="UnavailableReason"/>.
 /// </summary>
 internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
 {
     private readonly SortedSet<BrokerId> _strangers = [];
     private MonotonicTime? _missedSince;
     private MonotonicTime _lookedAt;
-    private string? _lack;
+    private string? _reason;
 
     private int _epoch = -1;
 
@@ -25,7 +25,7 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
     /// <summary>
     /// What is needed to elect a leader; null while there is one, or was one recently. From any thread.
     /// </summary>
-    public string? Lack => Volatile.Read(ref _lack);
+    public string? UnavailableReason => Volatile.Read(ref _reason);
 
     public MonotonicTime Deadline => _missedSince is null ? MonotonicTime.Never : _lookedAt + patience;
 
@@ -71,9 +71,9 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
 
     private void Tell(string? lack)
     {
-        if (lack != _lack)
+        if (lack != _reason)
         {
-            Volatile.Write(ref _lack, lack);
+            Volatile.Write(ref _reason, lack);
             Changed?.Invoke(lack);
         }
     }

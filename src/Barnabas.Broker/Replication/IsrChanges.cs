@@ -45,7 +45,7 @@ internal sealed class IsrChanges
         _lag = new LagTimer(this);
     }
 
-    public void Start() => _mailbox.Post(new Look(this));
+    public void Start() => _mailbox.Post(new FirstCheck(this));
 
     public void Add(Partition partition, IsrProposal proposal) =>
         _mailbox.Post(new Proposed(this, partition, proposal));
@@ -207,7 +207,7 @@ internal sealed class IsrChanges
         public override void Fire() => owner.FindLaggards();
     }
 
-    private sealed class Look(IsrChanges owner) : WorkItem
+    private sealed class FirstCheck(IsrChanges owner) : WorkItem
     {
         public override void Run() => owner.FindLaggards();
     }

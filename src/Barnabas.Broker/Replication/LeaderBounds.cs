@@ -10,7 +10,7 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class LeaderBounds
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly BrokerId _self;
     private readonly LogRepair _repair;
@@ -44,7 +44,7 @@ internal sealed class LeaderBounds
             CurrentLeaderEpoch = _repair.Asked.CurrentLeaderEpoch.Value,
             Timestamp = timestamp,
         });
-        channel.Send(new PeerCall<ListOffsetsResponse>(request, Patience, channel.Reactor, OnAnswer));
+        channel.Send(new PeerCall<ListOffsetsResponse>(request, RequestTimeout, channel.Reactor, OnAnswer));
     }
 
     private void OnAnswer(PeerAnswer<ListOffsetsResponse> answer)

@@ -63,7 +63,7 @@ public sealed class BrokerNodeTests
         MonotonicTime began = _world.Now;
         node.Close(() => _isClosed = true);
         Assert.True(_world.RunUntil(() => _isClosed, TimeSpan.FromSeconds(30)));
-        Assert.InRange(_world.Now - began, ControlledShutdown.Patience, ControlledShutdown.Patience * 1.5);
+        Assert.InRange(_world.Now - began, ControlledShutdown.Timeout, ControlledShutdown.Timeout * 1.5);
         Assert.Null(_failure);
     }
 

@@ -11,7 +11,7 @@ public sealed class RegistrationRefusalsTests
     private static readonly Uuid Mine = new(5, 500);
     private static readonly MonotonicTime Start = default(MonotonicTime) + TimeSpan.FromHours(1);
 
-    private readonly RegistrationRefusals _refusals = new(7, "mine", patience: TimeSpan.FromSeconds(60));
+    private readonly RegistrationRefusals _refusals = new(7, "mine", timeout: TimeSpan.FromSeconds(60));
 
     [Fact]
     public void A_twin_is_told_of_once_and_waited_for()
@@ -48,7 +48,7 @@ public sealed class RegistrationRefusalsTests
         Assert.Equal((null, false), refusals.On(Duplicate, Start, image));
         Assert.Equal((null, false), refusals.On(Duplicate, Start + TimeSpan.FromSeconds(17), image));
         Assert.Contains("last process of broker 7", Assert.Single(waits), StringComparison.Ordinal);
-        string? news = refusals.On(Duplicate, Start + TimeSpan.FromSeconds(18), image).News;
+        string? news = refusals.On(Duplicate, Start + TimeSpan.FromSeconds(18), image).Message;
         Assert.Contains("node.id=7 is alive", news, StringComparison.Ordinal);
         Assert.Equal((null, false), refusals.On(Duplicate, Start + TimeSpan.FromSeconds(19), image));
     }
@@ -56,11 +56,11 @@ public sealed class RegistrationRefusalsTests
     [Fact]
     public void A_broker_with_other_directories_is_reported_at_once() => Assert.Contains(
         "node.id=7 is alive",
-        Waiting(Mine, []).On(Duplicate, Start, WithBrokerIn(new Uuid(5, 600))).News,
+        Waiting(Mine, []).On(Duplicate, Start, WithBrokerIn(new Uuid(5, 600))).Message,
         StringComparison.Ordinal);
 
     private static RegistrationRefusals Waiting(Uuid directory, List<string> waits) =>
-        new(7, "mine", patience: TimeSpan.FromSeconds(60))
+        new(7, "mine", timeout: TimeSpan.FromSeconds(60))
         {
             SessionTimeout = TimeSpan.FromSeconds(9),
             Directories = [directory],
@@ -74,6 +74,6 @@ public sealed class RegistrationRefusalsTests
         return delta.Apply(1, 1, 0);
     }
 
-    private (string? News, bool IsFinal) On(ErrorCode error, MonotonicTime now) =>
+    private (string? Message, bool IsFinal) On(ErrorCode error, MonotonicTime now) =>
         _refusals.On(error, now, MetadataImage.Empty);
 }

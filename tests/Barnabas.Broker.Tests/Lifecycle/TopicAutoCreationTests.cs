@@ -119,7 +119,7 @@ public sealed class TopicAutoCreationTests
     {
         public BrokerId Leader => new(2);
 
-        public string? Lack => null;
+        public string? UnavailableReason => null;
 
         public CreateTopicsRequest? Asked { get; private set; }
 

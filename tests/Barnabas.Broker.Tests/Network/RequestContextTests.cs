@@ -73,7 +73,7 @@ public sealed class RequestContextTests : IDisposable
     {
         public BrokerId Leader => new(1);
 
-        public string? Lack => null;
+        public string? UnavailableReason => null;
 
         public void Submit(
             ControllerCommand command, WorkItem whenDone, IMailbox mailbox, ForwardedClient? client = null) =>

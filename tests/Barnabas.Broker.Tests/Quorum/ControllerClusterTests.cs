@@ -225,14 +225,14 @@ public sealed class ControllerClusterTests
 
         Assert.True(cluster.World.RunUntil(() => cluster.Leader is null, TimeSpan.FromSeconds(5)));
         ControllerMachine left = cluster.Machines.Single(static machine => machine.Quorum is not null);
-        Assert.True(cluster.World.RunUntil(() => left.Quorum!.Lack is not null, TimeSpan.FromSeconds(10)));
+        Assert.True(cluster.World.RunUntil(() => left.Quorum!.UnavailableReason is not null, TimeSpan.FromSeconds(10)));
         Assert.Equal(
             "2 of the 3 voters must run and reach each other; no answer from "
                 + string.Join(", ", away.Select(static machine => machine.Address)),
-            left.Quorum!.Lack);
+            left.Quorum!.UnavailableReason);
         away[0].Start();
         cluster.Write();
-        Assert.Null(left.Quorum.Lack);
+        Assert.Null(left.Quorum.UnavailableReason);
         away[1].Start();
         cluster.Settle();
     }
@@ -246,7 +246,7 @@ public sealed class ControllerClusterTests
         cluster.Write();
         cluster.Settle();
         MetadataQuorum observer = cluster.Machines[1].Quorum!;
-        Assert.Null(observer.Lack);
+        Assert.Null(observer.UnavailableReason);
 
         cluster.Machines[0].Stop(SimulatedEnd.Kill);
         if (isRefused)
@@ -255,8 +255,9 @@ public sealed class ControllerClusterTests
             cluster.Machines[0].Machine.Start();
         }
 
-        Assert.True(cluster.World.RunUntil(() => observer.Lack is not null, TimeSpan.FromSeconds(20)));
-        Assert.EndsWith($"no answer from {cluster.Machines[0].Address}", observer.Lack, StringComparison.Ordinal);
+        Assert.True(cluster.World.RunUntil(() => observer.UnavailableReason is not null, TimeSpan.FromSeconds(20)));
+        Assert.EndsWith(
+            $"no answer from {cluster.Machines[0].Address}", observer.UnavailableReason, StringComparison.Ordinal);
     }
 
     [Fact]

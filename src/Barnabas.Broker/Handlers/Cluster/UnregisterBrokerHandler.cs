@@ -11,6 +11,6 @@ internal sealed class UnregisterBrokerHandler(IControllerChannel controller) : M
     public override ApiKey Api => ApiKey.UnregisterBroker;
 
     protected override void Handle(Request request, UnregisterBrokerRequest message) =>
-        ControllerReply<UnregisterBrokerCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new UnregisterBrokerCommand(message), static done => done.Response);
 }

@@ -13,6 +13,6 @@ internal sealed class UnregisterControllerHandler(IControllerChannel controller)
     public override ApiKey Api => ApiKey.UnregisterController;
 
     protected override void Handle(Request request, UnregisterControllerRequest message) =>
-        ControllerReply<UnregisterControllerCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new UnregisterControllerCommand(message), static done => done.Response);
 }

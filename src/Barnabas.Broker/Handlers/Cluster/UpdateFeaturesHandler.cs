@@ -12,7 +12,7 @@ internal sealed class UpdateFeaturesHandler(IControllerChannel controller) : Mes
     public override ApiKey Api => ApiKey.UpdateFeatures;
 
     protected override void Handle(Request request, UpdateFeaturesRequest message) =>
-        ControllerReply<UpdateFeaturesCommand>.Submit(
+        ControllerRequests.Submit(
             controller,
             request,
             new UpdateFeaturesCommand(message),

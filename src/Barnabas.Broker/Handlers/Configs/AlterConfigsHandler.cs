@@ -21,7 +21,7 @@ internal sealed class AlterConfigsHandler(IControllerChannel controller, BrokerC
             message.Resources,
             static asked => new((ConfigResourceType)asked.ResourceType, asked.ResourceName),
             static (asked, _) => Proposed(asked)) ?? [];
-        ControllerReply<AlterConfigsCommand>.Submit(
+        ControllerRequests.Submit(
             controller,
             request,
             new AlterConfigsCommand(message) { ThroughBroker = brokers is not null || request.IsForwarded },

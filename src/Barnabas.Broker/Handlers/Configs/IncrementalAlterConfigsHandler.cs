@@ -41,7 +41,7 @@ internal sealed class IncrementalAlterConfigsHandler(
             ResourceType = one.Change.ResourceType,
             ResourceName = one.Change.ResourceName,
         }));
-        ControllerReply<IncrementalAlterConfigsCommand>.Submit(
+        ControllerRequests.Submit(
             controller,
             request,
             new IncrementalAlterConfigsCommand(message) { ThroughBroker = brokers is not null || request.IsForwarded },

@@ -7,15 +7,15 @@ namespace Barnabas.Broker;
 /// BrokerHeartbeat (63): keeps a broker's session with the active controller. The end of the connection is the first
 /// sign that the broker has died. Decided by the controller.
 /// </summary>
-internal sealed class BrokerHeartbeatHandler(IControllerChannel controller, BrokerWatch? watch)
+internal sealed class BrokerHeartbeatHandler(IControllerChannel controller, BrokerFailureDetector? detector)
     : MessageHandler<BrokerHeartbeatRequest>
 {
     public override ApiKey Api => ApiKey.BrokerHeartbeat;
 
     protected override void Handle(Request request, BrokerHeartbeatRequest message)
     {
-        watch?.OnHeartbeat(request.Connection, message);
-        ControllerReply<BrokerHeartbeatCommand>.Submit(
+        detector?.OnHeartbeat(request.Connection, message);
+        ControllerRequests.Submit(
             controller, request, new BrokerHeartbeatCommand(message), static done => done.Response);
     }
 }

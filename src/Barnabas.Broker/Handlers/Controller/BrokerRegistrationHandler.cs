@@ -15,7 +15,7 @@ internal sealed class BrokerRegistrationHandler(IControllerChannel controller, R
     protected override void Handle(Request request, BrokerRegistrationRequest message)
     {
         string from = request.Context.Address.ToString();
-        ControllerReply<RegisterBrokerCommand>.Submit(controller, request, new RegisterBrokerCommand(message), done =>
+        ControllerRequests.Submit(controller, request, new RegisterBrokerCommand(message), done =>
         {
             if (done.Refusal is { } reason)
             {

@@ -12,6 +12,6 @@ internal sealed class AlterClientQuotasHandler(IControllerChannel controller) : 
     public override ApiKey Api => ApiKey.AlterClientQuotas;
 
     protected override void Handle(Request request, AlterClientQuotasRequest message) =>
-        ControllerReply<AlterClientQuotasCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new AlterClientQuotasCommand(message), static done => done.Response);
 }

@@ -10,6 +10,6 @@ internal sealed class AlterPartitionReassignmentsHandler(IControllerChannel cont
     public override ApiKey Api => ApiKey.AlterPartitionReassignments;
 
     protected override void Handle(Request request, AlterPartitionReassignmentsRequest message) =>
-        ControllerReply<AlterPartitionReassignmentsCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new AlterPartitionReassignmentsCommand(message), static done => done.Response);
 }

@@ -13,7 +13,7 @@ internal sealed class CreatePartitionsHandler(
     public override ApiKey Api => ApiKey.CreatePartitions;
 
     protected override void Handle(Request request, CreatePartitionsRequest message) =>
-        ControllerReply<CreatePartitionsCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new CreatePartitionsCommand(message)
             {
                 // Trying out costs nothing.

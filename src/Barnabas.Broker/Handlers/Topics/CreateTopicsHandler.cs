@@ -25,7 +25,7 @@ internal sealed class CreateTopicsHandler(
     protected override bool IsLong(short version, CreateTopicsRequest message) => message.Topics.Count > ShortTopicsMax;
 
     protected override void Handle(Request request, CreateTopicsRequest message) =>
-        ControllerReply<CreateTopicsCommand>.Submit(
+        ControllerRequests.Submit(
             controller,
             request,
             new CreateTopicsCommand(message)

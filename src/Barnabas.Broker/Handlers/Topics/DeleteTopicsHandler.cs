@@ -33,6 +33,6 @@ internal sealed class DeleteTopicsHandler(
             return;
         }
 
-        ControllerReply<DeleteTopicsCommand>.Submit(controller, request, command, static done => done.Response);
+        ControllerRequests.Submit(controller, request, command, static done => done.Response);
     }
 }

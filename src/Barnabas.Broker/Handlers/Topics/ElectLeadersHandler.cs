@@ -12,7 +12,7 @@ internal sealed class ElectLeadersHandler(IControllerChannel controller)
     public override ApiKey Api => ApiKey.ElectLeaders;
 
     protected override void Handle(Request request, ElectLeadersRequest message) =>
-        ControllerReply<ElectLeadersCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new ElectLeadersCommand(message), done => Answer(done, request.Version));
 
     private static ElectLeadersResponse Answer(ElectLeadersCommand done, short version)

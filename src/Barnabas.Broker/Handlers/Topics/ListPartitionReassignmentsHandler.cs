@@ -12,6 +12,6 @@ internal sealed class ListPartitionReassignmentsHandler(IControllerChannel contr
     protected override bool IsLong(short version, ListPartitionReassignmentsRequest message) => true;
 
     protected override void Handle(Request request, ListPartitionReassignmentsRequest message) =>
-        ControllerReply<ListPartitionReassignmentsCommand>.Submit(
+        ControllerRequests.Submit(
             controller, request, new ListPartitionReassignmentsCommand(message), static done => done.Response);
 }

@@ -1,0 +1,194 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// A command on its way to the active controller and back. It is submitted again if that has failed, or if another node
+/// leads now. Runs on one mailbox.
+/// </summary>
+/// <param name="home">The mailbox of this item, on which it also waits.</param>
+internal sealed class SubmittedCommand(
+    ControllerChannel channel,
+    ControllerCommand command,
+    WorkItem whenDone,
+    IMailbox mailbox,
+    ForwardedClient? client,
+    TimeSpan timeout,
+    IMailbox home) : WorkItem
+{
+    /// <summary>
+    /// The pause before a retry if the leader is unknown. Failed connections have a backoff of their own.
+    /// </summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>
+    /// How often a command that waits for its response checks who leads. A machine that has become silent answers
+    /// nothing more, and is replaced after a few seconds.
+    /// </summary>
+    private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromSeconds(1);
+
+    private RunTimer? _timer;
+    private MonotonicTime? _deadline;
+    private string? _lastFailure;
+
+    /// <summary>The node whose response is awaited. Others come too late and are ignored.</summary>
+    private PeerChannel? _asked;
+
+    public override void Run()
+    {
+        MonotonicTime deadline = _deadline ??= home.Now + timeout;
+        TimeSpan left = deadline - home.Now;
+        if (channel.TrySubmitHere(command, new ExecutedHere(this)))
+        {
+            _asked = null;
+            return;
+        }
+
+        PeerChannel? leader = channel.ToLeader(isForwarded: client is not null);
+        if (_asked is not null && (leader is null || leader == _asked))
+        {
+            RunAfter(LeaderCheckInterval);
+        }
+        else if (left <= TimeSpan.Zero)
+        {
+            Fail(
+                ErrorCode.RequestTimedOut,
+                channel.UnavailableReason is { } reason ? $"No controller is active: {reason}."
+                : _lastFailure ?? "No controller is active.");
+        }
+        else if (leader is null)
+        {
+            RunAfter(Pause);
+        }
+        else
+        {
+            _asked = leader;
+            RunAfter(LeaderCheckInterval);
+            leader.Send(new CommandRequest(
+                client?.Wrap(command.Message) ?? command.Message,
+                left,
+                home,
+                (failure, body, version) => OnAnswer(leader, failure, body, version)));
+        }
+    }
+
+    private void OnExecutedHere()
+    {
+        if (command.Error == ErrorCode.NotController && home.Now < _deadline)
+        {
+            OnNotController();
+        }
+        else
+        {
+            channel.Return(whenDone, mailbox);
+        }
+    }
+
+    private void OnAnswer(PeerChannel asked, PeerFailure? failure, ReadOnlyMemory<byte> body, short version)
+    {
+        if (asked != _asked)
+        {
+            return;
+        }
+
+        _asked = null;
+        home.Disarm(_timer!);
+        if (failure is { } reason)
+        {
+            OnFailure(reason);
+        }
+        else if (client is null)
+        {
+            Take(command.TryTake(body, version));
+        }
+        else if (!MessageBytes.TryRead(body, version, out EnvelopeResponse? envelope))
+        {
+            Take(isReadable: false);
+        }
+        else if (envelope.ErrorCode == 0)
+        {
+            Take(TryOpen(envelope.ResponseData));
+        }
+        else if ((ErrorCode)envelope.ErrorCode == ErrorCode.NotController)
+        {
+            OnNotController();
+        }
+        else
+        {
+            Fail((ErrorCode)envelope.ErrorCode, "The controller refused the request.");
+        }
+    }
+
+    private void Take(bool isReadable)
+    {
+        if (!isReadable)
+        {
+            Fail(ErrorCode.UnknownServerError, "The answer of the controller cannot be read.");
+        }
+        else if (command.Error == ErrorCode.NotController)
+        {
+            OnNotController();
+        }
+        else
+        {
+            mailbox.Post(whenDone);
+        }
+    }
+
+    private void OnNotController() => TryAgain("The node that was asked is not the active controller.");
+
+    private bool TryOpen(byte[]? response)
+    {
+        ApiKeyFacts api = ApiKeys.Get(command.Message.ApiKey);
+        short version = client!.Version;
+        KafkaReader reader = new(response ?? []);
+        reader.ReadInt32();
+        if (api.ResponseHeaderVersion(version) >= 1)
+        {
+            reader.SkipTaggedFields();
+        }
+
+        return !reader.Failed && command.TryTake(response.AsMemory(reader.Position), version);
+    }
+
+    private void OnFailure(PeerFailure failure)
+    {
+        if (failure.Kind is PeerFailureKind.Unsupported or PeerFailureKind.Closed)
+        {
+            Fail(
+                failure.Kind == PeerFailureKind.Closed ? ErrorCode.NotController : ErrorCode.UnsupportedVersion,
+                failure.Reason);
+        }
+        else
+        {
+            TryAgain(failure.Reason);
+        }
+    }
+
+    private void TryAgain(string why)
+    {
+        _lastFailure = why;
+        RunAfter(Pause);
+    }
+
+    private void RunAfter(TimeSpan pause) => home.Arm(_timer ??= new RunTimer(this), pause);
+
+    private void Fail(ErrorCode error, string message)
+    {
+        _asked = null;
+        command.Fail(error, message);
+        mailbox.Post(whenDone);
+    }
+
+    private sealed class RunTimer(SubmittedCommand owner) : TimerItem
+    {
+        public override void Fire() => owner.Run();
+    }
+
+    private sealed class ExecutedHere(SubmittedCommand owner) : WorkItem
+    {
+        public override void Run() => owner.OnExecutedHere();
+    }
+}

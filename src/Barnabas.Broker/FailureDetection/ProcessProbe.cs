@@ -1,0 +1,48 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Checks whether the process behind a listener still exists. <paramref name="whenGone"/> runs on
+/// <paramref name="mailbox"/> if the machine refuses the connection; otherwise, also without any answer, nothing
+/// happens.
+/// </summary>
+internal sealed class ProcessProbe(PeerNetwork network, PeerAddress address, IMailbox mailbox, Action whenGone)
+    : TimerItem
+{
+    /// <summary>A process that ends closes its sockets one after the other, possibly the listener last.</summary>
+    private const int TriesMax = 10;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+
+    private readonly PeerChannel _channel = network.Open("probe", () => address);
+    private int _tries;
+
+    public void Start() => Ask();
+
+    public override void Fire() => Ask();
+
+    private void Ask()
+    {
+        _tries++;
+        ApiVersionsRequest request = new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" };
+        _channel.Send(new PeerCall<ApiVersionsResponse>(request, Timeout, mailbox, OnAnswer));
+    }
+
+    private void OnAnswer(PeerAnswer<ApiVersionsResponse> answer)
+    {
+        if (!answer.HasResponse && answer.Failure.Kind == PeerFailureKind.Disconnected && _tries < TriesMax)
+        {
+            mailbox.Arm(this, Pause);
+            return;
+        }
+
+        network.Close(_channel);
+        if (!answer.HasResponse && answer.Failure.Kind == PeerFailureKind.Refused)
+        {
+            whenGone();
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>Requests that the active controller decides.</summary>
+internal static class ControllerRequests
+{
+    /// <summary>Submits the command of a request, and responds with its result on the request's mailbox.</summary>
+    public static void Submit<TCommand>(
+        IControllerChannel controller, Request request, TCommand command, Func<TCommand, IApiMessage> response)
+        where TCommand : ControllerCommand => controller.Submit(
+            command,
+            new Completion<TCommand>(request, command, response),
+            request.Mailbox,
+            new ForwardedClient(request.Version, request.ClientId, request.Context));
+
+    private sealed class Completion<TCommand>(Request request, TCommand command, Func<TCommand, IApiMessage> response)
+        : WorkItem
+        where TCommand : ControllerCommand
+    {
+        public override void Run()
+        {
+            if (request.IsForwarded && command.Error == ErrorCode.NotController)
+            {
+                // The broker then looks for the active controller; its client notices nothing.
+                request.RefuseUnwrapped(ErrorCode.NotController);
+            }
+            else
+            {
+                request.Reply(response(command));
+            }
+        }
+    }
+}

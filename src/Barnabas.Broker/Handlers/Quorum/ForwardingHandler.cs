@@ -1,0 +1,49 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// A request that only the node of the active controller can answer: passed on to it if that is another one. If the
+/// quorum is lost, requests about it fail at once, with an error that clients do not retry.
+/// </summary>
+/// <param name="here">Answers it on the active controller's node.</param>
+/// <inheritdoc cref="ControllerQuestion{TRequest, TResponse}"/>
+internal sealed class ForwardingHandler<TRequest, TResponse>(
+    MessageHandler<TRequest> here,
+    IControllerChannel controller,
+    BrokerId self,
+    Action<TResponse, ErrorCode, string?> fail) : RequestHandler
+    where TRequest : class, IApiMessage, new()
+    where TResponse : class, IApiMessage, IMessage<TResponse>, new()
+{
+    public override ApiKey Api => here.Api;
+
+    public override bool Handle(Request request, Span<byte> frame, int bodyStart)
+    {
+        if (controller.Leader == self)
+        {
+            return here.Handle(request, frame, bodyStart);
+        }
+
+        KafkaReader reader = new(frame[bodyStart..]);
+        TRequest message = new();
+        message.Read(ref reader, request.Version);
+        if (reader.Failed)
+        {
+            return false;
+        }
+
+        ControllerQuestion<TRequest, TResponse> question = new(message, fail);
+        if (controller.UnavailableReason is { } reason)
+        {
+            question.Fail(ErrorCode.BrokerNotAvailable, $"No controller is active: {reason}.");
+            request.Reply(question.Answer);
+            return true;
+        }
+
+        ControllerRequests.Submit(controller, request, question, static done => done.Answer);
+        return true;
+    }
+}

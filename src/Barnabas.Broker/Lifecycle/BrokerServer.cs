@@ -1,0 +1,87 @@
+using Barnabas.Configuration;
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The broker of a node: its coordinators, and what its listeners serve. Created when the metadata have caught up and
+/// the logs are open, because the coordinators depend on the partitions of their topics. On the metadata mailbox.
+/// </summary>
+internal sealed class BrokerServer
+{
+    /// <summary>More than one, so that a partition on a slow device does not delay all others.</summary>
+    private const int ColdReadThreads = 2;
+
+    private readonly NodeConfiguration _configuration;
+    private readonly IMetadataSource _source;
+    private readonly ReplicaServices _replicas;
+    private readonly IsrChanges _isrChanges;
+    private readonly TopicAutoCreation _autoCreation;
+
+    public BrokerServer(NodeServices node, SharedState shared, IMetadataSource source, ReplicaServices replicas)
+    {
+        _configuration = node.Configuration;
+        _source = source;
+        _replicas = replicas;
+        IControllerChannel controller = source.Controller;
+        _isrChanges = new IsrChanges(
+            controller, replicas.Brokers, replicas.Topics, node.Traffic.Replication, node.Control);
+        _autoCreation = new TopicAutoCreation(shared.Configs, controller, node.Control, node.Events);
+        Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender);
+        TransactionServices transactions = new(node, shared, controller, replicas.Topics, replicas.Appender, Groups);
+        Transactions = transactions.Coordinator;
+
+        IMailbox coldReads = node.Seams.Scheduler.CreateBlockingMailbox("cold-reads", ColdReadThreads);
+        HandlerTable.AddRecords(
+            Handlers, node, shared.Cluster, replicas, _isrChanges, transactions.Verifier, coldReads);
+        HandlerTable.AddLogDirectories(Handlers, shared.Cluster, replicas, node.Seams.Disk, source.Mailbox);
+        HandlerTable.AddGroups(Handlers, shared, Groups, Transactions, _autoCreation);
+        HandlerTable.AddTransactions(Handlers, shared, replicas.Topics, Groups, transactions);
+        HandlerTable.AddCluster(Handlers, node, shared, source, _autoCreation);
+        HandlerTable.AddTelemetry(Handlers, node, shared.Cluster, coldReads);
+    }
+
+    public RequestDispatcher Handlers { get; } = new();
+
+    public GroupCoordinator Groups { get; }
+
+    public TransactionCoordinator Transactions { get; }
+
+    /// <summary>Before the listeners are opened.</summary>
+    public void StartCoordinators()
+    {
+        _replicas.Applier.Groups = Groups;
+        Groups.Start();
+        Transactions.Start();
+        _replicas.Coordinators.Add(InternalTopics.ConsumerOffsets, Groups);
+        _replicas.Coordinators.Add(InternalTopics.TransactionState, Transactions);
+    }
+
+    /// <summary>After the listeners were opened.</summary>
+    public void StartBackgroundWork()
+    {
+        if (CleanerSettings.From(_configuration.Values).IsEnabled)
+        {
+            _replicas.Cleaner.Start();
+        }
+
+        _isrChanges.Start();
+    }
+
+    /// <summary>The broker was unfenced for the first time.</summary>
+    public void OnReady()
+    {
+        if (_configuration.Voters.Count < 2)
+        {
+            // If the cluster is just starting, the other brokers may be about to register.
+            _autoCreation.CheckReplicas(_source.Image);
+        }
+    }
+
+    public void StopCoordinators()
+    {
+        Groups.Stop();
+        Transactions.Stop();
+    }
+}

@@ -1,0 +1,111 @@
+using System.Net;
+
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>Metadata from the log of the quorum, commands to its leader, and a registration by heartbeats.</summary>
+internal sealed class KRaftMetadataSource : IMetadataSource
+{
+    /// <summary>The timeout of requests to the controller.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly NodeServices _node;
+    private readonly LogDirectories _directories;
+    private readonly Action<string> _fail;
+
+    /// <param name="fail">Called with the reason if the broker cannot register.</param>
+    public KRaftMetadataSource(NodeServices node, NodeStorage storage, Action<string> fail)
+    {
+        _node = node;
+        _directories = storage.Directories;
+        _fail = fail;
+        IBrokerEvents events = node.Events;
+        Quorum = new MetadataQuorum(
+            QuorumSetup.From(node.Configuration, _directories.ClusterId, node.Incarnation),
+            node.Seams,
+            storage.Metadata,
+            new ConfigValidation(node.Configuration),
+            node.Peers,
+            [.. storage.All])
+        {
+            RoomChanged = OnMetadataRoom,
+            ReachChanged = events.QuorumReachChanged,
+            LeaderChanged = (leader, epoch) =>
+                events.ClusterChanged($"Node {leader} is the active controller, epoch {epoch}"),
+            Refused = node.Refused,
+            CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
+        };
+        Controller = OpenChannel("controller", RequestTimeout, node.Control, awaitsBroker: true);
+    }
+
+    public MetadataQuorum Quorum { get; }
+
+    public IControllerChannel Controller { get; }
+
+    public IMailbox Mailbox => Quorum.Mailbox;
+
+    public MetadataImage Image => Quorum.Image;
+
+    public MetadataImage CommittedImage => Quorum.CommittedImage;
+
+    public MonotonicTime? CommittedAsOf => Quorum.CommittedAsOf;
+
+    public short KRaftVersion => Quorum.KRaftVersion;
+
+    public void Subscribe(IMetadataSubscriber subscriber) => Quorum.Subscribe(subscriber);
+
+    public void Start(Action whenCaughtUp)
+    {
+        Quorum.WhenCaughtUp(whenCaughtUp);
+        Quorum.Start();
+    }
+
+    public IBrokerRegistration CreateRegistration(
+        IReadOnlyList<(string Name, IPEndPoint Local)> endpoints, IRegistrationListener listener)
+    {
+        NodeConfiguration configuration = _node.Configuration;
+        // A mailbox and a connection of its own, so that heartbeats wait neither for logs nor behind long requests.
+        IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
+        long previousEpoch = PreviousBroker.IntactEpoch(_directories, Image, _node.Self);
+        _directories.All[0].WriteIncarnation(_node.Incarnation);
+        return new KRaftRegistration(
+            Quorum,
+            OpenChannel("heartbeat", configuration.Quorum.BrokerSessionTimeout / 2, mailbox, awaitsBroker: false),
+            mailbox,
+            RegistrationSetup.OfBroker(configuration, _directories, endpoints, _node.Incarnation, previousEpoch),
+            configuration.Quorum,
+            _directories,
+            listener)
+        {
+            Events = _node.Events,
+            Failed = _fail,
+        };
+    }
+
+    public void Stop(Action whenStopped) => Quorum.Stop(whenStopped);
+
+    /// <param name="purpose">Part of the client id.</param>
+    /// <param name="home">Where commands wait.</param>
+    /// <param name="awaitsBroker">See <see cref="ControllerChannel.AwaitsBroker"/>.</param>
+    private ControllerChannel OpenChannel(string purpose, TimeSpan timeout, IMailbox home, bool awaitsBroker) =>
+        new(Quorum, _node.Self, _node.Peers, $"node-{_node.Configuration.NodeId}-{purpose}", timeout, home)
+        {
+            AwaitsBroker = awaitsBroker,
+        };
+
+    private void OnMetadataRoom(string? reason)
+    {
+        if (reason is not null)
+        {
+            _node.Events.MetadataLogFull(reason);
+        }
+        else
+        {
+            _node.Events.MetadataLogHasRoom();
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Assembles what keeps the replicas of a node, and the applier that drives it. It exists before the broker does,
+/// because configurations apply from the first image on, and stays empty on a node that is only a controller.
+/// </summary>
+internal sealed class ReplicaServices
+{
+    /// <summary>
+    /// How many partitions are flushed concurrently for waiting producers; the file system can then write one journal
+    /// commit for all of them.
+    /// </summary>
+    private const int FlusherThreads = 4;
+
+    public ReplicaServices(NodeServices node, NodeStorage storage, SharedState shared, IMetadataSource source)
+    {
+        (NodeConfiguration configuration, NodeSeams seams) = (node.Configuration, node.Seams);
+        Directories = storage.Directories;
+        Brokers = new BrokerStandings(node.Self) { LagMax = configuration.Replication.LagMax };
+        Assignments = new DirectoryAssignments(source.Controller, source.Mailbox, node.Self);
+        ReplicaFetchers fetchers = new(
+            node.Peers,
+            Brokers,
+            configuration.Replication,
+            Quotas.Follower,
+            node.Traffic.Replication,
+            configuration.InterBrokerListenerName,
+            seams.Time,
+            seams.Scheduler.CreateBlockingMailbox("log-repairs", threads: 1));
+        Moves = new ReplicaMoves(
+            Directories,
+            Assignments,
+            Quotas.BetweenDirectories,
+            seams.Time,
+            seams.Scheduler,
+            source.Mailbox,
+            node.Events);
+        FetchSessions = new FetchSessionCache(configuration.Fetch.SessionsMax, seams.Entropy);
+        FlushBeforeAcknowledge flushes =
+            new(seams.Scheduler.CreateBlockingMailbox("flusher", FlusherThreads), node.Control);
+        Appender = new LogAppender(flushes, seams.Time);
+        Cleaner = CleanerFor(node, storage, new TombstoneHold(Topics, source, seams.Time, node.Events));
+        Coordinators = new CoordinatorLeaderships(Topics);
+        Configs = new ConfigApplier(
+            shared.Configs, Cleaner, fetchers, storage.Services, Quotas, Directories, node.Events);
+        ImageReplicaMetadata metadata = new(Brokers, shared.Configs, node.Incarnation);
+        ReplicaLogs logs = new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, seams.Time);
+        Local = new LocalReplicas(
+            metadata, Topics, logs, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);
+        Applier = new MetadataApplier(shared.Cluster, metadata, Local, Topics, Configs, Coordinators)
+        {
+            AssignDirectories = image => Assignments.AddAll(image, Topics, Directories),
+        };
+    }
+
+    public LogDirectories Directories { get; }
+
+    public LocalTopics Topics { get; } = new();
+
+    public BrokerStandings Brokers { get; }
+
+    public ReplicationQuotas Quotas { get; } = new();
+
+    public DirectoryAssignments Assignments { get; }
+
+    public ReplicaLogReports Reports { get; } = new();
+
+    public ReplicaMoves Moves { get; }
+
+    public FetchSessionCache FetchSessions { get; }
+
+    public LogAppender Appender { get; }
+
+    public LogCleaner Cleaner { get; }
+
+    public CoordinatorLeaderships Coordinators { get; }
+
+    public ConfigApplier Configs { get; }
+
+    public LocalReplicas Local { get; }
+
+    public MetadataApplier Applier { get; }
+
+    private static LogCleaner CleanerFor(NodeServices node, NodeStorage storage, TombstoneHold hold)
+    {
+        LogCleaner cleaner = new(
+            storage.Directories, storage.Services, node.Seams.Time, node.Seams.Scheduler, new LogCleanerOptions())
+        {
+            ReplicatedTo = hold.ReplicatedTo,
+        };
+        cleaner.Compacted += hold.OnCompacted;
+        cleaner.FoundUncleanable += node.Events.LogUncleanable;
+        cleaner.Compacted += node.Events.LogCompacted;
+        return cleaner;
+    }
+}

@@ -1,0 +1,71 @@
+using Barnabas.Configuration;
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>Assembles the parts of a broker that handle transactions.</summary>
+internal sealed class TransactionServices
+{
+    public TransactionServices(
+        NodeServices node,
+        SharedState shared,
+        IControllerChannel controller,
+        LocalTopics topics,
+        LogAppender appender,
+        GroupCoordinator groups)
+    {
+        (NodeConfiguration configuration, TimeProvider time) = (node.Configuration, node.Seams.Time);
+        ClusterView cluster = shared.Cluster;
+        TimeSpan timeout = configuration.Network.RequestTimeout;
+        ProducerIds = new ProducerIds(cluster, controller, node.Control);
+        Markers = new EndTxnMarkerAppender(topics, appender, groups, time, node.Control, timeout);
+        TransactionMarkerChannel markerChannel = new(cluster, Markers, ChannelsFor("markers"), node.Control);
+        Coordinator = new TransactionCoordinator(
+            Options(cluster.Image, configuration, node.Codecs),
+            new CoordinatorLog(InternalTopics.TransactionState, topics, appender),
+            new CoordinatorTopics(cluster),
+            new TransactionCluster(cluster, ProducerIds, markerChannel),
+            node.Events,
+            time,
+            node.Control,
+            node.Seams.Scheduler.CreateBlockingMailbox("transaction-loader", threads: 1));
+        Verifier = new TransactionVerifier(cluster, shared.Configs, Coordinator, ChannelsFor("transactions"), time);
+
+        InterBrokerChannels ChannelsFor(string purpose) =>
+            new(purpose, cluster, node.Peers, configuration.InterBrokerListenerName, timeout, node.Control);
+    }
+
+    public ProducerIds ProducerIds { get; }
+
+    public EndTxnMarkerAppender Markers { get; }
+
+    public TransactionCoordinator Coordinator { get; }
+
+    public TransactionVerifier Verifier { get; }
+
+    private static TransactionCoordinatorOptions Options(
+        MetadataImage image, NodeConfiguration configuration, CompressionCodecs codecs)
+    {
+        // The partition of an id depends on the number of partitions. So that of the existing topic counts; the setting
+        // is only used to create it.
+        TransactionSettings settings = configuration.Transactions;
+        int partitions = image.Topics.TryGet(InternalTopics.TransactionState, out TopicImage? topic)
+            ? topic.PartitionLimit
+            : settings.TopicPartitionCount;
+        return new TransactionCoordinatorOptions
+        {
+            StateTopicPartitions = partitions,
+            TimeoutMax = settings.TimeoutMax,
+            AllowsTwoPhaseCommit = settings.AllowsTwoPhaseCommit,
+            IdExpiration = settings.IdExpiration,
+            IdExpirationCheckInterval = settings.IdExpirationCheckInterval,
+            CompletionPatience = settings.CompletionPatience,
+            CommitTimeout = configuration.Network.RequestTimeout,
+            LoadBufferBytesMax = settings.LoadBufferBytes,
+            Codecs = codecs,
+        };
+    }
+}

@@ -1,0 +1,61 @@
+using Barnabas.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Applies the dynamic configuration of this broker to what it concerns, except for topics. Only from the mailbox that
+/// applies metadata.
+/// </summary>
+internal sealed class ConfigApplier(
+    LiveConfigs configs,
+    LogCleaner cleaner,
+    ReplicaFetchers fetchers,
+    LogServices logServices,
+    ReplicationQuotas replicationQuotas,
+    LogDirectories directories,
+    IBrokerEvents events)
+{
+    /// <summary>Applies the limits of connections.</summary>
+    public Action<ConfigValues>? ConnectionsChanged { get; set; }
+
+    /// <summary>Other log directories than before take no new replicas.</summary>
+    public Action? CordonChanged { get; set; }
+
+    public void Apply(MetadataImage image)
+    {
+        foreach (string problem in configs.Apply(image))
+        {
+            events.ConfigRefused(problem);
+        }
+
+        ConfigValues values = configs.Broker.Values;
+        ConnectionsChanged?.Invoke(values);
+        cleaner.Configure(CleanerConfigs.From(CleanerSettings.From(values)));
+        fetchers.Spread(ReplicationSettings.From(values).FetchersPerBroker);
+        logServices.ProducerIdExpirationMs = LogKeys.ProducerIdExpirationMs.In(values);
+        ReplicationQuotaSettings quotas = ReplicationQuotaSettings.From(values);
+        replicationQuotas.Leader.BytesPerSecond = quotas.LeaderRate;
+        replicationQuotas.Follower.BytesPerSecond = quotas.FollowerRate;
+        replicationQuotas.BetweenDirectories.BytesPerSecond = quotas.AlterLogDirsRate;
+        Cordon(NodeKeys.CordonedLogDirs.In(values));
+    }
+
+    private void Cordon(IReadOnlyList<string> cordoned)
+    {
+        bool hasChanged = false;
+        foreach (LogDirectory directory in directories.All)
+        {
+            bool isCordoned = cordoned.Any(path => path == "*" || Path.GetFullPath(path) == directory.Path);
+            hasChanged |= isCordoned != directory.IsCordoned;
+            directory.IsCordoned = isCordoned;
+        }
+
+        if (hasChanged)
+        {
+            CordonChanged?.Invoke();
+        }
+    }
+}

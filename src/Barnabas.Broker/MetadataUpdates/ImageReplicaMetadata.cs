@@ -1,0 +1,51 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>The image that is being applied, or was applied last, as the replicas see it.</summary>
+/// <param name="incarnation">The incarnation id of this start of the broker.</param>
+internal sealed class ImageReplicaMetadata(BrokerStandings brokers, LiveConfigs configs, Uuid incarnation)
+    : IReplicaMetadata
+{
+    private TopicInForce? _lastTopic;
+    private LogConfig _lastConfig = LogConfig.Default;
+
+    public MetadataImage Image { get; private set; } = MetadataImage.Empty;
+
+    public BrokerId Self => brokers.Self;
+
+    /// <summary>With the registration of this start the controller revokes the earlier leaderships.</summary>
+    public bool MayLead { get; private set; }
+
+    public bool HasDirectoryAssignment => Image.Version is { HasDirectoryAssignment: true };
+
+    /// <summary>The first step for each image, because partitions use it to judge their followers.</summary>
+    public void Set(MetadataImage image)
+    {
+        brokers.Image = image;
+        Image = image;
+        MayLead = image.TryGetBroker(Self, out BrokerRegistration? self) && self.IncarnationId == incarnation;
+        _lastTopic = null;
+    }
+
+    public PartitionImage? StateOf(TopicIdPartition partition) => Image.FindPartition(partition);
+
+    /// <summary>The partitions of a topic are processed one after the other and share one configuration.</summary>
+    public TopicInForce ConfigOf(string topic)
+    {
+        if (_lastTopic?.Topic != topic)
+        {
+            TopicSettings settings = configs.TopicSettings(Image, topic);
+            LogConfig config = LogConfigs.From(settings);
+            // One object for all topics without settings of their own.
+            _lastConfig = config == _lastConfig ? _lastConfig : config;
+            _lastTopic = new TopicInForce(topic, settings, _lastConfig, TieredTopics.Contains(Image, topic));
+        }
+
+        return _lastTopic!;
+    }
+}

@@ -1,0 +1,162 @@
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Turns metadata images into orders for <see cref="LocalReplicas"/>, applies configurations, publishes the image, and
+/// finally informs the coordinators. Only from the blocking metadata mailbox.
+/// </summary>
+internal sealed class MetadataApplier(
+    ClusterView cluster,
+    ImageReplicaMetadata metadata,
+    LocalReplicas replicas,
+    LocalTopics topics,
+    ConfigApplier configs,
+    CoordinatorLeaderships coordinators) : IMetadataSubscriber
+{
+    private bool _isOpened;
+
+    /// <summary>See <see cref="DirectoryAssignments.AddAll"/>.</summary>
+    public required Action<MetadataImage> AssignDirectories { get; init; }
+
+    /// <summary>Informed about changes of topics; null until the broker has started.</summary>
+    public GroupCoordinator? Groups { get; set; }
+
+    public void Apply(MetadataImage image, MetadataDelta delta)
+    {
+        metadata.Set(image);
+        if (!_isOpened)
+        {
+            configs.Apply(image);
+            cluster.Publish(image);
+            return;
+        }
+
+        ApplyConfigs(image, delta);
+        ApplyDeletions(delta);
+        foreach (TopicDelta topic in delta.ChangedTopics.Values)
+        {
+            foreach ((int number, PartitionImage partition) in topic.ChangedPartitions)
+            {
+                ApplyPartition(topic.Name, topic.Id, number, partition);
+            }
+        }
+
+        if (delta.Before.Version is not { HasDirectoryAssignment: true })
+        {
+            AssignDirectories(image);
+        }
+
+        // Last, so that whoever finds a topic in the image also finds its partitions here.
+        cluster.Publish(image);
+        replicas.PublishReports();
+        InformCoordinators(delta);
+    }
+
+    /// <summary>
+    /// Opens the logs according to the latest image. Called only once that contains everything that was committed at
+    /// startup: an older image may lack topics whose files are on the disks already, and would have them set aside.
+    /// </summary>
+    public void Open()
+    {
+        foreach (TopicImage topic in metadata.Image.Topics.SortedByName())
+        {
+            for (int number = 0; number < topic.PartitionLimit; number++)
+            {
+                if (topic.TryGetPartition(number, out PartitionImage? partition))
+                {
+                    ApplyPartition(topic.Name, topic.Id, number, partition);
+                }
+            }
+        }
+
+        _isOpened = true;
+        replicas.FinishStartup(IsAssigned);
+    }
+
+    /// <summary>
+    /// True if the topic has more partitions or other replicas than before, which consumer groups depend on.
+    /// </summary>
+    private static bool ConcernsAssignments(TopicDelta topic) => topic.ChangedPartitions.Any(changed =>
+        !topic.Before.TryGetPartition(changed.Key, out PartitionImage? before)
+        || !before.Replicas.SequenceEqual(changed.Value.Replicas));
+
+    private bool IsAssigned(TopicPartition id) =>
+        metadata.Image.Topics.TryGet(id.Topic, out TopicImage? topic)
+        && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
+        && partition.Replicas.Contains(cluster.Self);
+
+    private void ApplyPartition(string topic, Uuid topicId, int number, PartitionImage state)
+    {
+        if (state.Replicas.Contains(cluster.Self))
+        {
+            replicas.LeadOrFollow(new TopicPartition(topic, number), topicId, state);
+        }
+        else
+        {
+            replicas.Delete(new TopicIdPartition(topicId, number));
+        }
+    }
+
+    private void ApplyDeletions(MetadataDelta delta)
+    {
+        if (delta.DeletedTopics.Count == 0)
+        {
+            return;
+        }
+
+        replicas.DeleteTopics(delta.DeletedTopics.Keys);
+        foreach (TopicImage topic in delta.DeletedTopics.Values)
+        {
+            coordinators.OnDeleted(topic.Name);
+        }
+    }
+
+    private void ApplyConfigs(MetadataImage image, MetadataDelta delta)
+    {
+        bool brokerChanged = false;
+        List<LocalTopic> changed = [];
+        foreach (ConfigResource resource in delta.ChangedConfigs)
+        {
+            brokerChanged |= resource.Type == ConfigResourceType.Broker;
+            if (resource.Type == ConfigResourceType.Topic && topics.TryFind(resource.Name, out LocalTopic? topic))
+            {
+                changed.Add(topic);
+            }
+        }
+
+        if (brokerChanged)
+        {
+            // Contains the defaults for all topics.
+            configs.Apply(image);
+        }
+
+        foreach (LocalTopic topic in brokerChanged ? topics.All() : changed)
+        {
+            replicas.Configure(topic);
+        }
+    }
+
+    private void InformCoordinators(MetadataDelta delta)
+    {
+        if (delta.DeletedTopics.Count > 0)
+        {
+            // Not earlier, because until then offsets can be committed for them.
+            Groups?.OnTopicsDeleted(
+                [.. delta.DeletedTopics.Select(static deleted => new DeletedTopic(deleted.Value.Name, deleted.Key))]);
+        }
+
+        foreach (TopicDelta topic in delta.ChangedTopics.Values)
+        {
+            coordinators.OnApplied(topic.Name);
+        }
+
+        if (delta.DeletedTopics.Count > 0 || delta.ChangedTopics.Values.Any(ConcernsAssignments))
+        {
+            Groups?.OnTopicsChanged();
+        }
+    }
+}

@@ -1,0 +1,295 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Keeps this node's broker registered with the controller: registers it once per start of the process, sends
+/// heartbeats, requests unfencing when the broker is ready, and a controlled shutdown when it stops. Can be called from
+/// any thread.
+/// </summary>
+/// <remarks>
+/// It has a mailbox of its own, because a broker that is busy is not dead: applying new metadata can take longer than a
+/// session.
+/// <para>
+/// A broker that leaves waits until all others have replayed that it leads nothing any more. The controller learns that
+/// from their heartbeats, so one is sent at once when the metadata says that another broker is leaving.
+/// </para>
+/// </remarks>
+internal sealed class BrokerLease : IMetadataSubscriber
+{
+    /// <summary>
+    /// The interval while the broker waits for the controller: each step of startup and shutdown needs a heartbeat.
+    /// </summary>
+    private static readonly TimeSpan EagerInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly IControllerChannel _controller;
+    private readonly IMailbox _mailbox;
+    private readonly Func<long> _appliedOffset;
+    private readonly BrokerRegistrationRequest _registration;
+    private readonly TimeSpan _interval;
+    private readonly BeatTimer _beat;
+    private readonly List<Uuid> _offlineDirectories = [];
+    private readonly LeaseConfirmation _confirmation;
+    private readonly ReplicaLogRounds _logs = new();
+    private long _awaitedOffset = -1;
+    private MonotonicTime _sentAt;
+    private int _refusals;
+    private bool _isHeartbeatDue;
+    private bool _mustRegisterAgain;
+    private bool _isReady;
+    private bool _isLeaving;
+    private bool _isBusy;
+    private bool _isOver;
+
+    /// <param name="registration">
+    /// The registration request. Contains the incarnation id of this start, and the broker epoch from the last clean
+    /// shutdown or -1.
+    /// </param>
+    /// <param name="interval"><c>broker.heartbeat.interval.ms</c>.</param>
+    /// <param name="mailbox">Sends the heartbeats, and runs the callbacks.</param>
+    /// <param name="appliedOffset">Up to which offset this broker has applied the metadata log.</param>
+    public BrokerLease(
+        IControllerChannel controller,
+        IMailbox mailbox,
+        Func<long> appliedOffset,
+        BrokerRegistrationRequest registration,
+        TimeSpan interval)
+    {
+        _controller = controller;
+        _mailbox = mailbox;
+        _appliedOffset = appliedOffset;
+        _registration = registration;
+        _interval = interval;
+        _confirmation = new LeaseConfirmation(interval);
+        _beat = new BeatTimer(this);
+    }
+
+    /// <summary>-1 until registered.</summary>
+    public long Epoch { get; private set; } = -1;
+
+    public bool IsFenced { get; private set; } = true;
+
+    /// <summary>The controller has agreed to the shutdown.</summary>
+    public bool MayStop { get; private set; }
+
+    /// <summary>The controller refuses to register the broker. The registration is retried.</summary>
+    public Action<ErrorCode>? Refused { get; set; }
+
+    /// <summary>Called when the epoch, the fencing or the consent to the shutdown has changed.</summary>
+    public Action? Changed { get; set; }
+
+    /// <summary>
+    /// Called with the time until which the leaderships of this broker count as current, each time that is extended.
+    /// </summary>
+    public Action<MonotonicTime>? Confirmed { get; init; }
+
+    public void Start() => Run(Send);
+
+    /// <summary>The broker is ready to serve and wants to be unfenced.</summary>
+    public void MarkReady() => Run(() =>
+    {
+        _isReady = true;
+        Send();
+    });
+
+    /// <summary>
+    /// Requests the controlled shutdown: the controller moves the leaderships away and then sets <see cref="MayStop"/>.
+    /// </summary>
+    public void Leave() => Run(() =>
+    {
+        _isLeaving = true;
+        Send();
+    });
+
+    /// <summary>Reports a failed log directory in each heartbeat from now on, beginning immediately.</summary>
+    public void ReportOffline(Uuid directory)
+    {
+        Run(() => _offlineDirectories.Add(directory));
+        ReportDirectories();
+    }
+
+    /// <summary>Reports the logs of partitions without a leader from now on, beginning immediately.</summary>
+    public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs) => Run(() =>
+    {
+        _logs.Set(logs);
+        if (Epoch >= 0 && _logs.IsUrgent)
+        {
+            Send();
+        }
+    });
+
+    /// <summary>The log directories that take no new replicas (KIP-1066); asked for each heartbeat.</summary>
+    public Func<IEnumerable<Uuid>> Cordoned { get; init; } = static () => [];
+
+    /// <summary>What heartbeats say of the log directories has changed: the next one goes out at once.</summary>
+    public void ReportDirectories() => Run(() =>
+    {
+        _isHeartbeatDue = true;
+        if (Epoch >= 0)
+        {
+            Send();
+        }
+    });
+
+    public void Apply(MetadataImage image, MetadataDelta delta)
+    {
+        if (image.Version is { HasDirectoryAssignment: true }
+            && image.TryGetBroker(new BrokerId(_registration.BrokerId), out BrokerRegistration? self)
+            && self.LogDirectories.IsEmpty
+            && self.IncarnationId == _registration.IncarnationId)
+        {
+            // Registered with a metadata.version that did not know them yet (KIP-858).
+            Run(() =>
+            {
+                _mustRegisterAgain = true;
+                Send();
+            });
+        }
+
+        foreach (BrokerId changed in delta.ChangedBrokers)
+        {
+            if (changed.Value != _registration.BrokerId
+                && image.TryGetBroker(changed, out BrokerRegistration? broker)
+                && broker is { InControlledShutdown: true, Fenced: false })
+            {
+                long offset = image.Offset;
+                Run(() =>
+                {
+                    _isHeartbeatDue = true;
+                    _awaitedOffset = offset;
+                    _mailbox.Arm(_beat, TimeSpan.Zero);
+                });
+                return;
+            }
+        }
+    }
+
+    public void Stop() => Run(() =>
+    {
+        _isOver = true;
+        _mailbox.Disarm(_beat);
+    });
+
+    private void Run(Action action) => _mailbox.Post(new Call(action));
+
+    private void Send()
+    {
+        if (_isBusy || _isOver || MayStop)
+        {
+            return;
+        }
+
+        _isBusy = true;
+        if (Epoch < 0 || _mustRegisterAgain)
+        {
+            _mustRegisterAgain = false;
+            var command = new RegisterBrokerCommand(_registration);
+            _controller.Submit(command, new Registered(this, command), _mailbox);
+        }
+        else
+        {
+            long applied = _appliedOffset();
+            // The image with the news counts as applied only when all subscribers have seen it.
+            _isHeartbeatDue = applied < _awaitedOffset;
+            _sentAt = _mailbox.Now;
+            var command = new BrokerHeartbeatCommand(new BrokerHeartbeatRequest
+            {
+                BrokerId = _registration.BrokerId,
+                BrokerEpoch = Epoch,
+                CurrentMetadataOffset = applied,
+                WantFence = !_isReady && !_isLeaving,
+                WantShutDown = _isLeaving,
+                OfflineLogDirs = [.. _offlineDirectories],
+                CordonedLogDirs = [.. Cordoned()],
+                ReplicaLogs = _logs.Take(),
+            });
+            _controller.Submit(command, new Answered(this, command), _mailbox);
+        }
+    }
+
+    private void OnRegistered(BrokerRegistrationResponse response)
+    {
+        _isBusy = false;
+        if (response.ErrorCode == 0)
+        {
+            _refusals = 0;
+            Epoch = response.BrokerEpoch;
+            _confirmation.OnRegistered();
+            Changed?.Invoke();
+            Send();
+            return;
+        }
+
+        _refusals++;
+        Refused?.Invoke((ErrorCode)response.ErrorCode);
+        Wait();
+    }
+
+    private void OnHeartbeat(BrokerHeartbeatResponse response)
+    {
+        _isBusy = false;
+        if ((ErrorCode)response.ErrorCode == ErrorCode.StaleBrokerEpoch)
+        {
+            // The broker was unregistered, or replaced by a newer incarnation: register again, with a new epoch.
+            Epoch = -1;
+        }
+        else if ((ErrorCode)response.ErrorCode == ErrorCode.None)
+        {
+            if (_confirmation.OnHeartbeat(_sentAt, response.IsFenced) is { } until)
+            {
+                Confirmed?.Invoke(until);
+            }
+
+            bool differs = IsFenced != response.IsFenced || MayStop != response.ShouldShutDown;
+            IsFenced = response.IsFenced;
+            MayStop = response.ShouldShutDown;
+            if (differs)
+            {
+                // This broker may have the best logs, which could not be elected while it was fenced.
+                _logs.Repeat();
+                Changed?.Invoke();
+            }
+        }
+
+        Wait();
+    }
+
+    private void Wait()
+    {
+        if (_isOver || MayStop)
+        {
+            return;
+        }
+
+        bool isEager = Epoch < 0
+            || _isLeaving
+            || (_isReady && IsFenced)
+            || _isHeartbeatDue
+            || _logs.IsUrgent;
+        // A refused broker retries at increasing intervals, up to a third of a second.
+        TimeSpan eager = EagerInterval * (1 << Math.Min(_refusals, 4));
+        _mailbox.Arm(_beat, isEager && eager < _interval ? eager : _interval);
+    }
+
+    private sealed class Call(Action action) : WorkItem
+    {
+        public override void Run() => action();
+    }
+
+    private sealed class BeatTimer(BrokerLease owner) : TimerItem
+    {
+        public override void Fire() => owner.Send();
+    }
+
+    private sealed class Registered(BrokerLease owner, RegisterBrokerCommand command) : WorkItem
+    {
+        public override void Run() => owner.OnRegistered(command.Response);
+    }
+
+    private sealed class Answered(BrokerLease owner, BrokerHeartbeatCommand command) : WorkItem
+    {
+        public override void Run() => owner.OnHeartbeat(command.Response);
+    }
+}

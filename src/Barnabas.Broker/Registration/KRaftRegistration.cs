@@ -1,0 +1,104 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The registration of a broker with KRaft controllers. Passes what the <see cref="BrokerLease"/> learns on its own
+/// mailbox to that of the metadata.
+/// </summary>
+internal sealed class KRaftRegistration : IBrokerRegistration
+{
+    private readonly MetadataQuorum _quorum;
+    private readonly IRegistrationListener _listener;
+    private readonly BrokerLease _lease;
+    private readonly RegistrationRefusals _refusals;
+    private readonly ControlledShutdown _shutdown;
+
+    /// <param name="controller">A channel of its own, whose commands wait on <paramref name="heartbeats"/>.</param>
+    public KRaftRegistration(
+        MetadataQuorum quorum,
+        IControllerChannel controller,
+        IMailbox heartbeats,
+        BrokerRegistrationRequest request,
+        QuorumSettings settings,
+        LogDirectories directories,
+        IRegistrationListener listener)
+    {
+        _quorum = quorum;
+        _listener = listener;
+        _shutdown = new ControlledShutdown(quorum, listener.OnMayStop);
+        _refusals = new RegistrationRefusals(request.BrokerId, request.ClusterId, settings.RegistrationPatience)
+        {
+            SessionTimeout = settings.BrokerSessionTimeout,
+            Directories = [.. directories.All.Select(static directory => directory.Id)],
+            Waits = message => Events!.ClusterChanged(message),
+        };
+        _lease = new BrokerLease(
+            controller, heartbeats, () => quorum.Image.Offset, request, settings.BrokerHeartbeatInterval)
+        {
+            Changed = () => quorum.WhenApplied(OnChanged),
+            Refused = error => quorum.WhenApplied(() => OnRefused(error)),
+            // A leader that has not applied the latest metadata may have been replaced without knowing it.
+            Confirmed = until => quorum.WhenApplied(() => listener.OnConfirmed(until)),
+            Cordoned = () => directories.All.Where(static one => one.IsCordoned).Select(static one => one.Id),
+        };
+    }
+
+    public required IBrokerEvents Events { get; init; }
+
+    /// <summary>Called with the reason if the controller refuses the broker for good.</summary>
+    public required Action<string> Failed { get; init; }
+
+    public long Epoch => _lease.Epoch;
+
+    public void Start()
+    {
+        _quorum.Subscribe(_lease);
+        _lease.Start();
+    }
+
+    public void MarkReady() => _lease.MarkReady();
+
+    public void ReportOffline(Uuid directory) => _lease.ReportOffline(directory);
+
+    public void ReportCordoned() => _lease.ReportDirectories();
+
+    public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs) => _lease.ReportLogs(logs);
+
+    public void Leave() => _shutdown.Begin(_lease);
+
+    public void Stop()
+    {
+        _shutdown.End();
+        _lease.Stop();
+    }
+
+    private void OnChanged()
+    {
+        _listener.OnEpoch(_lease.Epoch);
+        if (_lease.MayStop)
+        {
+            _listener.OnMayStop();
+        }
+        else if (!_lease.IsFenced)
+        {
+            _listener.OnUnfenced();
+        }
+    }
+
+    private void OnRefused(ErrorCode error)
+    {
+        (string? message, bool isFinal) = _refusals.On(error, _quorum.Mailbox.Now, _quorum.Image);
+        if (isFinal)
+        {
+            Failed($"The controller refuses this broker: {message}.");
+        }
+        else if (message is not null)
+        {
+            Events.RegistrationRefused(message);
+        }
+    }
+}

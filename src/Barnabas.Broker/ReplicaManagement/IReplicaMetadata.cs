@@ -1,0 +1,26 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// What <see cref="LocalReplicas"/> needs to know besides its orders, from whoever gives them. On the metadata mailbox.
+/// </summary>
+internal interface IReplicaMetadata
+{
+    BrokerId Self { get; }
+
+    /// <summary>
+    /// False while leaderships of this broker belong to its previous process, whose log may have been longer.
+    /// Continuing in the same epoch could assign an offset twice (I-01).
+    /// </summary>
+    bool MayLead { get; }
+
+    /// <summary>True if the controller keeps the log directory of each replica (KIP-858).</summary>
+    bool HasDirectoryAssignment { get; }
+
+    /// <summary>The latest state of a partition; null if it does not exist.</summary>
+    PartitionImage? StateOf(TopicIdPartition partition);
+
+    TopicInForce ConfigOf(string topic);
+}

@@ -1,0 +1,259 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Leads, follows, stops and deletes the replicas of this broker, like Apache Kafka's ReplicaManager. It does not know
+/// where its orders come from. Only from the blocking metadata mailbox.
+/// </summary>
+/// <param name="mailbox">Runs all calls.</param>
+internal sealed class LocalReplicas(
+    IReplicaMetadata metadata,
+    LocalTopics topics,
+    ReplicaLogs logs,
+    ReplicaFetchers fetchers,
+    ReplicaMoves moves,
+    FlushBeforeAcknowledge flushes,
+    CoordinatorLeaderships coordinators,
+    TimeProvider time,
+    IMailbox mailbox)
+{
+    /// <summary>The interval of retries to open logs that could not be opened for a transient reason.</summary>
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private RetryTimer? _retry;
+    private List<Partition> _unopened = [];
+    private PartitionLeadership _lastLeadership = PartitionLeadership.Unknown;
+    private volatile bool _isStopped;
+
+    /// <summary>Becomes the leader or a follower, as the state says. Opens or creates the log if necessary.</summary>
+    public void LeadOrFollow(TopicPartition id, Uuid topicId, PartitionImage state) =>
+        Apply(id, topicId, state, isRetry: false);
+
+    /// <summary>Stops serving and fetching a replica, and keeps its files.</summary>
+    public void Stop(Partition partition)
+    {
+        topics.Remove(partition);
+        Retire(partition);
+    }
+
+    /// <summary>Stops a replica, if this broker has it, and deletes its files.</summary>
+    public void Delete(TopicIdPartition id)
+    {
+        if (!_isStopped && Find(id) is { } partition)
+        {
+            Stop(partition);
+            logs.Delete([partition]);
+        }
+    }
+
+    /// <summary>Stops all replicas of some topics and deletes their files.</summary>
+    public void DeleteTopics(IEnumerable<Uuid> topicIds)
+    {
+        List<Partition> gone = [.. topicIds.SelectMany(id => topics.Remove(id))];
+        gone.ForEach(Retire);
+        logs.Delete(gone);
+    }
+
+    /// <summary>Applies the current configuration of a topic to its replicas.</summary>
+    public void Configure(LocalTopic topic)
+    {
+        TopicInForce inForce = metadata.ConfigOf(topic.Name);
+        bool isTiered = inForce.IsTiered;
+        for (int number = 0; number < topic.PartitionCount; number++)
+        {
+            if (topic.Find(number) is { } before && isTiered != (before.OfflineReason == TieredTopics.OfflineReason))
+            {
+                Reopen(before);
+            }
+
+            if (topic.Find(number) is { } partition)
+            {
+                inForce.ApplyTo(partition, metadata.Self);
+                if (partition.IsOnline)
+                {
+                    partition.Configure(inForce.Config);
+                }
+            }
+        }
+    }
+
+    /// <summary>To be called after the last of several orders: the controller learns their results.</summary>
+    public void PublishReports() => logs.Reports.Publish();
+
+    /// <summary>The orders for all replicas that the broker had before its start were given.</summary>
+    /// <param name="isAssigned">True for a partition of which this broker must have a replica.</param>
+    public void FinishStartup(Func<TopicPartition, bool> isAssigned)
+    {
+        if (!_isStopped)
+        {
+            logs.FinishStartup(isAssigned);
+        }
+    }
+
+    /// <summary>
+    /// The node is closed before it was ready: logs that are not open yet stay closed, without recovery. From any
+    /// thread.
+    /// </summary>
+    public void StopOpening() => _isStopped = true;
+
+    /// <summary>
+    /// A log directory has failed: requests that wait for its partitions are answered immediately, and their
+    /// coordinators stop.
+    /// </summary>
+    public void OnDirectoryOffline()
+    {
+        foreach (LocalTopic topic in topics.All())
+        {
+            for (int number = 0; number < topic.PartitionCount; number++)
+            {
+                if (topic.Find(number) is { HasFailed: true } partition)
+                {
+                    coordinators.OnGone(partition);
+                    fetchers.Leave(partition);
+                    partition.NotifyWaiters();
+                    if (metadata.StateOf(new TopicIdPartition(topic.Id, number)) is { } state)
+                    {
+                        logs.Reports.Update(partition, state, lost: null);
+                    }
+                }
+            }
+        }
+
+        logs.Reports.Publish();
+    }
+
+    private Partition? Find(TopicIdPartition id) =>
+        topics.TryFind(id.TopicId, out LocalTopic? topic) ? topic.Find(id.Partition) : null;
+
+    private void Apply(TopicPartition id, Uuid topicId, PartitionImage wanted, bool isRetry)
+    {
+        if (_isStopped)
+        {
+            return;
+        }
+
+        Partition? partition = Find(new TopicIdPartition(topicId, id.Partition));
+        if (partition is not null && logs.MayReplace(partition, wanted))
+        {
+            Stop(partition);
+            partition = null;
+        }
+
+        bool isOpened = partition is null;
+        if (partition is null)
+        {
+            partition = logs.Open(id, topicId, wanted, isRetry, out bool isTransient);
+            if (isTransient)
+            {
+                _unopened.Add(partition);
+                mailbox.Arm(_retry ??= new RetryTimer(this), RetryInterval);
+            }
+
+            topics.Put(partition);
+            if (partition is { IsOnline: true, Log.AwaitsFlush: true })
+            {
+                // Acknowledged records can be read as soon as the node is ready, without waiting for the first flush.
+                partition.Log.FlushRecords();
+            }
+        }
+
+        partition.Apply(LeadershipOf(wanted), time.Monotonic);
+        if (partition is { IsOnline: true, Leadership.IsLocal: true })
+        {
+            // Records that were not flushed in an earlier leadership may not have been acknowledged.
+            flushes.Request(partition);
+        }
+
+        fetchers.Assign(partition);
+        if (isOpened && partition.IsOnline)
+        {
+            moves.Resume(partition);
+        }
+
+        logs.Report(partition, wanted);
+    }
+
+    /// <summary>Adjacent partitions share their state in the image, and then also their leadership here.</summary>
+    private PartitionLeadership LeadershipOf(PartitionImage state)
+    {
+        BrokerId leader = state.Leader != metadata.Self || metadata.MayLead ? state.Leader : BrokerId.None;
+        PartitionLeadership leadership = new(
+            leader,
+            IsLocal: leader == metadata.Self,
+            state.LeaderEpoch,
+            state.PartitionEpoch,
+            state.Replicas,
+            state.Isr)
+        {
+            AddingReplicas = state.Adding,
+            IsReassigning = state.IsReassigning,
+        };
+        _lastLeadership = leadership == _lastLeadership ? _lastLeadership : leadership;
+        return _lastLeadership;
+    }
+
+    /// <summary>
+    /// Opens logs that failed to open because the disk was full or too many files were open, so that service resumes
+    /// automatically.
+    /// </summary>
+    private void OpenAgain()
+    {
+        List<Partition> unopened = _unopened;
+        _unopened = [];
+        foreach (Partition partition in unopened)
+        {
+            // Deleted, moved to another broker, or opened again in the meantime.
+            TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+            if (partition.IsRetired
+                || metadata.StateOf(id) is not { } wanted
+                || !ReferenceEquals(Find(id), partition))
+            {
+                continue;
+            }
+
+            topics.Remove(partition);
+            Apply(partition.Id, partition.TopicId, wanted, isRetry: true);
+            // Requests that wait on the old object check again and find the new one.
+            partition.Retire();
+            coordinators.OnApplied(partition.Id.Topic);
+        }
+
+        logs.Reports.Publish();
+    }
+
+    /// <summary>Takes a replica offline or back online, because remote storage was turned on or off.</summary>
+    private void Reopen(Partition partition)
+    {
+        if (metadata.StateOf(new TopicIdPartition(partition.TopicId, partition.Id.Partition)) is not { } wanted
+            || !wanted.Replicas.Contains(metadata.Self))
+        {
+            return;
+        }
+
+        Stop(partition);
+        if (partition.IsOnline)
+        {
+            TieredTopics.Freeze(partition.Log);
+        }
+
+        LeadOrFollow(partition.Id, partition.TopicId, wanted);
+        coordinators.OnApplied(partition.Id.Topic);
+    }
+
+    private void Retire(Partition partition)
+    {
+        coordinators.OnGone(partition);
+        fetchers.Leave(partition);
+        partition.Retire();
+        moves.Cancel(partition);
+        flushes.Forget(partition);
+    }
+
+    private sealed class RetryTimer(LocalReplicas owner) : TimerItem
+    {
+        public override void Fire() => owner.OpenAgain();
+    }
+}

@@ -1,0 +1,127 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The replicas that this broker had before it was started and has no more. It never serves an empty log in their
+/// place (I-51). Only from the mailbox that applies metadata.
+/// </summary>
+/// <remarks>
+/// The metadata keep this state across restarts: as long as they name a directory that the broker does not have, no
+/// controller elects the replica, ours or Apache Kafka's.
+/// <code>
+/// lost, no log ──another broker leads──► copying ──in sync──► the controller is told the new directory
+///      └──an administrator elects it─────────────────────────►
+/// </code>
+/// </remarks>
+internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
+{
+    private readonly Dictionary<TopicIdPartition, LostReplica> _lost = [];
+
+    /// <summary>Null if the replica is not lost.</summary>
+    public LostReplica? Find(TopicIdPartition id) => _lost.GetValueOrDefault(id);
+
+    /// <summary>For the operator: one message for all replicas that are lost for the same reason.</summary>
+    public IEnumerable<string> Describe() => _lost.Values
+        .GroupBy(static lost => lost.Reason, static lost => lost.Partition)
+        .Select(static lost => $"This broker lacks its replicas of {PartitionNames.Of(lost)}: {lost.Key}. They are "
+            + "copied from their leaders, and stay offline where there is none. If the files still exist, stop the "
+            + "node and bring them back");
+
+    /// <summary>Checks a replica that was assigned to this broker before its start, before its log is opened.</summary>
+    public void Check(TopicPartition partition, Uuid topicId, PartitionImage state)
+    {
+        Uuid assigned = state.DirectoryOf(self);
+        LogDirectory? home = directories.All.FirstOrDefault(directory => directory.Id == assigned);
+        bool isOffline = directories.Unusable.Count > 0 || directories.All.Any(static d => d.OfflineReason is not null);
+        // If it may be in a directory that is offline, it stays offline like the rest of that directory.
+        if (directories.All.Any(directory => directory.Contains(partition))
+            || (home is null && isOffline && assigned != DirectoryId.Unassigned))
+        {
+            return;
+        }
+
+        TopicIdPartition id = new(topicId, partition.Partition);
+        if (IsElsewhere(assigned))
+        {
+            _lost[id] = InAbsentDirectory(partition, assigned);
+        }
+        else if (directories.All.FirstOrDefault(d => (home is null || d == home) && d.Remembers(partition)) is { } last)
+        {
+            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"the folder is gone from {last.Path}");
+        }
+    }
+
+    /// <summary>
+    /// Checks the log that was opened for such a replica. An empty one in another directory than the assigned one is a
+    /// copy that an earlier process has begun, or a new log beside the files of an earlier topic.
+    /// </summary>
+    public void CheckOpened(PartitionLog log, PartitionImage state)
+    {
+        Uuid assigned = state.DirectoryOf(self);
+        if (log.LogEndOffset == Offset.Zero && (log.IsNew || state.Replicas.Length > 1) && IsElsewhere(assigned))
+        {
+            _lost.TryAdd(
+                new TopicIdPartition(log.Identity.TopicId, log.Partition.Partition),
+                InAbsentDirectory(log.Partition, assigned));
+        }
+    }
+
+    /// <summary>
+    /// True if an empty log may be created for a lost replica: there is a leader to copy from, and the metadata show
+    /// that this replica cannot be elected. Or an administrator has elected it.
+    /// </summary>
+    /// <param name="leads">This process is the leader, not an earlier one of the same broker.</param>
+    public bool MayCreateLog(bool hasDirectoryAssignment, PartitionImage state, bool leads) =>
+        IsElectedEmpty(state, leads)
+        || (state.HasLeader
+            && !state.Isr.Contains(self)
+            && !state.Elr.Contains(self)
+            && (IsElsewhere(state.DirectoryOf(self)) || !hasDirectoryAssignment));
+
+    /// <summary>
+    /// Follows the state of a lost replica. True if its new log can be elected like any other from now on, because it
+    /// is in sync. If the partition loses its leader before that, a part of the records may be the best there is.
+    /// </summary>
+    public bool IsReplaced(LostReplica lost, Partition partition, PartitionImage state)
+    {
+        bool isComplete = state.Isr.Contains(self) || state.Elr.Contains(self);
+        lost.WasOutOfSync |= !isComplete;
+        return partition.IsOnline
+            && (IsElectedEmpty(state, partition.Leadership.IsLocal)
+                || (isComplete && lost.WasOutOfSync)
+                || (!state.HasLeader && lost.State == ReplicaLogState.Lost && partition.Log.LogEndOffset.Value > 0));
+    }
+
+    /// <summary>The replica was replaced or deleted. Blocks.</summary>
+    public void Remove(TopicIdPartition id)
+    {
+        if (_lost.Remove(id, out LostReplica? lost))
+        {
+            foreach (LogDirectory directory in directories.All)
+            {
+                directory.ForgetAbsent(lost.Partition);
+            }
+        }
+    }
+
+    /// <summary>True if the metadata place a replica in a directory that this broker does not have.</summary>
+    public bool IsElsewhere(Uuid assigned) =>
+        assigned != DirectoryId.Unassigned
+        && assigned != DirectoryId.Migrating
+        && !directories.All.Any(directory => directory.Id == assigned);
+
+    private bool IsElectedEmpty(PartitionImage state, bool leads) =>
+        leads && state.DirectoryOf(self) == DirectoryId.Unassigned;
+
+    private LostReplica InAbsentDirectory(TopicPartition partition, Uuid assigned) =>
+        directories.Absent.TryGetValue(assigned, out string? path)
+            ? new LostReplica(partition, ReplicaLogState.Missing, $"the log directory {path} is not in log.dirs")
+            : new LostReplica(
+                partition,
+                ReplicaLogState.Lost,
+                assigned == DirectoryId.Lost ? "the folder is gone" : $"the log directory with id {assigned} is gone");
+}

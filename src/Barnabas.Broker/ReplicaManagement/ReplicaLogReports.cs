@@ -1,0 +1,70 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// What this broker has of the partitions that have no leader. Heartbeats carry it to the controller, which needs it
+/// for <see cref="UncleanRecovery"/>. Changed only by the mailbox that applies metadata.
+/// </summary>
+internal sealed class ReplicaLogReports
+{
+    private readonly SortedDictionary<TopicIdPartition, BrokerHeartbeatRequest.ReplicaLog> _reports = [];
+    private bool _hasChanged;
+
+    /// <summary>Called with all reports after they have changed. Neither they nor the array are modified.</summary>
+    public Action<BrokerHeartbeatRequest.ReplicaLog[]>? Changed { get; set; }
+
+    /// <summary>Call it when the partition has applied its state, so that its log does not change. Blocks.</summary>
+    /// <param name="lost">Null unless the replica is lost.</param>
+    public void Update(Partition partition, PartitionImage state, LostReplica? lost)
+    {
+        TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+        // There is nothing to compare with a single replica, which is elected as soon as it is online.
+        if (state.HasLeader || (state.Replicas.Length == 1 && lost is null))
+        {
+            Remove(id);
+            return;
+        }
+
+        _reports[id] = Describe(partition, state.LeaderEpoch, lost).ToMessage(id);
+        _hasChanged = true;
+    }
+
+    public void Remove(TopicIdPartition id) => _hasChanged |= _reports.Remove(id);
+
+    /// <summary>Passes the changes on, if there are any and somebody takes them.</summary>
+    public void Publish()
+    {
+        if (_hasChanged && Changed is { } changed)
+        {
+            _hasChanged = false;
+            changed([.. _reports.Values]);
+        }
+    }
+
+    private static ReplicaLog Describe(Partition partition, LeaderEpoch epoch, LostReplica? lost)
+    {
+        if (lost is not null)
+        {
+            return new ReplicaLog(epoch, lost.State);
+        }
+
+        if (!partition.IsOnline || partition.Log.FindLastEpoch() is not { } last)
+        {
+            return new ReplicaLog(epoch, ReplicaLogState.Offline);
+        }
+
+        PartitionLog log = partition.Log;
+        return new ReplicaLog(epoch, ReplicaLogState.Online)
+        {
+            LastEpoch = last.Epoch,
+            LastEpochStart = last.StartOffset,
+            HighWatermark = log.HighWatermark,
+            LogEnd = log.LogEndOffset,
+        };
+    }
+}

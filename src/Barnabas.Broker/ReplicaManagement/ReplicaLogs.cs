@@ -1,0 +1,201 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The files of this broker's replicas: opens, deletes and sets aside their logs, and tells the controller where they
+/// are, or that they are lost. Only from the blocking metadata mailbox.
+/// </summary>
+internal sealed class ReplicaLogs(
+    IReplicaMetadata metadata,
+    LogDirectories directories,
+    DirectoryAssignments assignments,
+    ReplicaMoves moves,
+    BrokerStandings brokers,
+    ReplicaLogReports reports,
+    IBrokerEvents events,
+    TimeProvider time)
+{
+    private readonly LostReplicas _lost = new(directories, metadata.Self);
+
+    /// <summary>False while the replicas are opened that the broker had before its start.</summary>
+    private bool _isOpened;
+
+    public ReplicaLogReports Reports => reports;
+
+    /// <summary>The partition is offline if its log cannot be opened, or must not be.</summary>
+    /// <param name="isTransient">True if a later attempt may succeed.</param>
+    public Partition Open(TopicPartition id, Uuid topicId, PartitionImage wanted, bool isRetry, out bool isTransient)
+    {
+        isTransient = false;
+        TopicInForce inForce = metadata.ConfigOf(id.Topic);
+        Partition opened;
+        Uuid assigned = wanted.DirectoryOf(metadata.Self);
+        TopicIdPartition key = new(topicId, id.Partition);
+        bool isTiered = inForce.IsTiered;
+        if (!_isOpened && !isTiered)
+        {
+            _lost.Check(id, topicId, wanted);
+        }
+
+        if (isTiered)
+        {
+            opened = Partition.Offline(id, topicId, brokers, TieredTopics.OfflineReason);
+            events.PartitionOffline(id, TieredTopics.OfflineReason);
+            // So that the controller elects another replica.
+            Assign(key, wanted, DirectoryId.Lost);
+        }
+        else if (_lost.Find(key) is { } lost && !MayCreateLog(wanted))
+        {
+            opened = Partition.Offline(id, topicId, brokers, $"The replica is lost: {lost.Reason}.");
+            Assign(key, wanted, _lost.IsElsewhere(assigned) ? assigned : DirectoryId.Lost);
+        }
+        else if (OpenLog(id, topicId, assigned, inForce.Config) is not var (directory, result))
+        {
+            opened = Partition.Offline(
+                id, topicId, brokers, $"It may lie in the log directory {assigned}, which is offline.");
+            events.PartitionOffline(id, opened.OfflineReason!);
+        }
+        else
+        {
+            opened = result.Log is { } log
+                ? Partition.Online(id, topicId, brokers, log)
+                : Partition.Offline(id, topicId, brokers, result.Message ?? result.Error.ToString());
+            if (!opened.IsOnline && (!isRetry || !result.IsTransient))
+            {
+                // The operator is informed of a full disk once, not for each retry.
+                events.PartitionOffline(id, opened.OfflineReason!);
+            }
+
+            if (!_isOpened && opened.IsOnline)
+            {
+                _lost.CheckOpened(opened.Log, wanted);
+            }
+
+            // Without its log a replica can neither lead nor be in sync. The controller must know that.
+            bool isLost = !opened.IsOnline && directory.OfflineReason is null;
+            Uuid place = isLost ? DirectoryId.Lost : directory.Id;
+            isTransient = result.IsTransient;
+            if (!isTransient && _lost.Find(key) is null)
+            {
+                Assign(key, wanted, place);
+            }
+        }
+
+        inForce.ApplyTo(opened, metadata.Self);
+        return opened;
+    }
+
+    /// <summary>True if a replica is offline because it is lost, and may get an empty log now.</summary>
+    public bool MayReplace(Partition partition, PartitionImage state) =>
+        !partition.IsOnline
+        && _lost.Find(new TopicIdPartition(partition.TopicId, partition.Id.Partition)) is not null
+        && MayCreateLog(state);
+
+    /// <summary>Tells the controller what it needs to know of a replica to elect a leader.</summary>
+    public void Report(Partition partition, PartitionImage state)
+    {
+        TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+        if (_lost.Find(id) is { } lost && _lost.IsReplaced(lost, partition, state))
+        {
+            _lost.Remove(id);
+            Assign(id, state, directories.Holding(partition.Log)!.Id);
+        }
+
+        reports.Update(partition, state, _lost.Find(id));
+    }
+
+    /// <summary>Deletes the logs of partitions that are not served any more.</summary>
+    public void Delete(List<Partition> partitions)
+    {
+        foreach (Partition partition in partitions)
+        {
+            TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+            _lost.Remove(id);
+            reports.Remove(id);
+        }
+
+        List<TopicPartition> ids = partitions.ConvertAll(static partition => partition.Id);
+        foreach (LogDirectory directory in directories.All)
+        {
+            directory.Delete(ids, time.UnixMilliseconds);
+        }
+    }
+
+    /// <summary>All replicas that the broker had before its start are open.</summary>
+    /// <param name="isAssigned">True for a partition of which this broker must have a replica.</param>
+    public void FinishStartup(Func<TopicPartition, bool> isAssigned)
+    {
+        _isOpened = true;
+        SetStraysAside(isAssigned);
+        _lost.Describe().ToList().ForEach(events.ClusterImpaired);
+    }
+
+    /// <summary>
+    /// Sets aside the files of partitions that do not belong to this broker according to the metadata: their topic was
+    /// deleted while the node was down, or it crashed before they were renamed. Also the files of a partition that is
+    /// open in another directory: their directory was offline when an earlier topic of the same name was deleted, and
+    /// they must not be used after a later start.
+    /// </summary>
+    private void SetStraysAside(Func<TopicPartition, bool> isAssigned)
+    {
+        foreach (LogDirectory directory in directories.All)
+        {
+            // Copies of partitions that no longer exist are deleted.
+            foreach (TopicPartition id in directory.UnopenedFutures.Where(id => !isAssigned(id)))
+            {
+                directory.DeleteFuture(id, time.UnixMilliseconds);
+            }
+
+            foreach (TopicPartition id in directory.PartitionsAtStart)
+            {
+                bool isElsewhere = directories.Find(id) is not null && directory.Find(id) is null;
+                if (id.Topic != InternalTopics.ClusterMetadata
+                    && (isElsewhere || !isAssigned(id))
+                    && directory.Contains(id)
+                    && directory.SetAside(id) is { } aside)
+                {
+                    string why = isElsewhere ? "Its log lies in another directory" : "It is not in the metadata";
+                    events.PartitionOffline(id, $"{why}; files of its name were set aside as {aside}.");
+                }
+            }
+        }
+    }
+
+    private bool MayCreateLog(PartitionImage state) =>
+        _lost.MayCreateLog(
+            metadata.HasDirectoryAssignment, state, leads: metadata.MayLead && state.Leader == metadata.Self);
+
+    private void Assign(TopicIdPartition id, PartitionImage state, Uuid directory)
+    {
+        if (directory != state.DirectoryOf(metadata.Self) && metadata.HasDirectoryAssignment)
+        {
+            assignments.Add(id, directory);
+        }
+    }
+
+    /// <summary>Opens the log where it exists, or where it should be created; null if that is impossible.</summary>
+    private (LogDirectory Directory, LogOpenResult Result)? OpenLog(
+        TopicPartition id, Uuid topicId, Uuid assigned, LogConfig config)
+    {
+        Uuid? known = assigned == DirectoryId.Unassigned ? null : assigned;
+        LogDirectory? preferred = moves.TakePreference(id);
+        while (directories.DirectoryFor(id, known, preferred) is { } directory)
+        {
+            LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
+            if (result.Error != ErrorCode.InconsistentTopicId || directory.SetAside(id) is not { } aside)
+            {
+                return (directory, result);
+            }
+
+            // The topic was deleted and created again under the same name, and its old files were not renamed because
+            // of a crash or a failed directory. The files of the new topic, if any, may be in another directory.
+            events.PartitionOffline(id, $"{result.Message}. Its files were set aside as {aside}.");
+        }
+
+        return null;
+    }
+}

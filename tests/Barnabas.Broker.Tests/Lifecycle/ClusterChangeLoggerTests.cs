@@ -1,0 +1,181 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker.Tests;
+
+public sealed class ClusterChangeLoggerTests
+{
+    private static readonly Uuid Orders = new(1, 2);
+
+    private readonly TestEvents _events = new();
+    private readonly FencingReasons _reasons = new();
+    private readonly Counter _uncleanElections = new();
+    private MetadataImage _image = MetadataImage.Empty;
+
+    public ClusterChangeLoggerTests()
+    {
+        Change(Registration(1), Registration(2), Registration(3));
+        Change(new TopicRecord { Name = "orders", TopicId = Orders });
+    }
+
+    [Fact]
+    public void A_node_that_is_alone_has_nothing_to_tell()
+    {
+        _image = MetadataImage.Empty;
+        Assert.Empty(Told(Registration(1), Fencing(1, -1)));
+        Assert.Empty(Told(Fencing(1, 1)));
+    }
+
+    [Fact]
+    public void A_lost_broker_with_a_thousand_partitions_gives_a_few_sentences()
+    {
+        Change(
+        [
+            Fencing(1, -1),
+            .. Enumerable.Range(0, 1000).Select(static number => Partition(number, leader: 1, [1, 2, 3])),
+        ]);
+        _reasons.Set(new BrokerFencing(new BrokerId(1), FencingReason.ProcessEnded, TimeSpan.Zero));
+        Assert.Equal(
+            [
+                "! Broker 1 is fenced: its connection was closed, and its listener refuses new ones",
+                "Broker 2 leads orders-0, orders-1, orders-2, orders-3, orders-4 and 995 more partitions in place of "
+                + "broker 1",
+                "Broker 1 is no longer in sync for orders-0, orders-1, orders-2, orders-3, orders-4 and 995 more "
+                + "partitions",
+            ],
+            Told(
+            [
+                .. Enumerable.Range(0, 1000).Select(static number =>
+                    Changed(number, change => (change.Leader, change.Isr) = (2, [2, 3]))),
+                Fencing(1, 1),
+            ]));
+    }
+
+    [Fact]
+    public void A_broker_that_has_to_wait_for_its_return_is_named_with_the_reason()
+    {
+        Change([Fencing(1, -1)]);
+        _reasons.Set(new BrokerFencing(new BrokerId(1), FencingReason.SessionExpired, TimeSpan.FromSeconds(4)));
+        Assert.Equal(
+            [
+                "! Broker 1 is fenced: no heartbeat for broker.session.timeout.ms. It was lost again and again, so it "
+                + "is taken back after 4 s at the earliest",
+            ],
+            Told(Fencing(1, 1)));
+    }
+
+    [Fact]
+    public void A_broker_comes_back_step_by_step()
+    {
+        Change(Partition(0, leader: 2, [2, 3], replicas: [1, 2, 3]));
+        Assert.Equal(["Broker 1 was started again and has registered"], Told(Registration(1, epoch: 7)));
+        Assert.Equal(["Broker 1 is unfenced and serves"], Told(Fencing(1, -1, epoch: 7)));
+        Assert.Equal(["Broker 1 is in sync for orders-0"], Told(Changed(0, static change => change.Isr = [1, 2, 3])));
+        Assert.Equal(
+            ["Broker 1 leads orders-0 in place of broker 2"], Told(Changed(0, static change => change.Leader = 1)));
+    }
+
+    [Fact]
+    public void A_controlled_shutdown_is_no_alarm_on_any_node()
+    {
+        Change(Fencing(1, -1));
+        Assert.Equal(
+            ["Broker 1 is shutting down and hands over its leaderships"],
+            Told(new BrokerRegistrationChangeRecord { BrokerId = 1, BrokerEpoch = 1, InControlledShutdown = 1 }));
+        Assert.Equal(["Broker 1 is fenced: it has shut down"], Told(Fencing(1, 1)));
+    }
+
+    /// <summary>One that leads nothing is fenced at once when it stops, and only one controller knows why.</summary>
+    [Fact]
+    public void A_broker_that_is_fenced_without_a_reason_is_no_alarm()
+    {
+        Change(Fencing(1, -1));
+        Assert.Equal(["Broker 1 is fenced"], Told(Fencing(1, 1)));
+    }
+
+    [Fact]
+    public void Partitions_without_a_leader_and_unclean_elections_are_alarms()
+    {
+        Change(Partition(0, leader: 1, [1], replicas: [1, 2]));
+        Assert.Equal(
+            ["! No leader for orders-0, which broker 1 led"], Told(Changed(0, static change => change.Leader = -1)));
+        Assert.Equal(
+            [
+                "! Unclean election, which may have lost records: broker 2, which was not in sync, leads orders-0",
+                "Broker 1 is no longer in sync for orders-0",
+                "Broker 2 is in sync for orders-0",
+            ],
+            Told(Changed(0, static change => (change.Leader, change.Isr, change.LeaderRecoveryState) = (2, [2], 1))));
+        Assert.Equal(1, _uncleanElections.Value);
+    }
+
+    [Fact]
+    public void The_end_of_a_reassignment_is_told()
+    {
+        Change(Partition(0, leader: 1, [1, 2]), Partition(1, leader: 1, [1, 2]));
+        Assert.Empty(Told(Reassigning(0), Reassigning(1)));
+        Assert.Equal(
+            [
+                "Broker 3 is in sync for orders-0",
+                "The reassignment of orders-0 is complete",
+                "The reassignment of orders-1 was cancelled",
+            ],
+            Told(
+                Changed(0, static change =>
+                    (change.Replicas, change.Isr, change.AddingReplicas, change.RemovingReplicas) =
+                        ([1, 3], [1, 3], [], [])),
+                Changed(1, static change =>
+                    (change.Replicas, change.AddingReplicas, change.RemovingReplicas) = ([1, 2], [], []))));
+    }
+
+    private static PartitionChangeRecord Reassigning(int number) => Changed(number, static change =>
+        (change.Replicas, change.AddingReplicas, change.RemovingReplicas) = ([1, 3, 2], [3], [2]));
+
+    private static PartitionRecord Partition(int number, int leader, List<int> isr, List<int>? replicas = null) => new()
+    {
+        TopicId = Orders,
+        PartitionId = number,
+        Replicas = replicas ?? isr,
+        Isr = isr,
+        Leader = leader,
+    };
+
+    private static PartitionChangeRecord Changed(int number, Action<PartitionChangeRecord> change)
+    {
+        PartitionChangeRecord record = new() { TopicId = Orders, PartitionId = number };
+        change(record);
+        return record;
+    }
+
+    private static RegisterBrokerRecord Registration(int id, long epoch = 1) => new()
+    {
+        BrokerId = id,
+        BrokerEpoch = epoch,
+        IncarnationId = new Uuid(id, epoch),
+        Fenced = true,
+    };
+
+    private static BrokerRegistrationChangeRecord Fencing(int id, sbyte fenced, long epoch = 1) =>
+        new() { BrokerId = id, BrokerEpoch = epoch, Fenced = fenced };
+
+    /// <summary>What a change makes the node say.</summary>
+    private string[] Told(params IRecordMessage[] records)
+    {
+        int before = _events.Cluster.Count;
+        Change(records);
+        return [.. _events.Cluster.Skip(before)];
+    }
+
+    private void Change(params IRecordMessage[] records)
+    {
+        MetadataDelta delta = new(_image);
+        foreach (IRecordMessage record in records)
+        {
+            delta.Replay(record, offset: 0);
+        }
+
+        _image = delta.Apply(0, 0, 0);
+        new ClusterChangeLogger(_events, _reasons, _uncleanElections).Apply(_image, delta);
+    }
+}
