@@ -9,7 +9,7 @@ namespace Barnabas.Broker;
 internal sealed class ControllerServer
 {
     private readonly NodeServices _node;
-    private readonly IMetadataSource _source;
+    private readonly KRaftMetadataSource _source;
 
     public ControllerServer(NodeServices node, SharedState shared, KRaftMetadataSource source)
     {

@@ -131,7 +131,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     internal PeerRequest AskVersions(Action<ApiVersionsResponse> whenDone)
     {
         Interlocked.Increment(ref _requests);
-        return new VersionsRequest(whenDone) { Deadline = Reactor.Now + VersionsRequest.Patience };
+        return new VersionsRequest(whenDone) { Deadline = Reactor.Now + VersionsRequest.HandshakeTimeout };
     }
 
     internal void OnReady()

@@ -5,9 +5,9 @@ namespace Barnabas.Broker;
 /// <summary>Asks a node for its supported versions. The first request on each connection.</summary>
 internal sealed class VersionsRequest(Action<ApiVersionsResponse> whenDone) : PeerRequest(ApiKey.ApiVersions)
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
-    public override TimeSpan Timeout => Patience;
+    public override TimeSpan Timeout => HandshakeTimeout;
 
     public override void Write(ReplyBuffer output, short version) => output.Append(
         new ApiVersionsRequest { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" }, version);

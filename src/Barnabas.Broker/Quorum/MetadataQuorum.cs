@@ -194,7 +194,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnLack(full.Message, _mailbox.Now);
+            _room.OnDiskFull(full.Message, _mailbox.Now);
             otherwise();
         }
     });
@@ -307,7 +307,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         catch (DiskException full) when (full.IsTransient)
         {
             // The replica repeats the interrupted step.
-            _room.OnLack(full.Message, _mailbox.Now);
+            _room.OnDiskFull(full.Message, _mailbox.Now);
         }
     }
 
@@ -344,7 +344,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnLack(full.Message, _mailbox.Now);
+            _room.OnDiskFull(full.Message, _mailbox.Now);
             _inbox.FailAll(ErrorCode.KafkaStorageError, full.Message);
             return false;
         }

@@ -75,7 +75,7 @@ internal sealed class QuorumMember
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            Room.OnLack(full.Message, now);
+            Room.OnDiskFull(full.Message, now);
             Controller.RefuseWaiting(full.Message);
             return;
         }

@@ -7,7 +7,7 @@ namespace Barnabas.Broker;
 /// Explains to the operator why the controllers cannot elect a leader, and which of them are missing. On the quorum's
 /// mailbox, but for <see cref="UnavailableReason"/>.
 /// </summary>
-internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
+internal sealed class QuorumReach(BrokerId self, TimeSpan timeout)
 {
     private readonly SortedSet<BrokerId> _strangers = [];
     private MonotonicTime? _missedSince;
@@ -27,7 +27,7 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan patience)
     /// </summary>
     public string? UnavailableReason => Volatile.Read(ref _reason);
 
-    public MonotonicTime Deadline => _missedSince is null ? MonotonicTime.Never : _lookedAt + patience;
+    public MonotonicTime Deadline => _missedSince is null ? MonotonicTime.Never : _lookedAt + timeout;
 
     public void Turn(QuorumCore core, IQuorumLog log, MonotonicTime now)
     {

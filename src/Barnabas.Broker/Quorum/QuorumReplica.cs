@@ -172,7 +172,7 @@ internal sealed class QuorumReplica
         }
         catch (DiskException full) when (full.IsTransient && !IsInterrupted)
         {
-            _room.OnLack(full.Message, now);
+            _room.OnDiskFull(full.Message, now);
             outcome = new QuorumInput.PayloadRefused(RoomRetryInterval);
         }
 
@@ -196,7 +196,7 @@ internal sealed class QuorumReplica
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnLack(full.Message, Now);
+            _room.OnDiskFull(full.Message, Now);
             throw;
         }
 

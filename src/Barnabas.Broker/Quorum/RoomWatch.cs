@@ -15,7 +15,7 @@ internal sealed class RoomWatch
     /// <summary>The time of the next retry; null while there is space.</summary>
     public MonotonicTime? RetryAt { get; private set; }
 
-    public void OnLack(string reason, MonotonicTime now)
+    public void OnDiskFull(string reason, MonotonicTime now)
     {
         if (RetryAt is null)
         {

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 
 using Barnabas.Kernel;
-using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
 

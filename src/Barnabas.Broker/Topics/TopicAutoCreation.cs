@@ -148,20 +148,20 @@ internal sealed class TopicAutoCreation(
     {
         CreateTopicsResponse.CreatableTopicResult? result = command.Response.Topics.FirstOrDefault();
         ErrorCode error = (ErrorCode)(result?.ErrorCode ?? 0);
-        bool isNews;
+        bool shouldReport;
         lock (_lock)
         {
             _inFlight.Remove(name);
-            isNews = IsNews(name, error);
+            shouldReport = ShouldReport(name, error);
         }
 
-        if (isNews)
+        if (shouldReport)
         {
             events.TopicCreationFailed(name, error, result!.ErrorMessage);
         }
     }
 
-    private bool IsNews(string name, ErrorCode error)
+    private bool ShouldReport(string name, ErrorCode error)
     {
         // If it exists because a client created it in the meantime, that is fine.
         if (error is ErrorCode.None or ErrorCode.TopicAlreadyExists)

@@ -39,7 +39,7 @@ internal sealed class MetricsServer : IDisposable
         IPAddress address = Resolve(endpoint.Host);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
-        builder.Services.AddSingleton<IHostLifetime, LifeOfTheNode>();
+        builder.Services.AddSingleton<IHostLifetime, NodeLifetime>();
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -117,7 +117,7 @@ internal sealed class MetricsServer : IDisposable
     /// Replaces the framework's default, which would stop the server at the first signal, while the node is still
     /// shutting down.
     /// </summary>
-    private sealed class LifeOfTheNode : IHostLifetime
+    private sealed class NodeLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -189,7 +189,7 @@ internal sealed class ActiveController(
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            room.OnLack(full.Message, now);
+            room.OnDiskFull(full.Message, now);
             command.Fail(ErrorCode.KafkaStorageError, full.Message);
             return;
         }

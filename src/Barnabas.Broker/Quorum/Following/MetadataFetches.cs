@@ -67,7 +67,7 @@ internal sealed class MetadataFetches(QuorumReplica replica, QuorumAddresses add
             return;
         }
 
-        bool isNews = seen != _seen;
+        bool hasChanged = seen != _seen;
         _seen = seen;
         FetchCall[] woken = [.. _waiting.Where(IsDue)];
         _waiting.RemoveAll(IsDue);
@@ -77,7 +77,7 @@ internal sealed class MetadataFetches(QuorumReplica replica, QuorumAddresses add
             Serve(call with { Wait = left > TimeSpan.Zero ? left : TimeSpan.Zero }, now);
         }
 
-        bool IsDue(FetchCall call) => isNews || call.Deadline <= now;
+        bool IsDue(FetchCall call) => hasChanged || call.Deadline <= now;
     }
 
     /// <summary>The node is stopping.</summary>
