@@ -57,6 +57,9 @@ internal sealed class SimulatedBroker
     /// <summary><c>log.dirs</c>, for the next start.</summary>
     public IReadOnlyList<string> Directories { get; set; }
 
+    /// <summary><c>metadata.log.dir</c>, for the next start; null if it is not set.</summary>
+    public string? MetadataDirectory { get; set; }
+
     /// <summary>The line of <c>server.properties</c> with the controllers, for the next start.</summary>
     public string Quorum { get; set; }
 
@@ -100,8 +103,8 @@ internal sealed class SimulatedBroker
             {
                 ClusterId = ClusterId,
                 NodeId = Id,
-                Directories = Directories,
-                MetadataDirectory = Directories[0],
+                Directories = [.. Directories.Union([MetadataDirectory ?? Directories[0]])],
+                MetadataDirectory = MetadataDirectory ?? Directories[0],
                 IsController = IsController,
                 HasStaticVoters = Place.InitialControllers is null,
                 InitialControllers = IsController ? initialControllers : null,
@@ -163,6 +166,7 @@ internal sealed class SimulatedBroker
             listeners={string.Join(',', listeners)}
             {(IsBroker ? $"advertised.listeners={listeners[0]}" : "")}
             log.dirs={string.Join(',', Directories)}
+            {(MetadataDirectory is null ? "" : $"metadata.log.dir={MetadataDirectory}")}
             offsets.topic.num.partitions={OffsetsPartitions}
             offsets.topic.replication.factor=1
             group.initial.rebalance.delay.ms=200

@@ -28,7 +28,7 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
     /// <param name="file">One file of the metadata log's folder; null for the whole folder.</param>
     public void RemoveMetadata(SimulatedBroker node, string? file = null)
     {
-        string path = $"{SimulatedBroker.FirstDirectory}/{StoredLog.MetadataFolder}{(file is null ? "" : $"/{file}")}";
+        string path = $"{Volumes.MetadataPathOf(node)}/{StoredLog.MetadataFolder}{(file is null ? "" : $"/{file}")}";
         machines.Tell($"{path} of node {node.Id} is removed", OperatorActs.MetadataRemoved);
         node.Node.Disk.Restore(path, null);
     }

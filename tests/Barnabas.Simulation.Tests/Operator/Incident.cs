@@ -226,7 +226,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
 
     private void ReplaceDisks(SimulatedBroker node, IReadOnlyList<string> paths)
     {
-        bool isVoterDisk = node.IsController && paths.Contains(SimulatedBroker.FirstDirectory);
+        bool isVoterDisk = node.IsController && paths.Contains(Volumes.MetadataPathOf(node));
         if ((isVoterDisk && !MayLoseMetadata(node)) || !MayLoseRecords(node))
         {
             return;
@@ -253,7 +253,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
     private void RemoveMetadata(SimulatedBroker node)
     {
         if ((node.IsController && !MayLoseMetadata(node))
-            || !node.Node.Disk.DirectoryExists($"{SimulatedBroker.FirstDirectory}/{StoredLog.MetadataFolder}"))
+            || !node.Node.Disk.DirectoryExists($"{Volumes.MetadataPathOf(node)}/{StoredLog.MetadataFolder}"))
         {
             return;
         }
@@ -280,7 +280,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
     {
         int number = random.Next(run.Volumes.SnapshotsOf(node).Count);
         paths = [.. paths.Where(run.Volumes.SnapshotsOf(node)[number].ContainsKey)];
-        bool isVoterDisk = node.IsController && paths.Contains(SimulatedBroker.FirstDirectory);
+        bool isVoterDisk = node.IsController && paths.Contains(Volumes.MetadataPathOf(node));
         if (paths.Count == 0
             || (isVoterDisk && (_plan.Layout.Voters < 3 || _damagedVoters.Count > 0))
             || !MayLoseRecords(node))
@@ -341,6 +341,14 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
     private void Start()
     {
         int pauseMsMax = random.Next(4) switch { 0 => 0, 1 => 15_000, _ => 3000 };
+        if (pauseMsMax == 0 && _forgetful is { } forgetful && !_machines.All.Any(run.Mistakes.Has))
+        {
+            // All voters can hear each other from the start, so they can find the best log.
+            _forgetful = null;
+            Shuffle(_machines.Down).ForEach(_machines.Start);
+            _machines.Await(() => forgetful.IsReady, "take the restored voter back");
+        }
+
         foreach (SimulatedBroker node in Shuffle(_machines.Down).OrderBy(node => node == _forgetful))
         {
             if (node == _forgetful && _machines.RunUntil(IsForgetfulVoterOvertaken(), TimeSpan.FromSeconds(10)))
@@ -406,12 +414,12 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
                 && _machines.All.All(one => one.Image.Offset < intact.Max(MetadataLogOf).End));
     }
 
-    /// <summary>The last epoch and the end of the metadata log on the disk.</summary>
-    private (int Epoch, long End) MetadataLogOf(SimulatedBroker node) =>
-        run.Volumes.Read(node, SimulatedBroker.FirstDirectory).Directories.GetValueOrDefault(StoredLog.MetadataFolder)
-            is { } folder && StoredLog.Read(folder) is [.., var last]
+    /// <summary>The last epoch and the end of the best metadata log on the disks of a node.</summary>
+    private (int Epoch, long End) MetadataLogOf(SimulatedBroker node) => run.Volumes.PathsOf(node).Max(path =>
+        run.Volumes.Read(node, path).Directories.GetValueOrDefault(StoredLog.MetadataFolder) is { } folder
+        && StoredLog.Read(folder) is [.., var last]
             ? (last.Epoch, last.End)
-            : default;
+            : default);
 
     private void Pause(int mostMs) => _machines.RunFor(TimeSpan.FromMilliseconds(random.Between(0, mostMs)));
 

@@ -26,6 +26,9 @@ internal sealed class Machines(SimulatedWorld world, SimulatedCluster cluster, F
     /// <summary>Gets each step of the story.</summary>
     public Action<string>? Listener { get; init; }
 
+    /// <summary>Gets the reason why a node does not start; true if it has removed the cause.</summary>
+    public Func<SimulatedBroker, string, bool>? Remedy { get; set; }
+
     public SimulatedBroker this[int id] => All[id - 1];
 
     public void Tell(string step, OperatorActs act = OperatorActs.None)
@@ -56,6 +59,10 @@ internal sealed class Machines(SimulatedWorld world, SimulatedCluster cluster, F
         {
             node.Stop(SimulatedEnd.Kill);
             OnRefusal(node, refusal.Message);
+            if (Remedy?.Invoke(node, refusal.Message) ?? false)
+            {
+                Start(node);
+            }
         }
     }
 

@@ -9,6 +9,7 @@ namespace Barnabas.Simulation.Tests;
 internal sealed class Mistakes(Machines machines, Volumes volumes)
 {
     private readonly Dictionary<SimulatedBroker, (string Step, Action Correct)> _open = [];
+    private readonly HashSet<SimulatedBroker> _withEditedDirectories = [];
 
     public bool Has(SimulatedBroker node) => _open.ContainsKey(node);
 
@@ -20,6 +21,37 @@ internal sealed class Mistakes(Machines machines, Volumes volumes)
             machines.Tell(mistake.Step);
             mistake.Correct();
         }
+    }
+
+    /// <summary>
+    /// A node that ran with other <c>log.dirs</c> may have begun a metadata log elsewhere. If it says so when the edit
+    /// is undone, this does what it advises. False if that is not the reason.
+    /// </summary>
+    public bool FollowAdvice(SimulatedBroker node, string refusal)
+    {
+        if (Has(node) || !_withEditedDirectories.Contains(node))
+        {
+            return false;
+        }
+
+        if (refusal.Split("Set metadata.log.dir=") is [_, string advised])
+        {
+            machines.Tell($"node {node.Id} gets metadata.log.dir={advised}");
+            node.MetadataDirectory = advised;
+            return true;
+        }
+
+        string? second = node.Directories.Where(path => path != Volumes.MetadataPathOf(node))
+            .Select(static path => $"{path}/{StoredLog.MetadataFolder}")
+            .FirstOrDefault(folder => refusal.Contains(folder, StringComparison.Ordinal));
+        if (second is not null && refusal.Contains("two metadata logs", StringComparison.Ordinal))
+        {
+            machines.Tell($"{second} of node {node.Id} is moved away");
+            node.Node.Disk.Restore(second, null);
+            return true;
+        }
+
+        return false;
     }
 
     public void Unmount(SimulatedBroker node, string path, bool hasMountPoint)
@@ -78,6 +110,7 @@ internal sealed class Mistakes(Machines machines, Volumes volumes)
     {
         machines.Tell($"node {node.Id} gets log.dirs={string.Join(',', directories)}", act);
         node.Directories = directories;
+        _withEditedDirectories.Add(node);
         _open.Add(node, ($"node {node.Id} gets log.dirs={string.Join(',', volumes.PathsOf(node))}", Restore));
 
         void Restore()

@@ -22,8 +22,8 @@ namespace Barnabas.Simulation.Tests;
 /// </para>
 /// <para>
 /// <b>What no system can know</b> is left out (<see cref="Incident"/>). A voter that was restored from a snapshot has
-/// forgotten votes and records and cannot notice it; so it is the only damaged voter of its incident, and starts only
-/// when the other voters have committed something without it. Voters get new disks only while one that keeps its disk
+/// forgotten votes and records and cannot notice it; so it is the only damaged voter of its incident, and starts
+/// together with all others, or when they have committed something without it. Voters get new disks only while one that keeps its disk
 /// has all committed metadata: a minority at any time; a majority of static voters if all are down and the best log is
 /// kept. A disk that is not mounted is not formatted, which would make it a new disk.
 /// </para>
@@ -54,6 +54,7 @@ internal sealed class OperatorSimulation
         Volumes = new Volumes(Cluster.Nodes);
         Damage = new Damage(Machines, Volumes, Users.Topics);
         Mistakes = new Mistakes(Machines, Volumes);
+        Machines.Remedy = Mistakes.FollowAdvice;
     }
 
     public SimulatedWorld World { get; }

@@ -121,7 +121,7 @@ internal sealed class OperatorUsers
             Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new() { PartitionIndex = 0 }] }],
         };
         static Uuid DirectoryOf(SimulatedBroker node) =>
-            LogDirectories.ReadMeta(node.Node.Disk, node.Directories[0])!.DirectoryId;
+            LogDirectories.ReadMeta(node.Node.Disk, Volumes.MetadataPathOf(node))!.DirectoryId;
         return Ask<DescribeQuorumResponse>(_admin.Any, request, 2)?.Topics is [{ Partitions: [var quorum] }]
             && _cluster.Nodes.Where(static node => node.IsController).All(node => quorum.CurrentVoters.Exists(voter =>
                 voter.ReplicaId == node.Id && voter.ReplicaDirectoryId == DirectoryOf(node)));

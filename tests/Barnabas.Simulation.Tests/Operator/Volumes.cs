@@ -11,8 +11,12 @@ internal sealed class Volumes(IReadOnlyList<SimulatedBroker> nodes)
     private readonly Dictionary<SimulatedBroker, List<Dictionary<string, SimulatedSnapshot>>> _snapshots =
         nodes.ToDictionary(static node => node, static _ => new List<Dictionary<string, SimulatedSnapshot>>());
 
-    /// <summary>Where the disks of a node belong; the first one has the metadata log.</summary>
+    /// <summary>Where the disks of a node belong.</summary>
     public IReadOnlyList<string> PathsOf(SimulatedBroker node) => _paths[node];
+
+    /// <summary>Where the metadata log of a node belongs.</summary>
+    public static string MetadataPathOf(SimulatedBroker node) =>
+        node.MetadataDirectory ?? SimulatedBroker.FirstDirectory;
 
     /// <summary>Attaches an empty disk and returns its path.</summary>
     public string Add(SimulatedBroker node)

@@ -130,7 +130,7 @@ internal sealed class WrittenTopic(
         {
             findings.Add($"{Folder}: node {leader} takes records although all replicas were destroyed");
         }
-        else if (_acknowledged.FindLast(earlier => !IsDestroyed(earlier)) is { } last && last.Offset >= record.Offset)
+        else if (_acknowledged.FindLast(IsRequired) is { } last && last.Offset >= record.Offset)
         {
             findings.Add($"{Folder}: node {leader} acknowledges offset {record.Offset}, after {last.Offset} earlier");
         }
