@@ -142,9 +142,15 @@ internal sealed class WrittenTopic(
     /// <summary>A former leader may have less, so the reader asks only the newest that any node has known.</summary>
     private void FindLeader()
     {
-        if (cluster.Newest(name, 0) is { } newest && newest.PartitionEpoch >= (_state?.PartitionEpoch ?? 0))
+        // Also what the last process of a node knew that is down now.
+        foreach (SimulatedBroker node in cluster.Nodes)
         {
-            _state = newest;
+            if (node.Image.Topics.TryGet(name, out TopicImage? topic)
+                && topic.TryGetPartition(0, out PartitionImage? known)
+                && known.PartitionEpoch >= (_state?.PartitionEpoch ?? 0))
+            {
+                _state = known;
+            }
         }
     }
 
