@@ -30,7 +30,7 @@ public sealed class ClientPropertiesTests
         File.WriteAllText(
             file, "schema.registry.url=http://localhost:8081\nrequest.timeout.m=1\ndefault.api.timeout.ms=1");
         ToolResult result = OwnTool.Run(
-            "", "consumer-groups", "--list", "--bootstrap-server", "127.0.0.1:9", "--command-config", file);
+            "", "consumer-groups", "--list", "--bootstrap-server", ClosedPort.Address, "--command-config", file);
         File.Delete(file);
         Assert.StartsWith(
             $"{file}: unknown properties without effect: request.timeout.m (did you mean request.timeout.ms?), "
@@ -46,12 +46,12 @@ public sealed class ClientPropertiesTests
     public void An_option_wins_over_the_other_kind_of_address_in_a_file(string property, string option)
     {
         string file = Path.GetTempFileName();
-        File.WriteAllText(file, $"{property}=localhost:1\ndefault.api.timeout.ms=500");
+        File.WriteAllText(file, $"{property}=localhost:{ClosedPort.Number}\ndefault.api.timeout.ms=500");
         ToolResult result = OwnTool.Run(
-            "", "cluster", "cluster-id", option, "127.0.0.1:9", "--command-config", file);
+            "", "cluster", "cluster-id", option, ClosedPort.Address, "--command-config", file);
         File.Delete(file);
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("127.0.0.1:9", result.Error, StringComparison.Ordinal);
+        Assert.Contains(ClosedPort.Address, result.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("Exception", result.Error, StringComparison.Ordinal);
     }
 
@@ -60,7 +60,7 @@ public sealed class ClientPropertiesTests
     public void The_isolation_level_may_be_a_property()
     {
         string[] command =
-            ["console-consumer", "--topic", "t", "--timeout-ms", "1", "--bootstrap-server", "127.0.0.1:9"];
+            ["console-consumer", "--topic", "t", "--timeout-ms", "1", "--bootstrap-server", ClosedPort.Address];
         ToolResult result = OwnTool.Run("", [.. command, "--command-property", "isolation.level=nonsense"]);
         Assert.StartsWith("Error: isolation.level=nonsense: must be one of ", result.Error);
         result = OwnTool.Run(

@@ -6,8 +6,7 @@ namespace Barnabas.Cli.Tests;
 /// <summary>What the binary says and ends with when there is no node to talk to.</summary>
 public sealed class CommandLineTests
 {
-    // Nothing listens on the port of discard.
-    private const string Nobody = "127.0.0.1:9";
+    private static string Nobody => ClosedPort.Address;
 
     [Theory]
     [InlineData("for up to 60 s", "topics", "--list")]

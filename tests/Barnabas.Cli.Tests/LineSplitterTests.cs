@@ -57,6 +57,24 @@ public sealed class LineSplitterTests
         });
     }
 
+    [Fact]
+    public async Task A_line_above_the_limit_is_refused_with_its_number_before_the_rest_is_read()
+    {
+        using SlowStream input = new([.. "ab\n12345\r\n"u8, .. new byte[1000]], piece: 2);
+        LineSplitter splitter = new(input, 5);
+        CommandFailure failure = await Assert.ThrowsAsync<CommandFailure>(async () =>
+        {
+            while (await splitter.FillAsync(default))
+            {
+                while (splitter.TryNext(out _))
+                {
+                }
+            }
+        });
+        Assert.StartsWith("Line 3 is longer than max.request.size (5 bytes).", failure.Message);
+        Assert.Equal(16, input.Position);
+    }
+
     private sealed class SlowStream(byte[] bytes, int piece) : MemoryStream(bytes)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -64,7 +64,7 @@ public sealed class OffsetResetTests
         OffsetResetOptions options = new();
         Command command = new("reset");
         options.AddTo(command);
-        return options.Target(command.Parse(arguments), new Midnight(), onlyGroup: null);
+        return options.Target(command.Parse(arguments), new Midnight(), onlyGroup: null, new(OutputFormat.Text));
     }
 
     /// <summary>A clock that stands still.</summary>

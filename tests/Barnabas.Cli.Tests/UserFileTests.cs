@@ -3,32 +3,13 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Cli.Tests;
 
-/// <summary>Files of the partition and group tools, as editors, spreadsheets and people write them.</summary>
+/// <summary>Files of the partition and performance tools, as editors, spreadsheets and people write them.</summary>
 public sealed class UserFileTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();
+    private readonly Messages _messages = new(OutputFormat.Text);
 
     public void Dispose() => File.Delete(_path);
-
-    [Theory]
-    [InlineData("a,0,5\nb-c,1,6\n")]
-    [InlineData("\uFEFFa,0,5\r\nb-c,1,6")]
-    [InlineData("a;0;5\nb-c;1;6\n\n")]
-    [InlineData("a\t0\t5\nb-c\t1\t6\t\t\n")]
-    [InlineData("\"a\",\"0\",\"5\"\n,,\n\"b-c\", 1 ,6 \n")]
-    [InlineData("group,a,0,5\nother,a,0,7\ngroup,b-c,1,6\n")]
-    public void A_file_with_offsets_may_come_from_a_spreadsheet(string content) => Assert.Equal(
-        new Dictionary<TopicPartition, long> { [new("a", 0)] = 5, [new("b-c", 1)] = 6 },
-        OffsetResetOptions.ReadFile(Write(content), "group")["group"]);
-
-    [Fact]
-    public void A_line_names_its_group_unless_there_is_only_one()
-    {
-        Assert.Equal(["g", "h"], OffsetResetOptions.ReadFile(Write("g,a,0,5\nh,a,0,6"), null).Keys.Order());
-        CommandFailure failure = Assert.Throws<CommandFailure>(
-            () => OffsetResetOptions.ReadFile(Write("g,a,0,5\na,0,6"), null));
-        Assert.Contains("line 2: 'a,0,6' does not name its group", failure.Message, StringComparison.Ordinal);
-    }
 
     [Theory]
     [InlineData("a\nb\n", "a b")]
@@ -36,7 +17,7 @@ public sealed class UserFileTests : IDisposable
     [InlineData("a\n\nb\n", " a b")]
     public void Values_to_produce_end_with_their_delimiter(string content, string values)
     {
-        Payloads payloads = new(Write(content), "\n");
+        Payloads payloads = new(Write(content), "\n", _messages);
         Assert.Equal(values, string.Join(' ', Enumerable.Range(0, 100)
             .Select(number => Encoding.UTF8.GetString(payloads.Next(number, isNumber: false).Span))
             .Distinct().Order(StringComparer.Ordinal)));
@@ -60,18 +41,6 @@ public sealed class UserFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("topic,partition,offset\na,0,5", "line 1: 'topic,partition,offset'")]
-    [InlineData("a,0,5\na,1", "line 2: 'a,1'")]
-    [InlineData("a,0,5\na,1,5.0", "line 2: 'a,1,5.0'")]
-    [InlineData("a,0,5\na,0,6", "line 2: partition a-0 was named before")]
-    [InlineData("", "has no line topic,partition,offset")]
-    public void What_is_wrong_with_a_file_with_offsets_is_told_with_its_line(string content, string error) =>
-        Assert.Contains(
-            error,
-            Assert.Throws<CommandFailure>(() => OffsetResetOptions.ReadFile(Write(content), "group")).Message,
-            StringComparison.Ordinal);
-
-    [Theory]
     [InlineData("{'partitions': [{'topic': 'a', 'partition': '0', 'replicas': [1]}]}", "'partition' must be a whole")]
     [InlineData("{'partitions': [{'topic': 'a', 'partition': 0.5, 'replicas': [1]}]}", "'partition' must be a whole")]
     [InlineData("{'partitions': [{'topic': 'a', 'partition': -1, 'replicas': [1]}]}", "'partition' must be the number")]
@@ -79,16 +48,31 @@ public sealed class UserFileTests : IDisposable
     [InlineData("{'partitions': [{'topic': 'a', 'partition': 0, 'replicas': '1'}]}", "'replicas' must be a list")]
     [InlineData("{'partitions': [{'topic': 'a', 'partition': 0, 'replicas': ['1']}]}", "'replicas' must be a list")]
     [InlineData("{'partitions': [{'partition': 0, 'replicas': [1]}]}", "'topic' is missing")]
+    [InlineData("{'partitions': [{'topic': 'a', 'partition': 0, 'replicas': [1], 'log_dirs': ['Any']}]}", "or 'any'")]
     [InlineData("{'partitions': ['a-0']}", "'topic' is missing")]
     [InlineData("{'partitions': {'topic': 'a'}}", "'partitions' must be a list")]
     [InlineData("[{'topic': 'a'}]", "'partitions' is missing")]
     [InlineData("{'version': '1', 'partitions': []}", "version field value '1'")]
-    [InlineData("{'partitions': [],}", "not valid JSON")]
+    [InlineData("{'partitions': [],\n}", "line 2: the input is not valid JSON")]
+    [InlineData("{'partitions': [{'topic': 'a', 'partition': 0, 'replicas': [1]}], 'partitions': []}", "Duplicate")]
+    [InlineData("{'partitions': [{'topic': '\\ud800', 'partition': 0, 'replicas': [1]}]}", "not a Unicode character")]
     public void What_is_wrong_with_a_file_with_partitions_is_told(string content, string error)
     {
         FileInfo file = Write(content.Replace('\'', '"'));
-        CommandFailure failure = Assert.Throws<CommandFailure>(() => PartitionFile.ReadReplicas(file));
+        CommandFailure failure = Assert.Throws<CommandFailure>(() => PartitionFile.ReadReplicas(file, _messages));
         Assert.Contains(error.Replace('\'', '"'), failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Current partition replica assignment\nOLD\n\nProposed partition reassignment configuration\nNEW\n")]
+    [InlineData("Proposed partition reassignment configuration\r\nNEW")]
+    [InlineData("{\"current\":OLD,\"proposed\":NEW}")]
+    public void The_proposal_is_read_from_the_output_of_generate(string output)
+    {
+        FileInfo file = Write(output.Replace("OLD", Plan(1)).Replace("NEW", Plan(2)));
+        Assert.Equal([2], Assert.Single(PartitionFile.ReadReplicas(file, _messages)).Replicas);
+
+        static string Plan(int broker) => PartitionFile.Write([new(new TopicPartition("a", 0), [broker])]);
     }
 
     private FileInfo Write(string content)

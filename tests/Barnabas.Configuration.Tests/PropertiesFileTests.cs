@@ -32,6 +32,15 @@ public class PropertiesFileTests
     }
 
     [Fact]
+    public void A_value_in_UTF_8_causes_a_warning_that_does_not_quote_it()
+    {
+        PropertiesFile file = PropertiesFile.Parse([.. "# é\na=\\u00e9\nb=sécret\nc="u8, 0xE9]);
+        ConfigProblem warning = Assert.Single(file.Warnings);
+        Assert.Equal(("b", 3), (warning.Key, warning.Line));
+        Assert.DoesNotContain("cret", warning.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Comments_and_blank_lines_are_skipped_and_counted()
     {
         PropertiesFile file = PropertiesFile.Parse("# a=1\r\n! b=2\r\n\r\n  \t\nc=3\n#joined\\\nd=4\n");

@@ -22,6 +22,14 @@ public class LoggingTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(LogFormat.Text)]
+    [InlineData(LogFormat.Json)]
+    public void Names_cannot_control_a_terminal(LogFormat format) => Assert.Contains(
+        @"a\u001b[2J\u009b\u0007\t\u2028é",
+        Write(format, log => Log.GaveUp(log, "a\e[2J\u009b\a\t\u2028é")),
+        StringComparison.OrdinalIgnoreCase);
+
     [Fact]
     public void A_json_entry_holds_its_values_by_name()
     {

@@ -14,6 +14,10 @@ internal sealed class ClientProperties(Messages messages)
     private const string Bootstrap = "bootstrap.servers";
     private const string BootstrapControllers = "bootstrap.controllers";
 
+    /// <summary>The properties whose values clients send as names.</summary>
+    private static readonly string[] SentNames =
+        ["client.id", "client.rack", "group.id", "group.instance.id", "group.remote.assignor", "transactional.id"];
+
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
 
     // The file that each property comes from, unless it was given on the command line as well.
@@ -28,13 +32,7 @@ internal sealed class ClientProperties(Messages messages)
             return;
         }
 
-        PropertiesFile parsed = PropertiesFile.Parse(File.ReadAllBytes(file.FullName));
-        if (parsed.Problems.Count > 0)
-        {
-            throw new CommandFailure($"{file}: {parsed.Problems[0]}");
-        }
-
-        foreach ((string key, PropertyEntry entry) in parsed.Entries)
+        foreach ((string key, PropertyEntry entry) in InputFile.ReadEntries(file, messages))
         {
             _values[key] = entry.Value;
             _files[key] = file;
@@ -108,6 +106,11 @@ internal sealed class ClientProperties(Messages messages)
     /// </summary>
     public IReadOnlyDictionary<string, string> ForClient()
     {
+        foreach (string key in SentNames)
+        {
+            NameLimit.Require(key, _values.GetValueOrDefault(key, ""));
+        }
+
         Dictionary<string, string> known = new(_values, StringComparer.Ordinal);
         foreach (IGrouping<string, string> file in
             _files.GroupBy(static one => one.Value.ToString(), static one => one.Key))

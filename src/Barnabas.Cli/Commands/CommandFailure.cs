@@ -1,4 +1,8 @@
 namespace Barnabas.Cli;
 
 /// <summary>Ends a command with a message for the user and exit code 1.</summary>
-internal sealed class CommandFailure(string message) : Exception(message);
+/// <param name="details">Lines below the message. A line break inside the message or a detail is escaped.</param>
+internal sealed class CommandFailure(string message, IReadOnlyList<string>? details = null) : Exception(message)
+{
+    public IReadOnlyList<string> Details { get; } = details ?? [];
+}

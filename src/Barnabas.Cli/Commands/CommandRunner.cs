@@ -21,6 +21,7 @@ internal static class CommandRunner
             Messages messages = new(output is null ? OutputFormat.Text : parsed.GetValue(output));
             try
             {
+                NameLimit.RequireForTopics(parsed);
                 return await work(parsed, messages, cancellation).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -29,9 +30,10 @@ internal static class CommandRunner
             }
             catch (Exception error) when (
                 error is CommandFailure or KafkaException or ClientOptionException or IOException
-                or UnauthorizedAccessException)
+                or UnauthorizedAccessException or ArgumentException)
             {
-                messages.Error(error.Message, (error as KafkaException)?.ErrorCode);
+                // The client throws ArgumentException for a name or a number that the user has given.
+                messages.Error(error.Message, (error as KafkaException)?.ErrorCode, (error as CommandFailure)?.Details);
                 return Failure;
             }
         });

@@ -1,3 +1,4 @@
+using Barnabas.Host;
 using Barnabas.Kernel;
 
 namespace Barnabas.Cli;
@@ -5,7 +6,7 @@ namespace Barnabas.Cli;
 /// <summary>
 /// Errors and warnings of a command, on standard error. Text is coloured only on a terminal and if NO_COLOR is not set.
 /// In JSON each message is an object on a separate line: <c>{"error": ...}</c>, with a <c>code</c> if a broker or the
-/// protocol has one, or <c>{"warning": ...}</c>.
+/// protocol has one, or <c>{"warning": ...}</c>. In text, control characters are escaped.
 /// </summary>
 internal sealed class Messages(OutputFormat format)
 {
@@ -14,10 +15,11 @@ internal sealed class Messages(OutputFormat format)
     private static bool UsesColour =>
         !Console.IsErrorRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
 
-    public void Error(string message, ErrorCode? code = null) =>
-        Write("error", message, code, $"Error: {message}", "\e[31m");
+    /// <param name="details">Lines below the message.</param>
+    public void Error(string message, ErrorCode? code = null, IReadOnlyList<string>? details = null) =>
+        Write("error", [message, .. details ?? []], code, "Error: ", "\e[31m");
 
-    public void Warning(string message) => Write("warning", message, null, message, "\e[33m");
+    public void Warning(string message) => Write("warning", [message], null, "", "\e[33m");
 
     /// <summary>Does not repeat a warning that each client of the command has a reason for. Not thread-safe.</summary>
     public void WarningOnce(string message)
@@ -28,9 +30,17 @@ internal sealed class Messages(OutputFormat format)
         }
     }
 
-    private void Write(string kind, string message, ErrorCode? code, string words, string colour) =>
-        Console.Error.WriteLine(
-            format == OutputFormat.Json ? Json(kind, message, code) : UsesColour ? $"{colour}{words}\e[0m" : words);
+    private void Write(string kind, string[] lines, ErrorCode? code, string prefix, string colour)
+    {
+        if (format == OutputFormat.Json)
+        {
+            Console.Error.WriteLine(Json(kind, string.Join('\n', lines), code));
+            return;
+        }
+
+        string text = prefix + string.Join('\n', lines.Select(ControlCharacters.Escape));
+        Console.Error.WriteLine(UsesColour ? $"{colour}{text}\e[0m" : text);
+    }
 
     internal static string Json(string kind, string message, ErrorCode? code) => JsonText.Of(json =>
     {

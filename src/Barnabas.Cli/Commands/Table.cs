@@ -1,4 +1,5 @@
 using System.Text;
+using Barnabas.Host;
 
 namespace Barnabas.Cli;
 
@@ -8,8 +9,8 @@ internal sealed class Table(params IReadOnlyList<(string Header, int Width)> col
 {
     private readonly List<string[]> _rows = [];
 
-    /// <summary>Adds a row with a cell for each column.</summary>
-    public void Add(params string[] cells) => _rows.Add(cells);
+    /// <summary>Adds a row with a cell for each column. Control characters are escaped.</summary>
+    public void Add(params string[] cells) => _rows.Add(Array.ConvertAll(cells, ControlCharacters.Escape));
 
     /// <summary>The header and the rows, one line each. There are no spaces at the ends of lines.</summary>
     public override string ToString()

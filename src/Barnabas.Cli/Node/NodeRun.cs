@@ -14,16 +14,18 @@ internal static class NodeRun
     /// Returns the configuration, or prints all of its errors and warnings and returns null. A warning may explain an
     /// error: a misspelled key is ignored and missing elsewhere.
     /// </summary>
-    public static NodeConfiguration? Accept(NodeConfigurationResult result, string source, TextWriter error)
+    /// <param name="logsWarnings">True if the caller logs the warnings of a valid configuration.</param>
+    public static NodeConfiguration? Accept(
+        NodeConfigurationResult result, string source, TextWriter error, bool logsWarnings = true)
     {
         foreach (ConfigProblem problem in result.Problems)
         {
-            error.WriteLine($"error: {source}: {problem}");
+            error.WriteEscapedLine($"error: {source}: {problem}");
         }
 
-        foreach (ConfigProblem note in result.Configuration is null ? result.Notes : [])
+        foreach (ConfigProblem note in result.Configuration is null || !logsWarnings ? result.Notes : [])
         {
-            error.WriteLine($"warning: {source}: {note}");
+            error.WriteEscapedLine($"warning: {source}: {note}");
         }
 
         return result.Configuration;

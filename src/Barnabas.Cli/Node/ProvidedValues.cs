@@ -5,7 +5,7 @@ namespace Barnabas.Cli;
 /// <summary>The environment and the files of this machine, for config providers.</summary>
 internal sealed class ProvidedValues : IProvidedValues
 {
-    private const long FileBytesMax = 1024 * 1024;
+    private const int FileBytesMax = 1024 * 1024;
 
     /// <summary>As many as Linux follows.</summary>
     private const int LinksMax = 40;
@@ -28,16 +28,15 @@ internal sealed class ProvidedValues : IProvidedValues
                 path = file;
             }
 
-            if (new FileInfo(path).Length > FileBytesMax)
-            {
-                text = $"{path} is larger than {FileBytesMax} bytes";
-                return false;
-            }
-
-            text = File.ReadAllText(path);
+            text = InputFile.ReadText(
+                new FileInfo(path),
+                FileBytesMax,
+                "a file of a config provider",
+                static warning => Console.Error.WriteEscapedLine($"warning: {warning}"));
             return true;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception failure) when (
+            failure is CommandFailure or IOException or UnauthorizedAccessException or ArgumentException)
         {
             text = failure.Message;
             return false;

@@ -260,7 +260,10 @@ internal static class StorageCommand
         FileInfo path = parsed.GetRequiredValue(config);
         if (PropertiesReader.TryRead(path, error) is not { } file
             || NodeRun.Accept(
-                NodeConfiguration.Parse(file, provided: new ProvidedValues()), path.ToString(), error) is not { } node)
+                NodeConfiguration.Parse(file, provided: new ProvidedValues()),
+                path.ToString(),
+                error,
+                logsWarnings: false) is not { } node)
         {
             return ExitCodes.Usage;
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Barnabas.Configuration;
 
@@ -15,6 +16,7 @@ public sealed class PropertiesFile
     private readonly Dictionary<string, PropertyEntry> _entries = new(StringComparer.Ordinal);
     private readonly List<ConfigProblem> _problems = [];
     private readonly List<ConfigProblem> _repeated = [];
+    private readonly List<ConfigProblem> _garbled = [];
 
     private PropertiesFile()
     {
@@ -22,23 +24,45 @@ public sealed class PropertiesFile
 
     public IReadOnlyDictionary<string, PropertyEntry> Entries => _entries;
 
-    /// <summary>Lines that cannot be read (a <c>\u</c> without four hexadecimal digits).</summary>
+    /// <summary>What cannot be read: a <c>\u</c> without four hexadecimal digits, or invalid UTF-16.</summary>
     public IReadOnlyList<ConfigProblem> Problems => _problems;
 
     /// <summary>Keys that occur more than once, with the line that counts.</summary>
     public IReadOnlyList<ConfigProblem> Repeated => _repeated;
 
+    /// <summary>Lines that probably do not mean what was intended: repeated keys, and values in UTF-8.</summary>
+    public IReadOnlyList<ConfigProblem> Warnings => [.. _repeated, .. _garbled];
+
     /// <summary>
-    /// The bytes of a file: Java reads them as ISO-8859-1, whatever the encoding of the editor was. A byte order mark
-    /// is ignored; Java would treat it as part of the first key.
+    /// The bytes of a file. Java reads them as ISO-8859-1, whatever the encoding of the editor was, and so does this
+    /// method: a path in UTF-8 must name the same directory as in Apache Kafka. Unlike Java, it ignores a byte order
+    /// mark, and reads UTF-16 and UTF-32.
     /// </summary>
     public static PropertiesFile Parse(ReadOnlySpan<byte> content)
     {
-        ReadOnlySpan<byte> mark = [0xEF, 0xBB, 0xBF];
-        return Parse(Encoding.Latin1.GetString(content.StartsWith(mark) ? content[mark.Length..] : content));
+        if (TextEncodings.DetectWide(content) is { } wide)
+        {
+            string? text = TextEncodings.TryDecode(content, wide);
+            PropertiesFile decoded = Parse(text ?? "");
+            if (text is null)
+            {
+                decoded._problems.Add(new ConfigProblem(
+                    nameof(Encoding),
+                    $"the file begins as {TextEncodings.NameOf(wide)} but is not valid in that encoding",
+                    null));
+            }
+
+            return decoded;
+        }
+
+        ReadOnlySpan<byte> mark = Encoding.UTF8.Preamble;
+        return Parse(
+            Encoding.Latin1.GetString(content.StartsWith(mark) ? content[mark.Length..] : content), isLatin1: true);
     }
 
-    public static PropertiesFile Parse(string text)
+    public static PropertiesFile Parse(string text) => Parse(text, isLatin1: false);
+
+    private static PropertiesFile Parse(string text, bool isLatin1)
     {
         PropertiesFile file = new();
         using StringReader reader = new(text);
@@ -47,30 +71,27 @@ public sealed class PropertiesFile
         {
             number++;
             int first = number;
-            string logical = line.TrimStart(Blanks);
-            if (logical.Length == 0 || logical[0] is '#' or '!')
+            string part = line.TrimStart(Blanks);
+            if (part.Length == 0 || part[0] is '#' or '!')
             {
                 continue;
             }
 
-            while (EndsInOpenBackslash(logical))
+            StringBuilder logical = new();
+            while (EndsInOpenBackslash(part))
             {
-                string? next = reader.ReadLine();
+                logical.Append(part.AsSpan(0, part.Length - 1));
+                part = reader.ReadLine()?.TrimStart(Blanks) ?? "";
                 number++;
-                logical = logical[..^1] + next?.TrimStart(Blanks);
-                if (next is null)
-                {
-                    break;
-                }
             }
 
-            file.Add(logical, first);
+            file.Add(logical.Append(part).ToString(), first, isLatin1);
         }
 
         return file;
     }
 
-    private void Add(string logical, int line)
+    private void Add(string logical, int line, bool isLatin1)
     {
         int keyEnd = 0;
         while (keyEnd < logical.Length && logical[keyEnd] is not ('=' or ':' or ' ' or '\t' or '\f'))
@@ -105,8 +126,21 @@ public sealed class PropertiesFile
                 line));
         }
 
+        if (isLatin1 && !Ascii.IsValid(logical) && Utf8.IsValid(Encoding.Latin1.GetBytes(logical)))
+        {
+            _garbled.Add(new ConfigProblem(key, GarbledWarning(key), line));
+        }
+
         _entries[key] = new PropertyEntry(value, line);
     }
+
+    /// <summary>Does not quote the value, which may be a password.</summary>
+    private static string GarbledWarning(string key) =>
+        $"'{key}' has UTF-8 characters, but the file is read as ISO-8859-1, as in Java: \u00e9 becomes \u00c3\u00a9. "
+        + "Write such characters as escapes, such as \\u00e9"
+        + (key.EndsWith(".dir", StringComparison.Ordinal) || key.EndsWith(".dirs", StringComparison.Ordinal)
+            ? ". If the directory is already in use, it has the garbled name: rename it when you change this line"
+            : "");
 
     private static int SkipBlanks(string text, int position)
     {

@@ -24,7 +24,7 @@ internal sealed class NodeSource
         }
 
         _problems.AddRange(file.Problems);
-        _notes.AddRange(file.Repeated);
+        _notes.AddRange(file.Warnings);
     }
 
     public IReadOnlyDictionary<string, PropertyEntry> Entries => _entries;

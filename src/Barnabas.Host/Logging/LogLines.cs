@@ -62,14 +62,14 @@ internal sealed class LogLines(LogFormat format)
 
     private void WriteText(DateTimeOffset time, LogLevel level, string category, string message, Exception? exception)
     {
-        // Each entry must be a single line, but names from the network may contain line ends.
+        // Each entry must be a single line, but names from the network may contain line ends and terminal escapes.
         string text = $"{Stamp(time)} {Name(level),-5} [{category}] {message}";
         if (exception is not null)
         {
             text += " | " + exception;
         }
 
-        Encoding.UTF8.GetBytes(OneLine(text), _buffer);
+        Encoding.UTF8.GetBytes(ControlCharacters.Escape(OneLine(text)), _buffer);
     }
 
     private static string OneLine(string text) =>

@@ -48,7 +48,10 @@ public sealed record ControllerOptions
     /// <summary>
     /// The maximum number of partitions in one CreateTopics request; more are refused with POLICY_VIOLATION.
     /// </summary>
-    public int PartitionsPerRequestMax { get; init; } = 10_000;
+    public int PartitionsPerRequestMax { get; init; } = PartitionsPerRequestDefault;
+
+    /// <summary>The value of <see cref="PartitionsPerRequestMax"/> in a node, and in Apache Kafka.</summary>
+    public const int PartitionsPerRequestDefault = 10_000;
 
     /// <summary>The maximum number of records for one request; more are refused with POLICY_VIOLATION.</summary>
     public int RecordsPerRequestMax { get; init; } = 10_000;

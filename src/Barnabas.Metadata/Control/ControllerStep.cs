@@ -100,7 +100,8 @@ public sealed class ControllerStep
         {
             throw new ControllerException(
                 ErrorCode.PolicyViolation,
-                "Unable to perform excessively large batch operation.");
+                "Unable to perform excessively large batch operation. The limit is "
+                + $"{Options.RecordsPerRequestMax} metadata records in a request; each partition needs one.");
         }
 
         _records.Add(record);

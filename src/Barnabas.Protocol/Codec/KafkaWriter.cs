@@ -188,7 +188,8 @@ public ref partial struct KafkaWriter
     {
         if (length > KafkaReader.MaxStringLength)
         {
-            throw new ArgumentException($"A string of {length} bytes exceeds {KafkaReader.MaxStringLength}.");
+            throw new ArgumentException(
+                $"A name or value of {length} bytes exceeds the protocol's limit of {KafkaReader.MaxStringLength}.");
         }
 
         if (compact)

@@ -32,11 +32,7 @@ public sealed partial class OptionTests
     {
         string help = Path.Combine(
             Path.GetDirectoryName(SharedFolder.Launcher)!, "..", "kafka-data", "cli-help", $"kafka-{tool}.txt");
-        if (!File.Exists(help))
-        {
-            return;
-        }
-
+        Assert.True(File.Exists(help), $"Apache Kafka was found, but not the help of its tool: {help}");
         Command command = Program.Root();
         List<Option> options = [.. command.Options];
         foreach (string name in tool.Split('_'))

@@ -240,21 +240,16 @@ public sealed class OptionsTests
         }
     }
 
-    [Theory]
+    [PeerTheory(NeedsKafka = true)]
     [InlineData("consumer")]
     [InlineData("producer")]
     [InlineData("admin")]
     [Trait("Suite", "Interop")]
     public void Every_property_of_Kafkas_clients_is_known(string client)
     {
-        string? table = SharedFolder.Launcher is null ? null : Path.GetFullPath(
-            Path.Combine(
-                Path.GetDirectoryName(SharedFolder.Launcher)!, "..", "kafka-data", "configs", $"{client}.tsv"));
-        if (table is null || !File.Exists(table))
-        {
-            return;
-        }
-
+        string table = Path.GetFullPath(Path.Combine(
+            Path.GetDirectoryName(SharedFolder.Launcher)!, "..", "kafka-data", "configs", $"{client}.tsv"));
+        Assert.True(File.Exists(table), $"Apache Kafka was found, but not the table of its properties: {table}");
         foreach (string line in File.ReadLines(table).Skip(1))
         {
             string[] columns = line.Split('\t');

@@ -91,12 +91,21 @@ internal static class ClusterCommand
     private static Command Unregister(ClusterOptions cluster)
     {
         Option<int> id = new("--id", "-i") { Description = "The id of the broker", Required = true };
-        Command command = new("unregister", "Remove the registration of a broker that will not come back") { id };
+        Option<bool> force = SharedOptions.Flag("--force", "Unregister the broker even if it is running");
+        Command command = new("unregister", "Remove the registration of a broker that will not come back")
+        {
+            id, force,
+        };
         command.Runs(
             async (parsed, messages, cancellation) =>
             {
                 await using KafkaRequests requests = cluster.NewRequests(parsed, messages);
                 int broker = parsed.GetValue(id);
+                if (!parsed.GetValue(force))
+                {
+                    await RefuseRunningAsync(cluster, parsed, messages, broker, cancellation).ConfigureAwait(false);
+                }
+
                 UnregisterBrokerResponse response = await requests.AskAnyAsync<UnregisterBrokerResponse>(
                     new UnregisterBrokerRequest { BrokerId = broker },
                     cancellation,
@@ -112,6 +121,28 @@ internal static class ClusterCommand
             },
             cluster.Output);
         return command;
+    }
+
+    /// <summary>A running broker loses its leaderships and its place among the in-sync replicas.</summary>
+    private static async Task RefuseRunningAsync(
+        ClusterOptions cluster, ParseResult parsed, Messages messages, int broker, CancellationToken cancellation)
+    {
+        if (cluster.UsesControllers(parsed, messages))
+        {
+            messages.Warning(
+                $"Controllers do not report whether broker {broker} is running; --bootstrap-server checks that. If it "
+                + "is, it loses its leaderships and leaves the in-sync replicas.");
+            return;
+        }
+
+        DescribeClusterResponse response =
+            await DescribeAsync(cluster, parsed, messages, withFenced: false, cancellation).ConfigureAwait(false);
+        if (response.Brokers.Find(one => one.BrokerId == broker) is { } running)
+        {
+            throw new CommandFailure(
+                $"Broker {broker} is running at {running.Host}:{running.Port}. Move its replicas away and stop it "
+                + "first, or add --force.");
+        }
     }
 
     private static Command Versions(ClusterOptions cluster)

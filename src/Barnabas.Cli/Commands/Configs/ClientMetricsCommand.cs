@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Host;
 
 namespace Barnabas.Cli;
 
@@ -106,7 +107,7 @@ internal sealed class ClientMetricsCommand
 
         (await admin.AlterConfigsAsync(Subscription(name), changes, cancellation: cancellation).ConfigureAwait(false))
             .ThrowIfFailed();
-        Console.WriteLine($"Altered client metrics config for {name}.");
+        TextOutput.WriteLine($"Altered client metrics config for {name}.");
     }
 
     private static async Task DeleteAsync(KafkaAdmin admin, string name, CancellationToken cancellation)
@@ -117,7 +118,7 @@ internal sealed class ClientMetricsCommand
             Subscription(name),
             [.. present.Select(static one => new ConfigAlteration(one.Name, ConfigOperation.Delete, null))],
             cancellation: cancellation).ConfigureAwait(false)).ThrowIfFailed();
-        Console.WriteLine($"Deleted client metrics config for {name}.");
+        TextOutput.WriteLine($"Deleted client metrics config for {name}.");
     }
 
     private async Task ShowAsync(ParseResult parsed, KafkaAdmin admin, string? name, CancellationToken cancellation)
@@ -129,23 +130,23 @@ internal sealed class ClientMetricsCommand
         ];
         if (parsed.GetValue(_list))
         {
-            Console.WriteLine(string.Join(Environment.NewLine, names));
+            Console.WriteLine(string.Join(Environment.NewLine, names.Select(ControlCharacters.Escape)));
             return;
         }
 
         if (name is not null && !names.Contains(name))
         {
-            Console.WriteLine($"The client metric resource {name} doesn't exist and doesn't have dynamic config.");
+            TextOutput.WriteLine($"The client metric resource {name} doesn't exist and doesn't have dynamic config.");
             return;
         }
 
         foreach (string one in name is null ? names : [name])
         {
-            Console.WriteLine($"Client metrics configs for {one} are:");
+            TextOutput.WriteLine($"Client metrics configs for {one} are:");
             foreach (ConfigEntry entry in
                 await admin.DescribeConfigsAsync(Subscription(one), cancellation).ConfigureAwait(false))
             {
-                Console.WriteLine($"  {entry.Name}={entry.Value}");
+                TextOutput.WriteLine($"  {entry.Name}={entry.Value}");
             }
         }
     }

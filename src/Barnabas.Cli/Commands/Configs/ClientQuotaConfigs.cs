@@ -25,7 +25,7 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
 
         foreach (ClientQuota quota in quotas)
         {
-            Console.Out.WriteLine($"Quota configs for {Describe(quota.Entity)} are {string.Join(", ", quota.Limits
+            TextOutput.WriteLine($"Quota configs for {Describe(quota.Entity)} are {string.Join(", ", quota.Limits
                 .OrderBy(static limit => limit.Key, StringComparer.Ordinal)
                 .Select(static limit => $"{limit.Key}={JavaNumber.Text(limit.Value)}"))}");
         }
@@ -52,7 +52,7 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
         await RequireAsync(deleted, cancellation).ConfigureAwait(false);
         (await admin.AlterClientQuotasAsync(entity, limits, cancellation: cancellation).ConfigureAwait(false))
             .ThrowIfFailed();
-        Console.Out.WriteLine(asJson
+        TextOutput.WriteLine(asJson
             ? JsonText.Of(json =>
             {
                 json.WriteStartObject();

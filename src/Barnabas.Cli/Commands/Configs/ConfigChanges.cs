@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Barnabas.Client;
-using Barnabas.Configuration;
 
 namespace Barnabas.Cli;
 
@@ -10,7 +9,8 @@ internal static partial class ConfigChanges
     /// <param name="added">As <c>a=1,b=[2,3]</c>; square brackets enclose a value with commas.</param>
     /// <param name="file">Properties to add.</param>
     /// <param name="deleted">As <c>a,b</c>.</param>
-    public static IReadOnlyList<ConfigAlteration> Parse(string? added, FileInfo? file, string? deleted)
+    public static IReadOnlyList<ConfigAlteration> Parse(
+        string? added, FileInfo? file, string? deleted, Messages messages)
     {
         if (added is null && file is null && deleted is null)
         {
@@ -40,8 +40,7 @@ internal static partial class ConfigChanges
 
         if (file is not null)
         {
-            PropertiesFile properties = PropertiesFile.Parse(File.ReadAllBytes(file.FullName));
-            changes.AddRange(properties.Entries.Select(static entry =>
+            changes.AddRange(InputFile.ReadEntries(file, messages).Select(static entry =>
                 new ConfigAlteration(entry.Key, ConfigOperation.Set, entry.Value.Value)));
         }
 

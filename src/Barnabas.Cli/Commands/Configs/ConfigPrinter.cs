@@ -24,14 +24,14 @@ internal sealed class ConfigPrinter(bool asJson, bool printsAll)
             return;
         }
 
-        Console.Out.WriteLine(entity.IsDefaults
+        TextOutput.WriteLine(entity.IsDefaults
             ? $"Default configs for {entity.Type.Plural} in the cluster are:"
             : $"{(printsAll ? "All" : "Dynamic")} configs for {entity.Type.Singular} {entity.Name} are:");
         foreach (Config config in shown)
         {
             string synonyms = string.Join(", ", config.Synonyms.Select(static synonym =>
                 $"{Text(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}"));
-            Console.Out.WriteLine(
+            TextOutput.WriteLine(
                 $"  {config.Name}={config.Value ?? "null"} sensitive={(config.IsSensitive ? "true" : "false")} "
                 + $"synonyms={{{synonyms}}}");
         }

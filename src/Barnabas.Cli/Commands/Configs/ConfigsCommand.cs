@@ -54,14 +54,14 @@ internal sealed class ConfigsCommand
         {
             ClientQuotaConfigs quotas = new(admin, clients, _cluster.IsJson(parsed));
             return await (parsed.GetValue(_alter)
-                ? quotas.AlterAsync(Changes(parsed), cancellation)
+                ? quotas.AlterAsync(Changes(parsed, messages), cancellation)
                 : quotas.DescribeAsync(cancellation)).ConfigureAwait(false);
         }
 
         await using KafkaRequests requests = _cluster.NewRequests(parsed, messages);
         if (parsed.GetValue(_alter))
         {
-            return await AlterAsync(parsed, admin, entity, cancellation).ConfigureAwait(false);
+            return await AlterAsync(parsed, admin, entity, messages, cancellation).ConfigureAwait(false);
         }
 
         // Controllers do not list topics and groups, but have their configs.
@@ -87,19 +87,19 @@ internal sealed class ConfigsCommand
         return 0;
     }
 
-    private IReadOnlyList<ConfigAlteration> Changes(ParseResult parsed) =>
-        ConfigChanges.Parse(parsed.GetValue(_add), parsed.GetValue(_addFile), parsed.GetValue(_delete));
+    private IReadOnlyList<ConfigAlteration> Changes(ParseResult parsed, Messages messages) =>
+        ConfigChanges.Parse(parsed.GetValue(_add), parsed.GetValue(_addFile), parsed.GetValue(_delete), messages);
 
     private async Task<int> AlterAsync(
-        ParseResult parsed, KafkaAdmin admin, ConfigEntity entity, CancellationToken cancellation)
+        ParseResult parsed, KafkaAdmin admin, ConfigEntity entity, Messages messages, CancellationToken cancellation)
     {
         string name = entity.Name
             ?? throw new CommandFailure($"an entity name must be specified with --alter of {entity.Type.Plural}");
         AdminResult result = await admin.AlterConfigsAsync(
-            new ConfigResource(entity.Type.Resource, name), Changes(parsed), cancellation: cancellation)
+            new ConfigResource(entity.Type.Resource, name), Changes(parsed, messages), cancellation: cancellation)
             .ConfigureAwait(false);
         result.ThrowIfFailed();
-        Console.Out.WriteLine(_cluster.IsJson(parsed)
+        TextOutput.WriteLine(_cluster.IsJson(parsed)
             ? JsonText.Of(json =>
             {
                 json.WriteStartObject();

@@ -88,14 +88,19 @@ internal sealed class ConsoleConsumerCommand
         RecordPrinter printer = NewPrinter(parsed, messages, output);
         ConsumerOptions options = Options(parsed, messages);
         await using KafkaConsumer consumer = new(options);
-        MissingTopicNotice? notice =
-            parsed.GetValue(_topic) is { } topic ? new MissingTopicNotice(topic, options, messages) : null;
+        UnreadableTopics unreadable = NewUnreadableTopics(parsed, options, messages);
         using CancellationTokenSource finished = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task looking =
-            notice?.LookAsync(Timeout(parsed), () => printer.Count > 0, finished.Token) ?? Task.CompletedTask;
+        Task watching = unreadable.WatchAsync(Timeout(parsed), finished.Token);
+        string? unread = null;
         try
         {
-            await PrintAllAsync(parsed, consumer, printer, notice, cancellation).ConfigureAwait(false);
+            long printed =
+                await PrintAllAsync(parsed, consumer, printer, unreadable, cancellation).ConfigureAwait(false);
+            if (printed < MaxMessages(parsed))
+            {
+                // The timeout has passed, which looks like the end of the records.
+                unread = await unreadable.CheckOnceAsync(cancellation).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException)
         {
@@ -108,7 +113,7 @@ internal sealed class ConsoleConsumerCommand
         finally
         {
             await finished.CancelAsync().ConfigureAwait(false);
-            await looking.ConfigureAwait(false);
+            await watching.ConfigureAwait(false);
             if (parsed.GetValue(_output) == OutputFormat.Text)
             {
                 Console.Error.WriteLine($"Processed a total of {printer.Count} messages");
@@ -122,14 +127,29 @@ internal sealed class ConsoleConsumerCommand
             Console.Out.WriteLine("shutdown_complete");
         }
 
-        return 0;
+        return unread is null ? 0 : throw new CommandFailure($"{unread}. Records may be missing from the output.");
     }
 
-    private async Task PrintAllAsync(
+    private UnreadableTopics NewUnreadableTopics(ParseResult parsed, ConsumerOptions options, Messages messages)
+    {
+        Regex? pattern = parsed.GetValue(_include) is { } include ? Pattern($@"\A(?:{Pattern(include)})\z") : null;
+        return new UnreadableTopics(
+            parsed.GetValue(_topic),
+            name => pattern?.IsMatch(name) != false,
+            parsed.GetValue(_partition),
+            options,
+            messages);
+    }
+
+    private long MaxMessages(ParseResult parsed) =>
+        parsed.GetValue(_maxMessages) is { } most and not -1 ? most : long.MaxValue;
+
+    /// <summary>Returns the number of records that were consumed.</summary>
+    private async Task<long> PrintAllAsync(
         ParseResult parsed,
         KafkaConsumer consumer,
         RecordPrinter printer,
-        MissingTopicNotice? notice,
+        UnreadableTopics unreadable,
         CancellationToken cancellation)
     {
         WholeTopic? whole = consumer.HasGroup || parsed.GetValue(_partition) is not null
@@ -141,7 +161,7 @@ internal sealed class ConsoleConsumerCommand
         }
         else
         {
-            await StartInTimeAsync(parsed, whole, notice, cancellation).ConfigureAwait(false);
+            await StartInTimeAsync(parsed, whole, unreadable, cancellation).ConfigureAwait(false);
         }
 
         long printed = 0;
@@ -154,6 +174,8 @@ internal sealed class ConsoleConsumerCommand
                 await whole.FollowAsync().ConfigureAwait(false);
             }
         }
+
+        return printed;
     }
 
     private RecordPrinter NewPrinter(ParseResult parsed, Messages messages, Stream output)
@@ -264,7 +286,7 @@ internal sealed class ConsoleConsumerCommand
 
     /// <summary>Waits for the topic, for no longer than <c>--timeout-ms</c>.</summary>
     private async Task StartInTimeAsync(
-        ParseResult parsed, WholeTopic whole, MissingTopicNotice? notice, CancellationToken cancellation)
+        ParseResult parsed, WholeTopic whole, UnreadableTopics unreadable, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         if (Timeout(parsed) is { } timeout)
@@ -278,7 +300,7 @@ internal sealed class ConsoleConsumerCommand
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            string what = notice?.IsMissing == true ? "The topic was not created" : "No broker has described the topic";
+            string what = unreadable.IsMissing ? "The topic was not created" : "No broker has described the topic";
             throw new CommandFailure($"{what} within the {parsed.GetValue(_timeout)} ms of --timeout-ms.");
         }
     }
@@ -345,7 +367,7 @@ internal sealed class ConsoleConsumerCommand
     private async ValueTask<long?> PrintSomeAsync(
         ParseResult parsed, KafkaConsumer consumer, RecordPrinter printer, long before, CancellationToken cancellation)
     {
-        long left = (parsed.GetValue(_maxMessages) is { } most and not -1 ? most : long.MaxValue) - before;
+        long left = MaxMessages(parsed) - before;
         if (left <= 0)
         {
             return null;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using Barnabas.Client;
 using Barnabas.Platform;
 using Barnabas.Records;
@@ -108,9 +109,21 @@ internal sealed class ConsoleProducerCommand
             },
             ConnectionFailed = new ConnectionNotice(messages, options.BlockMax, TimeProvider.System).Tell,
         };
-        await using (KafkaProducer producer = new(options))
+        using Stream console = Console.OpenStandardInput();
+        using Stream input = Console.IsInputRedirected
+            ? await Utf8Input.OpenAsync(console, messages, cancellation).ConfigureAwait(false)
+            : console;
+        LineSplitter lines = new(input, options.RequestBytesMax);
+        try
         {
-            await ProduceAsync(parsed, producer, parser, cancellation).ConfigureAwait(false);
+            await using KafkaProducer producer = new(options);
+            await ProduceAsync(parsed, producer, lines, parser, cancellation).ConfigureAwait(false);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CommandFailure(
+                "The input begins as UTF-16 or UTF-32 but is not valid in that encoding. "
+                + $"Only the first {lines.Count} line(s) were sent.");
         }
 
         return Interlocked.Read(ref failed) == 0 ? 0 : 1;
@@ -161,14 +174,15 @@ internal sealed class ConsoleProducerCommand
     }
 
     private async Task ProduceAsync(
-        ParseResult parsed, KafkaProducer producer, LineParser parser, CancellationToken cancellation)
+        ParseResult parsed,
+        KafkaProducer producer,
+        LineSplitter lines,
+        LineParser parser,
+        CancellationToken cancellation)
     {
         string topic = parsed.GetValue(_topic)!;
         bool sync = parsed.GetValue(_sync);
         bool prompts = !Console.IsInputRedirected && !Console.IsOutputRedirected;
-        using Stream input = Console.OpenStandardInput();
-        LineSplitter lines = new(input, Array.MaxLength);
-        long number = 0;
         bool more = true;
         while (more)
         {
@@ -180,8 +194,7 @@ internal sealed class ConsoleProducerCommand
             more = await lines.FillAsync(cancellation).ConfigureAwait(false);
             while (lines.TryNext(out ReadOnlyMemory<byte> line))
             {
-                number++;
-                ParsedLine parts = parser.Parse(line, number);
+                ParsedLine parts = parser.Parse(line, lines.Count);
                 ProducerRecord record = new(topic)
                 {
                     Key = new(parts.Key),

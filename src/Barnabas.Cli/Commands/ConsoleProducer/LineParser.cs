@@ -97,7 +97,8 @@ internal sealed class LineParser
             return _ignoreError
                 ? null
                 : throw new CommandFailure(
-                    $"No {name} found on line number {number}: '{Encoding.UTF8.GetString(line.Span)}'");
+                    $"No {name} found on line number {number}: "
+                    + $"'{TextOutput.Excerpt(Encoding.UTF8.GetString(line.Span))}'");
         }
 
         ReadOnlyMemory<byte> part = rest[..at];
@@ -124,7 +125,7 @@ internal sealed class LineParser
                 headers.Add(_ignoreError
                     ? new RecordHeader(pair, null)
                     : throw new CommandFailure(
-                        $"No header key separator found in pair '{pair}' on line number {number}"));
+                        $"No header key separator found in pair '{TextOutput.Excerpt(pair)}' on line number {number}"));
                 continue;
             }
 

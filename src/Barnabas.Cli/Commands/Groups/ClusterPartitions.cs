@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Configuration;
 using Barnabas.Kernel;
 
 namespace Barnabas.Cli;
@@ -14,6 +15,32 @@ internal sealed class ClusterPartitions(IEnumerable<TopicDescription> topics)
 
     /// <summary>True if the partition exists and can be read at the moment.</summary>
     public bool HasLeader(TopicPartition partition) => Find(partition) is { Leader: >= 0 };
+
+    /// <summary>Why a partition does not exist, as a sentence; null if it exists.</summary>
+    public string? WhyMissing(TopicPartition partition)
+    {
+        if (_topics.TryGetValue(partition.Topic, out TopicDescription? topic))
+        {
+            return Find(partition) is null
+                ? $"Partition {partition} does not exist: the topic has {topic.Partitions.Count}."
+                : null;
+        }
+
+        return $"Topic '{TextOutput.Excerpt(partition.Topic)}' does not exist."
+            + (Spelling.Closest(partition.Topic, _topics.Keys) is { } meant ? $" Did you mean '{meant}'?" : "");
+    }
+
+    /// <summary>Fails at once for a mistyped name; the client would retry it until it times out.</summary>
+    /// <exception cref="CommandFailure">The partition does not exist.</exception>
+    public static async Task RequireAsync(KafkaAdmin admin, TopicPartition partition, CancellationToken cancellation)
+    {
+        if ((await ReadAsync(admin, cancellation).ConfigureAwait(false)).WhyMissing(partition) is { } reason)
+        {
+            throw new CommandFailure(reason);
+        }
+    }
+
+    public bool Exists(TopicPartition partition) => Find(partition) is not null;
 
     /// <summary>The partitions of topics; of those without numbers all that exist.</summary>
     /// <exception cref="CommandFailure">A topic does not exist.</exception>

@@ -216,7 +216,7 @@ internal sealed class ConsumerGroupsCommand
         bool showsType = parsed.IsGiven(_type);
         if (!showsState && !showsType)
         {
-            Array.ForEach(groups, static group => Console.Out.WriteLine(group.GroupId));
+            Array.ForEach(groups, static group => TextOutput.WriteLine(group.GroupId));
             return;
         }
 

@@ -51,7 +51,7 @@ internal static class GroupDeletion
         else if (deleted.Count > 0)
         {
             string names = string.Join(", ", deleted.Select(static group => $"'{group}'"));
-            Console.Out.WriteLine($"Deletion of requested consumer groups ({names}) was successful.");
+            TextOutput.WriteLine($"Deletion of requested consumer groups ({names}) was successful.");
         }
 
         return hasFailed ? 1 : 0;

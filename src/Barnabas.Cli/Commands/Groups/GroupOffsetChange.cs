@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Host;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
@@ -58,8 +59,9 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
             return hasFailed ? 1 : 0;
         }
 
-        Console.Out.WriteLine(hasFailed
-            ? "\nError: Encountered some partition-level error, see the follow-up details."
+        Console.Out.Write(hasFailed ? "\n" : "");
+        TextOutput.WriteLine(hasFailed
+            ? "Error: Encountered some partition-level error, see the follow-up details."
             : $"Request succeeded for deleting offsets from group {groupId}.");
         Table table = new(("TOPIC", 15), ("PARTITION", 10), ("STATUS", 15));
         foreach ((TopicPartition partition, ErrorCode error) in results)
@@ -85,7 +87,14 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
         CancellationToken cancellation)
     {
         bool isExecuted = options.IsExecuted(parsed);
-        OffsetResetTarget target = options.Target(parsed, TimeProvider.System, isOnlyGroup ? groups[0] : null);
+        OffsetResetTarget target =
+            options.Target(parsed, TimeProvider.System, isOnlyGroup ? groups[0] : null, messages);
+        HashSet<string> chosen = [.. groups];
+        target.File?.WarnAboutUnused(
+            (group, _) => chosen.Contains(group)
+                ? null
+                : $"add --group '{TextOutput.Excerpt(group)}' to reset that group",
+            messages);
         IReadOnlyDictionary<string, HashSet<int>?> topics = options.Topics(parsed);
         ClusterPartitions known = await ClusterPartitions.ReadAsync(admin, cancellation).ConfigureAwait(false);
         List<(string Group, TopicPartition Partition, long Offset)> changes = [];
@@ -157,8 +166,8 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
         await RequireInactiveAsync(groupId, cancellation).ConfigureAwait(false);
         Dictionary<TopicPartition, CommittedPosition> committed =
             await CommittedOffsets.ReadAsync(requests, groupId, cancellation).ConfigureAwait(false);
-        IReadOnlyCollection<TopicPartition> wanted = target.Offsets is { } fromFile
-            ? fromFile.GetValueOrDefault(groupId)?.Keys
+        IReadOnlyCollection<TopicPartition> wanted = target.File is { } file
+            ? file.Offsets.GetValueOrDefault(groupId)?.Keys
                 ?? throw new CommandFailure($"No reset plan for group {groupId} found.")
             : topics.Count == 0 ? committed.Keys : known.Select(topics);
         known.RequireLeaders(wanted);
@@ -179,8 +188,9 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
         {
             foreach ((string group, TopicPartition partition, long offset) in changes)
             {
-                string ofGroup = isOnlyGroup ? "" : $"{group},";
-                Console.Out.WriteLine($"{ofGroup}{partition.Topic},{partition.Partition},{offset}");
+                // A file gets the exact names, so that it can be read back.
+                string row = OffsetFile.RowOf(isOnlyGroup ? null : group, partition, offset);
+                Console.Out.WriteLine(Console.IsOutputRedirected ? row : ControlCharacters.Escape(row));
             }
 
             return;

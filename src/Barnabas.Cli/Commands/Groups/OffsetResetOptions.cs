@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Xml;
-using Barnabas.Kernel;
 
 namespace Barnabas.Cli;
 
@@ -31,7 +30,7 @@ internal sealed class OffsetResetOptions
     private readonly Option<string?> _byDuration = SharedOptions.Value<string?>(
         "--by-duration", "PnDTnHnMnS", "To the first record that is not older than this");
     private readonly Option<FileInfo?> _fromFile = SharedOptions.File(
-        "--from-file", "To the offsets in a file with lines topic,partition,offset or group,topic,partition,offset");
+        "--from-file", "To the offsets in a CSV file: topic,partition,offset or group,topic,partition,offset");
     private readonly Option<bool> _execute = SharedOptions.Flag("--execute", "Change the offsets");
     private readonly Option<bool> _dryRun =
         SharedOptions.Flag("--dry-run", "Only show the offsets, which is the default");
@@ -99,7 +98,8 @@ internal sealed class OffsetResetOptions
     /// <param name="parsed">The command line.</param>
     /// <param name="time">The clock.</param>
     /// <param name="onlyGroup">The group if there is exactly one <c>--group</c>; null otherwise.</param>
-    public OffsetResetTarget Target(ParseResult parsed, TimeProvider time, string? onlyGroup)
+    /// <param name="messages">For warnings about the file.</param>
+    public OffsetResetTarget Target(ParseResult parsed, TimeProvider time, string? onlyGroup, Messages messages)
     {
         if (Targets.Count(parsed.IsGiven) != 1)
         {
@@ -118,7 +118,7 @@ internal sealed class OffsetResetOptions
                 : OffsetResetKind.Time,
             Number = parsed.GetValue(_shiftBy) ?? parsed.GetValue(_toOffset) ?? 0,
             Time = TimeOf(parsed, time),
-            Offsets = parsed.GetValue(_fromFile) is { } file ? ReadFile(file, onlyGroup) : null,
+            File = parsed.GetValue(_fromFile) is { } file ? OffsetFile.Read(file, onlyGroup, messages) : null,
         };
     }
 
@@ -153,50 +153,6 @@ internal sealed class OffsetResetOptions
         {
             throw new CommandFailure($"--by-duration: '{duration}' is not of the form PnDTnHnMnS");
         }
-    }
-
-    /// <summary>
-    /// Lines <c>topic,partition,offset</c>, with or without the group before them. Spreadsheets save them with quotes,
-    /// with semicolons or tabs, and with empty cells at the end.
-    /// </summary>
-    /// <param name="file">The file.</param>
-    /// <param name="onlyGroup">The group of lines without one; null if each line must name its group.</param>
-    internal static Dictionary<string, Dictionary<TopicPartition, long>> ReadFile(FileInfo file, string? onlyGroup)
-    {
-        Dictionary<string, Dictionary<TopicPartition, long>> offsets = new(StringComparer.Ordinal);
-        int number = 0;
-        foreach (string line in File.ReadLines(file.FullName))
-        {
-            number++;
-            char separator = Array.Find([',', ';', '\t'], line.Contains);
-            string[] parts =
-                [.. line.TrimEnd(separator, ' ').Split(separator).Select(static part => part.Trim().Trim('"'))];
-            if (parts is [""])
-            {
-                continue;
-            }
-
-            if (parts.Length is < 3 or > 4
-                || !int.TryParse(parts[^2], NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
-                || !long.TryParse(parts[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long offset))
-            {
-                throw new CommandFailure($"{file}: line {number}: '{line}' is not of the form topic,partition,offset");
-            }
-
-            string group = (parts.Length == 4 ? parts[0] : onlyGroup) ?? throw new CommandFailure(
-                $"{file}: line {number}: '{line}' does not name its group, which it must unless there is one --group");
-            if (!offsets.TryGetValue(group, out Dictionary<TopicPartition, long>? ofGroup))
-            {
-                offsets.Add(group, ofGroup = []);
-            }
-
-            if (!ofGroup.TryAdd(new TopicPartition(parts[^3], partition), offset))
-            {
-                throw new CommandFailure($"{file}: line {number}: partition {parts[^3]}-{partition} was named before");
-            }
-        }
-
-        return offsets.Count > 0 ? offsets : throw new CommandFailure($"{file} has no line topic,partition,offset");
     }
 
     private static long Number(string text, string context) =>

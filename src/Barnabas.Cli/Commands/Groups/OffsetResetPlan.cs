@@ -35,7 +35,7 @@ internal sealed class OffsetResetPlan(KafkaAdmin admin, Messages messages)
                 OffsetResetKind.Shift => (current ?? throw new CommandFailure(
                     $"Cannot shift offset for partition {partition} since there is no current committed offset"))
                     + target.Number,
-                OffsetResetKind.File => target.Offsets![groupId][partition],
+                OffsetResetKind.File => target.File!.Offsets[groupId][partition],
                 _ => times[partition],
             };
             if (target.Kind == OffsetResetKind.Time && wanted < 0)

@@ -1,5 +1,3 @@
-using Barnabas.Kernel;
-
 namespace Barnabas.Cli;
 
 /// <summary>Where offsets are reset to.</summary>
@@ -12,6 +10,6 @@ internal sealed record OffsetResetTarget
 
     public DateTimeOffset Time { get; init; }
 
-    /// <summary>The offsets of <see cref="OffsetResetKind.File"/> by group; null otherwise.</summary>
-    public IReadOnlyDictionary<string, Dictionary<TopicPartition, long>>? Offsets { get; init; }
+    /// <summary>The offsets of <see cref="OffsetResetKind.File"/>; null otherwise.</summary>
+    public OffsetFile? File { get; init; }
 }

@@ -141,11 +141,17 @@ internal sealed partial class StreamsApplicationResetCommand
         CancellationToken cancellation)
     {
         OffsetResetTarget target = _reset.Targets.Any(parsed.IsGiven)
-            ? _reset.Target(parsed, TimeProvider.System, application)
+            ? _reset.Target(parsed, TimeProvider.System, application, messages)
             : new OffsetResetTarget { Kind = OffsetResetKind.Earliest };
-        if (target.Offsets is { } file)
+        if (target.File is { } file)
         {
-            Dictionary<TopicPartition, long> named = file.GetValueOrDefault(application) ?? [];
+            HashSet<TopicPartition> known = [.. inputs];
+            file.WarnAboutUnused(
+                (group, partition) => group != application ? "the group is not the --application-id"
+                    : known.Contains(partition) ? null
+                    : "the partition is not one of the --input-topics",
+                messages);
+            Dictionary<TopicPartition, long> named = file.Offsets.GetValueOrDefault(application) ?? [];
             inputs = [.. inputs.Where(named.ContainsKey)];
         }
 

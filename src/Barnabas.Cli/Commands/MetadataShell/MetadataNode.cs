@@ -35,12 +35,12 @@ internal sealed class MetadataNode
         string indent = new(' ', depth * 2);
         if (_text is not null)
         {
-            output.WriteLine(indent + _text);
+            output.WriteEscapedLine(indent + _text);
         }
 
         foreach ((string name, MetadataNode child) in Children)
         {
-            output.WriteLine($"{indent}{name}:");
+            output.WriteEscapedLine($"{indent}{name}:");
             child.Print(output, depth + 1);
         }
     }

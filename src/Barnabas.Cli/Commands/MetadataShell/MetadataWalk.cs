@@ -36,7 +36,8 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
                 Visit("tree", targets, (_, node) => node.Print(output));
                 break;
             case "find":
-                Visit("find", OrHere(targets), (path, node) => Find(path, node, (found, _) => output.WriteLine(found)));
+                Visit(
+                    "find", OrHere(targets), (path, node) => Find(path, node, (at, _) => output.WriteEscapedLine(at)));
                 break;
             case "ls":
                 List(OrHere(targets));
@@ -174,7 +175,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
         List<(string Path, MetadataNode Node)> folders = found.FindAll(static one => one.Node.IsFolder);
         foreach ((string path, _) in found.Except(folders))
         {
-            output.WriteLine(LastOf(path));
+            output.WriteEscapedLine(LastOf(path));
         }
 
         bool areNamed = found.Count > 1;
@@ -188,7 +189,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
 
             foreach (string name in folders[i].Node.Children.Keys)
             {
-                output.WriteLine(name);
+                output.WriteEscapedLine(name);
             }
         }
     }

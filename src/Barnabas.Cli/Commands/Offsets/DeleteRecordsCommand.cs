@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Host;
 using Barnabas.Kernel;
 
 namespace Barnabas.Cli;
@@ -22,7 +23,8 @@ internal static class DeleteRecordsCommand
         command.Runs(
             async (parsed, messages, cancellation) =>
             {
-                Dictionary<TopicPartition, Offset> offsets = PartitionFile.ReadOffsets(parsed.GetValue(file)!);
+                Dictionary<TopicPartition, Offset> offsets =
+                    PartitionFile.ReadOffsets(parsed.GetValue(file)!, messages);
                 bool asJson = cluster.IsJson(parsed);
                 await using KafkaAdmin admin = cluster.NewAdmin(parsed, messages);
                 if (!asJson)
@@ -31,7 +33,7 @@ internal static class DeleteRecordsCommand
                 }
 
                 IReadOnlyList<DeletedRecords> deleted =
-                    await admin.DeleteRecordsAsync(offsets, cancellation).ConfigureAwait(false);
+                    await DeleteAsync(admin, offsets, messages, cancellation).ConfigureAwait(false);
                 if (asJson)
                 {
                     PrintJson(deleted);
@@ -47,6 +49,26 @@ internal static class DeleteRecordsCommand
         return command;
     }
 
+    /// <summary>Reports partitions that do not exist at once; the client would retry them until it times out.</summary>
+    private static async Task<IReadOnlyList<DeletedRecords>> DeleteAsync(
+        KafkaAdmin admin, Dictionary<TopicPartition, Offset> offsets, Messages messages, CancellationToken cancellation)
+    {
+        const ErrorCode Unknown = ErrorCode.UnknownTopicOrPartition;
+        ClusterPartitions known = await ClusterPartitions.ReadAsync(admin, cancellation).ConfigureAwait(false);
+        TopicPartition[] missing = [.. offsets.Keys.Where(partition => !known.Exists(partition))];
+        foreach (TopicPartition partition in missing.DistinctBy(static one => one.Topic))
+        {
+            messages.Error(known.WhyMissing(partition)!, Unknown);
+        }
+
+        return
+        [
+            .. await admin.DeleteRecordsAsync(offsets.Where(one => known.Exists(one.Key)).ToDictionary(), cancellation)
+                .ConfigureAwait(false),
+            .. missing.Select(static partition => new DeletedRecords(partition, Offset.None, Unknown)),
+        ];
+    }
+
     private static void Print(IReadOnlyList<DeletedRecords> deleted)
     {
         Console.WriteLine("Records delete operation completed:");
@@ -54,7 +76,7 @@ internal static class DeleteRecordsCommand
         {
             Console.WriteLine(one.Error == ErrorCode.None
                 ? $"partition: {one.Partition}\tlow_watermark: {one.LogStartOffset}"
-                : $"partition: {one.Partition}\terror: {one.Error}");
+                : $"partition: {ControlCharacters.Escape($"{one.Partition}")}\terror: {one.Error}");
         }
     }
 

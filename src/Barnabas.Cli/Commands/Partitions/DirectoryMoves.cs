@@ -17,13 +17,14 @@ internal static class DirectoryMoves
         .Where(static move => move.Value != PartitionAssignment.AnyDirectory));
 
     /// <summary>
-    /// The directories of replicas, and the targets of those that are moving. Replicas without a directory are omitted.
+    /// The directories of replicas, and the targets of those that are moving. Replicas without a directory, and those
+    /// on brokers that are not running, are omitted.
     /// </summary>
     public static async Task<Dictionary<ReplicaOnBroker, (string? Present, string? Future)>> FindAsync(
-        KafkaAdmin admin, IEnumerable<ReplicaOnBroker> replicas, CancellationToken cancellation)
+        KafkaAdmin admin, RunningBrokers running, IEnumerable<ReplicaOnBroker> replicas, CancellationToken cancellation)
     {
         Dictionary<ReplicaOnBroker, (string? Present, string? Future)> places = [];
-        HashSet<ReplicaOnBroker> wanted = [.. replicas];
+        HashSet<ReplicaOnBroker> wanted = [.. replicas.Where(replica => running.Contains(replica.Broker))];
         if (wanted.Count == 0)
         {
             return places;
@@ -53,12 +54,16 @@ internal static class DirectoryMoves
     /// </summary>
     public static async Task BeginAsync(
         KafkaAdmin admin,
+        RunningBrokers running,
         Dictionary<ReplicaOnBroker, string> moves,
         TimeSpan patience,
         TextWriter output,
         CancellationToken cancellation)
     {
-        SortedDictionary<ReplicaOnBroker, string> pending = new(moves);
+        List<int> brokers =
+            running.Select(moves.Keys.Select(static one => one.Broker), "its replicas stay in their log directories");
+        SortedDictionary<ReplicaOnBroker, string> pending =
+            new(moves.Where(move => brokers.Contains(move.Key.Broker)).ToDictionary());
         Stopwatch waited = Stopwatch.StartNew();
         while (true)
         {
@@ -86,11 +91,12 @@ internal static class DirectoryMoves
     /// <summary>Prints the progress of the moves. True if one is still in progress.</summary>
     public static async Task<bool> VerifyAsync(
         KafkaAdmin admin,
+        RunningBrokers running,
         Dictionary<ReplicaOnBroker, string> moves,
         TextWriter output,
         CancellationToken cancellation)
     {
-        var places = await FindAsync(admin, moves.Keys, cancellation).ConfigureAwait(false);
+        var places = await FindAsync(admin, running, moves.Keys, cancellation).ConfigureAwait(false);
         bool isMoving = false;
         foreach ((ReplicaOnBroker replica, string target) in moves.OrderBy(static move => move.Key))
         {

@@ -49,7 +49,7 @@ internal sealed class LeaderElectionCommand
             null => throw new CommandFailure("Missing required option(s): election-type"),
             _ => throw new CommandFailure("The election type must be PREFERRED or UNCLEAN"),
         };
-        IReadOnlyCollection<TopicPartition>? partitions = Partitions(parsed);
+        IReadOnlyCollection<TopicPartition>? partitions = Partitions(parsed, messages);
         ClientProperties properties = new(messages);
         properties.AddFile(parsed.GetValue(_commandConfig));
         properties.SetBootstrap(parsed, _bootstrap);
@@ -69,7 +69,7 @@ internal sealed class LeaderElectionCommand
             Tell("Valid replica already elected for partitions ", results, ErrorCode.ElectionNotNeeded);
             foreach (PartitionResult result in failed)
             {
-                Console.WriteLine(
+                TextOutput.WriteLine(
                     $"Error completing leader election ({name}) for partition: {result.Partition}: "
                     + (result.Message ?? result.Error.ToString()));
             }
@@ -110,7 +110,7 @@ internal sealed class LeaderElectionCommand
         json.WriteEndArray();
     });
 
-    private IReadOnlyCollection<TopicPartition>? Partitions(ParseResult parsed)
+    private IReadOnlyCollection<TopicPartition>? Partitions(ParseResult parsed, Messages messages)
     {
         string? topic = parsed.GetValue(_topic);
         int? partition = parsed.GetValue(_partition);
@@ -133,6 +133,6 @@ internal sealed class LeaderElectionCommand
 
         return topic is not null
             ? [new TopicPartition(topic, partition!.Value)]
-            : file is null ? null : PartitionFile.ReadPartitions(file);
+            : file is null ? null : PartitionFile.ReadPartitions(file, messages);
     }
 }

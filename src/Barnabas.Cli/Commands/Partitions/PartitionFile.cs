@@ -10,11 +10,11 @@ namespace Barnabas.Cli;
 internal static class PartitionFile
 {
     /// <summary>The partitions alone, each once.</summary>
-    public static IReadOnlyList<TopicPartition> ReadPartitions(FileInfo file)
+    public static IReadOnlyList<TopicPartition> ReadPartitions(FileInfo file, Messages messages)
     {
         List<TopicPartition> partitions = [];
-        using JsonDocument document = Parse(file);
-        foreach (JsonElement element in Array(document, "partitions"))
+        using JsonDocument document = Parse(file, InputFile.ReadPartitions(file, messages));
+        foreach (JsonElement element in Array(document.RootElement, "partitions"))
         {
             partitions.Add(PartitionOf(element));
         }
@@ -23,12 +23,19 @@ internal static class PartitionFile
         return partitions.Count > 0 ? partitions : throw new CommandFailure("Replica election data is empty");
     }
 
-    /// <summary>The wanted replicas of each partition, in the order of the file.</summary>
-    public static IReadOnlyList<PartitionAssignment> ReadReplicas(FileInfo file)
+    /// <summary>
+    /// The wanted replicas of each partition, in the order of the file. Of the whole output of <c>--generate</c>, as
+    /// text or as JSON, the proposal is read.
+    /// </summary>
+    public static IReadOnlyList<PartitionAssignment> ReadReplicas(FileInfo file, Messages messages)
     {
         List<PartitionAssignment> assignments = [];
-        using JsonDocument document = Parse(file);
-        foreach (JsonElement element in Array(document, "partitions"))
+        using JsonDocument document = Parse(file, ProposalOf(InputFile.ReadPartitions(file, messages)));
+        JsonElement root = document.RootElement;
+        bool isProposal = root.ValueKind == JsonValueKind.Object && !root.TryGetProperty("partitions", out _)
+            && root.TryGetProperty(ReassignmentPrinter.ProposedMember, out _);
+        foreach (JsonElement element in
+            Array(isProposal ? root.GetProperty(ReassignmentPrinter.ProposedMember) : root, "partitions"))
         {
             TopicPartition partition = PartitionOf(element);
             List<int> replicas =
@@ -65,11 +72,11 @@ internal static class PartitionFile
     }
 
     /// <summary>The offset of each partition; each is named once.</summary>
-    public static Dictionary<TopicPartition, Offset> ReadOffsets(FileInfo file)
+    public static Dictionary<TopicPartition, Offset> ReadOffsets(FileInfo file, Messages messages)
     {
         List<(TopicPartition Partition, Offset Offset)> found = [];
-        using JsonDocument document = Parse(file);
-        foreach (JsonElement element in Array(document, "partitions"))
+        using JsonDocument document = Parse(file, InputFile.ReadPartitions(file, messages));
+        foreach (JsonElement element in Array(document.RootElement, "partitions"))
         {
             found.Add((PartitionOf(element), new Offset(Number(element, "offset"))));
         }
@@ -81,10 +88,10 @@ internal static class PartitionFile
     }
 
     /// <summary>The names in <c>{"topics": [{"topic": "a"}]}</c>.</summary>
-    public static IReadOnlyList<string> ReadTopics(FileInfo file)
+    public static IReadOnlyList<string> ReadTopics(FileInfo file, Messages messages)
     {
-        using JsonDocument document = Parse(file);
-        return [.. Array(document, "topics").Select(static element => Text(element, "topic"))];
+        using JsonDocument document = Parse(file, InputFile.ReadPartitions(file, messages));
+        return [.. Array(document.RootElement, "topics").Select(static element => Text(element, "topic"))];
     }
 
     public static string Write(IEnumerable<PartitionAssignment> assignments) =>
@@ -126,9 +133,11 @@ internal static class PartitionFile
         List<string> directories =
         [
             .. Items(element, "log_dirs").Select(path =>
-                path.ValueKind == JsonValueKind.String
-                    ? path.GetString()!
-                    : throw Wrong(element, "log_dirs", "a list of paths")),
+                // Checked here, because a broker would refuse it only after the reassignment has started.
+                path.ValueKind == JsonValueKind.String && TextOf(path) is var text
+                && (text == PartitionAssignment.AnyDirectory || text.AsSpan().ContainsAny('/', '\\'))
+                    ? text
+                    : throw Wrong(element, "log_dirs", "a list of absolute paths or \"any\"")),
         ];
         return directories.Count == replicas.Count
             ? directories
@@ -137,28 +146,43 @@ internal static class PartitionFile
                 + $"[{string.Join(", ", directories)}] for partition {partition}");
     }
 
-    private static JsonDocument Parse(FileInfo file)
+    /// <summary>What follows the heading of a proposal, on the same line numbers; without one the whole text.</summary>
+    private static string ProposalOf(string text)
+    {
+        const string Heading = ReassignmentPrinter.ProposedHeading;
+        int at = text.IndexOf(Heading, StringComparison.Ordinal);
+        return at == 0 || (at > 0 && text[at - 1] is '\n' or '\r')
+            ? new string('\n', text.AsSpan(0, at).Count('\n')) + text[(at + Heading.Length)..]
+            : text;
+    }
+
+    private static JsonDocument Parse(FileInfo file, string text)
     {
         try
         {
-            return JsonDocument.Parse(File.ReadAllBytes(file.FullName));
+            // Of two lists with the same name, one would be dropped.
+            return JsonDocument.Parse(text, new JsonDocumentOptions { AllowDuplicateProperties = false });
         }
-        catch (JsonException error)
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw new CommandFailure($"{file}: the input is not valid JSON: {error.Message}");
+            // The message ends with a position that counts lines from 0.
+            string reason = TextOutput.Excerpt(error.Message.Split(" LineNumber:")[0])
+                .Replace(" Change the reader options.", "", StringComparison.Ordinal);
+            string place = error is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
+            throw new CommandFailure($"{file}: {place}the input is not valid JSON: {reason}");
         }
     }
 
-    private static JsonElement.ArrayEnumerator Array(JsonDocument document, string name)
+    private static JsonElement.ArrayEnumerator Array(JsonElement root, string name)
     {
-        if (document.RootElement.ValueKind == JsonValueKind.Object
-            && document.RootElement.TryGetProperty("version", out JsonElement version)
+        if (root.ValueKind == JsonValueKind.Object
+            && root.TryGetProperty("version", out JsonElement version)
             && !(version.ValueKind == JsonValueKind.Number && version.TryGetInt32(out int number) && number == 1))
         {
-            throw new CommandFailure($"Not supported version field value {version.GetRawText()}");
+            throw new CommandFailure($"Not supported version field value {Shortened(version)}");
         }
 
-        return Items(document.RootElement, name);
+        return Items(root, name);
     }
 
     private static TopicPartition PartitionOf(JsonElement element)
@@ -177,8 +201,20 @@ internal static class PartitionFile
 
     private static string Text(JsonElement element, string name) =>
         Field(element, name) is { ValueKind: JsonValueKind.String } field
-            ? field.GetString()!
+            ? TextOf(field)
             : throw Wrong(element, name, "a text in quotes");
+
+    private static string TextOf(JsonElement text)
+    {
+        try
+        {
+            return text.GetString()!;
+        }
+        catch (InvalidOperationException)
+        {
+            throw new CommandFailure($"{Shortened(text)} has an escape that is not a Unicode character");
+        }
+    }
 
     private static JsonElement.ArrayEnumerator Items(JsonElement element, string name) =>
         Field(element, name) is { ValueKind: JsonValueKind.Array } field
@@ -193,12 +229,9 @@ internal static class PartitionFile
     private static CommandFailure Wrong(JsonElement element, string name, string expected) =>
         new($"\"{name}\" must be {expected} in {Shortened(element)}");
 
-    private static string Shortened(JsonElement element)
-    {
-        const int Shown = 200;
-        string text = element.GetRawText();
-        return text.Length <= Shown ? text : $"{text[..Shown]}...";
-    }
+    private static string Shortened(JsonElement element) =>
+        TextOutput.Excerpt(string.Join(' ', element.GetRawText()
+            .Split(['\r', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)));
 
     private static void RefuseRepeated(IReadOnlyList<TopicPartition> partitions, string what)
     {

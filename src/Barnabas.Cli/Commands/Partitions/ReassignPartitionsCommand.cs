@@ -72,9 +72,8 @@ internal sealed class ReassignPartitionsCommand
         List<PartitionResult> failed = [.. results.Where(static result => result.Error != ErrorCode.None)];
         if (failed.Count > 0)
         {
-            throw new CommandFailure(what + Environment.NewLine + string.Join(
-                Environment.NewLine,
-                failed.Select(static result => $"{result.Partition}: {result.Message ?? result.Error.ToString()}")));
+            throw new CommandFailure(
+                what, [.. failed.Select(static one => $"{one.Partition}: {one.Message ?? one.Error.ToString()}")]);
         }
     }
 
@@ -110,31 +109,37 @@ internal sealed class ReassignPartitionsCommand
         }
         else if (parsed.GetValue(_generate))
         {
-            await GenerateAsync(parsed, admin, printer, cancellation).ConfigureAwait(false);
+            await GenerateAsync(parsed, admin, printer, messages, cancellation).ConfigureAwait(false);
         }
         else
         {
             FileInfo file = parsed.GetValue(_file)
                 ?? throw new CommandFailure("Missing required argument \"[reassignment-json-file]\"");
-            IReadOnlyList<PartitionAssignment> wanted = PartitionFile.ReadReplicas(file);
+            IReadOnlyList<PartitionAssignment> wanted = PartitionFile.ReadReplicas(file, messages);
+            RunningBrokers running = await RunningBrokers
+                .ReadAsync(admin, properties.UsesControllers, messages, cancellation).ConfigureAwait(false);
             await (parsed.GetValue(_execute)
-                ? ExecuteAsync(parsed, admin, wanted, printer, cancellation)
+                ? ExecuteAsync(parsed, admin, running, wanted, printer, cancellation)
                 : parsed.GetValue(_verify)
-                    ? VerifyAsync(parsed, admin, wanted, printer, cancellation)
-                    : CancelAsync(parsed, admin, wanted, printer, cancellation)).ConfigureAwait(false);
+                    ? VerifyAsync(parsed, admin, running, wanted, printer, cancellation)
+                    : CancelAsync(parsed, admin, running, wanted, printer, cancellation)).ConfigureAwait(false);
         }
 
         return 0;
     }
 
     private async Task GenerateAsync(
-        ParseResult parsed, KafkaAdmin admin, ReassignmentPrinter printer, CancellationToken cancellation)
+        ParseResult parsed,
+        KafkaAdmin admin,
+        ReassignmentPrinter printer,
+        Messages messages,
+        CancellationToken cancellation)
     {
         FileInfo file = parsed.GetValue(_topicsFile)
             ?? throw new CommandFailure("Missing required argument \"[topics-to-move-json-file]\"");
         IReadOnlyList<int> brokers = ReplicaProposal.ParseBrokers(parsed.GetValue(_brokers)
             ?? throw new CommandFailure("Missing required argument \"[broker-list]\""));
-        IReadOnlyList<string> names = PartitionFile.ReadTopics(file);
+        IReadOnlyList<string> names = PartitionFile.ReadTopics(file, messages);
         IReadOnlyList<TopicDescription> topics =
             await admin.DescribeTopicsAsync(names, null, cancellation).ConfigureAwait(false);
         if (names.FirstOrDefault(name => !topics.Any(topic => topic.Name == name)) is { } missing)
@@ -142,12 +147,12 @@ internal sealed class ReassignPartitionsCommand
             throw new CommandFailure($"Topic {missing} not found.");
         }
 
-        ClusterDescription cluster = await admin.DescribeClusterAsync(cancellation).ConfigureAwait(false);
-        ReplicaProposal proposal = new(
-            cluster.Brokers, brokers, parsed.GetValue(_ignoreRacks), new Random());
+        RunningBrokers running =
+            await RunningBrokers.ReadAsync(admin, usesControllers: false, messages, cancellation).ConfigureAwait(false);
+        ReplicaProposal proposal = new(running.All, brokers, parsed.GetValue(_ignoreRacks), new Random());
         printer.Propose(
             PartitionFile.Write(
-                await WithDirectoriesAsync(admin, [.. topics.SelectMany(CurrentOf)], cancellation)
+                await WithDirectoriesAsync(admin, running, [.. topics.SelectMany(CurrentOf)], cancellation)
                     .ConfigureAwait(false)),
             PartitionFile.Write(topics.SelectMany(proposal.For)
                 .Select(static pair => new PartitionAssignment(pair.Key, pair.Value))));
@@ -167,10 +172,14 @@ internal sealed class ReassignPartitionsCommand
 
     /// <summary>Names the log directories, so that the file brings everything back to where it was.</summary>
     private static async Task<IReadOnlyList<PartitionAssignment>> WithDirectoriesAsync(
-        KafkaAdmin admin, IReadOnlyList<PartitionAssignment> present, CancellationToken cancellation)
+        KafkaAdmin admin,
+        RunningBrokers running,
+        IReadOnlyList<PartitionAssignment> present,
+        CancellationToken cancellation)
     {
         var places = await DirectoryMoves.FindAsync(
             admin,
+            running,
             present.SelectMany(static one => one.Replicas.Select(broker => new ReplicaOnBroker(one.Partition, broker))),
             cancellation).ConfigureAwait(false);
         return
@@ -190,6 +199,7 @@ internal sealed class ReassignPartitionsCommand
     private async Task ExecuteAsync(
         ParseResult parsed,
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
         ReassignmentPrinter printer,
         CancellationToken cancellation)
@@ -204,17 +214,9 @@ internal sealed class ReassignPartitionsCommand
                 + "also be used to change the throttle by resubmitting the current reassignment.");
         }
 
-        ClusterDescription cluster = await admin.DescribeClusterAsync(cancellation).ConfigureAwait(false);
-        foreach (int id in wanted.SelectMany(static one => one.Replicas))
-        {
-            if (!cluster.Brokers.Any(broker => broker.Id == id))
-            {
-                throw new CommandFailure($"Unknown broker id {id}");
-            }
-        }
-
         Dictionary<TopicPartition, PartitionAssignment> current =
             await CurrentAsync(admin, wanted, cancellation).ConfigureAwait(false);
+        RefuseNewReplicasOnStoppedBrokers(wanted, current, running);
         List<TopicPartition> missing = [.. wanted.Select(static one => one.Partition).Except(current.Keys)];
         if (missing.Count > 0)
         {
@@ -222,14 +224,15 @@ internal sealed class ReassignPartitionsCommand
         }
 
         IReadOnlyList<PartitionAssignment> present = await WithDirectoriesAsync(
-            admin, [.. wanted.Select(one => current[one.Partition])], cancellation).ConfigureAwait(false);
+            admin, running, [.. wanted.Select(one => current[one.Partition])], cancellation).ConfigureAwait(false);
         printer.TellCurrent(PartitionFile.Write(present));
         if (parsed.GetValue(_keepsFactor))
         {
             RefuseOtherFactors(wanted, current);
         }
 
-        await LimitAsync(parsed, admin, wanted, current, underWay, printer.Text, cancellation).ConfigureAwait(false);
+        await LimitAsync(parsed, admin, running, wanted, current, underWay, printer.Text, cancellation)
+            .ConfigureAwait(false);
         ThrowIfFailed(
             await admin.AlterPartitionReassignmentsAsync(
                 wanted.ToDictionary(static one => one.Partition, static one => (IReadOnlyList<int>?)one.Replicas),
@@ -241,7 +244,24 @@ internal sealed class ReassignPartitionsCommand
             "started",
             started);
         await DirectoryMoves.BeginAsync(
-            admin, DirectoryMoves.Of(wanted), Patience(parsed), printer.Text, cancellation).ConfigureAwait(false);
+            admin, running, DirectoryMoves.Of(wanted), Patience(parsed), printer.Text, cancellation)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>A broker that is down may keep the replicas that it has, but a move to it would not end.</summary>
+    private static void RefuseNewReplicasOnStoppedBrokers(
+        IReadOnlyList<PartitionAssignment> wanted,
+        Dictionary<TopicPartition, PartitionAssignment> current,
+        RunningBrokers running)
+    {
+        foreach (int id in wanted.SelectMany(
+            one => one.Replicas.Except(current.GetValueOrDefault(one.Partition)?.Replicas ?? [])))
+        {
+            if (!running.Contains(id))
+            {
+                throw RunningBrokers.Unknown(id);
+            }
+        }
     }
 
     private static void RefuseOtherFactors(
@@ -255,14 +275,14 @@ internal sealed class ReassignPartitionsCommand
         ];
         if (changed.Count > 0)
         {
-            throw new CommandFailure(
-                "Error reassigning partition(s):" + Environment.NewLine + string.Join(Environment.NewLine, changed));
+            throw new CommandFailure("Error reassigning partition(s):", changed);
         }
     }
 
     private async Task LimitAsync(
         ParseResult parsed,
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
         Dictionary<TopicPartition, PartitionAssignment> current,
         IReadOnlyList<PartitionReassignment> underWay,
@@ -282,6 +302,7 @@ internal sealed class ReassignPartitionsCommand
         {
             await ReplicationThrottles.LimitAsync(
                 admin,
+                running,
                 wanted,
                 current.ToDictionary(static one => one.Key, static one => one.Value.Replicas),
                 underWay,
@@ -294,6 +315,7 @@ internal sealed class ReassignPartitionsCommand
         {
             await ReplicationThrottles.LimitDirectoriesAsync(
                 admin,
+                running,
                 DirectoryMoves.Of(wanted).Keys.Select(static replica => replica.Broker),
                 directoryRate,
                 output,
@@ -306,6 +328,7 @@ internal sealed class ReassignPartitionsCommand
     private async Task VerifyAsync(
         ParseResult parsed,
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
         ReassignmentPrinter printer,
         CancellationToken cancellation)
@@ -319,11 +342,10 @@ internal sealed class ReassignPartitionsCommand
             await CurrentAsync(admin, wanted, cancellation).ConfigureAwait(false);
         printer.Verify(wanted, current, moving);
         bool areDirectoriesMoving = await DirectoryMoves
-            .VerifyAsync(admin, DirectoryMoves.Of(wanted), printer.Text, cancellation).ConfigureAwait(false);
+            .VerifyAsync(admin, running, DirectoryMoves.Of(wanted), printer.Text, cancellation).ConfigureAwait(false);
         if (moving.Count == 0 && !areDirectoriesMoving && !parsed.GetValue(_preserve))
         {
-            await ReplicationThrottles.ClearAsync(
-                admin, wanted, areBrokersKnown: parsed.GetValue(_controllers) is null, printer.Text, cancellation)
+            await ReplicationThrottles.ClearAsync(admin, running, wanted, printer.Text, cancellation)
                 .ConfigureAwait(false);
         }
     }
@@ -331,6 +353,7 @@ internal sealed class ReassignPartitionsCommand
     private async Task CancelAsync(
         ParseResult parsed,
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
         ReassignmentPrinter printer,
         CancellationToken cancellation)
@@ -360,7 +383,7 @@ internal sealed class ReassignPartitionsCommand
 
         // Requesting the current directory of a replica cancels its move.
         Dictionary<ReplicaOnBroker, string> back = (await DirectoryMoves.FindAsync(
-                admin, DirectoryMoves.Of(wanted).Keys, cancellation).ConfigureAwait(false))
+                admin, running, DirectoryMoves.Of(wanted).Keys, cancellation).ConfigureAwait(false))
             .Where(static place => place.Value is { Present: not null, Future: not null })
             .ToDictionary(static place => place.Key, static place => place.Value.Present!);
         if (back.Count == 0)
@@ -369,14 +392,13 @@ internal sealed class ReassignPartitionsCommand
         }
         else
         {
-            await DirectoryMoves.BeginAsync(admin, back, Patience(parsed), printer.Text, cancellation)
+            await DirectoryMoves.BeginAsync(admin, running, back, Patience(parsed), printer.Text, cancellation)
                 .ConfigureAwait(false);
         }
 
         if (!parsed.GetValue(_preserve))
         {
-            await ReplicationThrottles.ClearAsync(
-                admin, wanted, areBrokersKnown: parsed.GetValue(_controllers) is null, printer.Text, cancellation)
+            await ReplicationThrottles.ClearAsync(admin, running, wanted, printer.Text, cancellation)
                 .ConfigureAwait(false);
         }
     }

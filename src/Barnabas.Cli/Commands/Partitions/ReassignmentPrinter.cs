@@ -10,6 +10,9 @@ namespace Barnabas.Cli;
 /// </summary>
 internal sealed class ReassignmentPrinter(OutputFormat format)
 {
+    public const string ProposedHeading = "Proposed partition reassignment configuration";
+    public const string ProposedMember = "proposed";
+
     private const string Completed = "completed";
     private const string Moving = "moving";
     private const string Different = "different";
@@ -60,13 +63,13 @@ internal sealed class ReassignmentPrinter(OutputFormat format)
         Text.WriteLine("Current partition replica assignment");
         Text.WriteLine(current);
         Text.WriteLine();
-        Text.WriteLine("Proposed partition reassignment configuration");
+        Text.WriteLine(ProposedHeading);
         Text.WriteLine(proposed);
         Json(json =>
         {
             json.WritePropertyName("current");
             json.WriteRawValue(current);
-            json.WritePropertyName("proposed");
+            json.WritePropertyName(ProposedMember);
             json.WriteRawValue(proposed);
         });
     }

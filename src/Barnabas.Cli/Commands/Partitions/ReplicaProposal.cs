@@ -21,7 +21,7 @@ internal sealed class ReplicaProposal
         foreach (int id in chosen)
         {
             brokers.Add(cluster.FirstOrDefault(broker => broker.Id == id)
-                ?? throw new CommandFailure($"Unknown broker id {id}"));
+                ?? throw RunningBrokers.Unknown(id));
         }
 
         int racked = brokers.Count(static broker => broker.Rack is not null);

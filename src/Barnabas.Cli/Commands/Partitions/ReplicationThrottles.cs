@@ -14,12 +14,14 @@ internal static class ReplicationThrottles
     private const string AlterLogDirsRate = "replica.alter.log.dirs.io.max.bytes.per.second";
     private const string LeaderReplicas = "leader.replication.throttled.replicas";
     private const string FollowerReplicas = "follower.replication.throttled.replicas";
+    private const string NotThrottled = "it gets no throttle. If it returns, repeat --execute with --additional";
 
     /// <summary>Throttles moves between brokers.</summary>
     /// <param name="current">The replicas that partitions have now.</param>
     /// <param name="underWay">Moves that were begun before; they stay throttled.</param>
     public static async Task LimitAsync(
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
         IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>> current,
         IReadOnlyList<PartitionReassignment> underWay,
@@ -53,7 +55,8 @@ internal static class ReplicationThrottles
         }
 
         string rate = $"{bytesPerSecond}";
-        foreach (int broker in moves.Values.SelectMany(static move => move.From.Concat(move.To)).Distinct().Order())
+        foreach (int broker in running.Select(
+            moves.Values.SelectMany(static move => move.From.Concat(move.To)).Order(), NotThrottled))
         {
             await SetAsync(admin, OfBroker(broker), cancellation, (LeaderRate, rate), (FollowerRate, rate))
                 .ConfigureAwait(false);
@@ -65,12 +68,13 @@ internal static class ReplicationThrottles
     /// <summary>Throttles moves between the log directories of brokers.</summary>
     public static async Task LimitDirectoriesAsync(
         KafkaAdmin admin,
+        RunningBrokers running,
         IEnumerable<int> brokers,
         long bytesPerSecond,
         TextWriter output,
         CancellationToken cancellation)
     {
-        foreach (int broker in brokers.Distinct().Order())
+        foreach (int broker in running.Select(brokers.Order(), NotThrottled))
         {
             await SetAsync(admin, OfBroker(broker), cancellation, (AlterLogDirsRate, $"{bytesPerSecond}"))
                 .ConfigureAwait(false);
@@ -79,22 +83,17 @@ internal static class ReplicationThrottles
         output.WriteLine($"The replica-alter-dir throttle limit was set to {bytesPerSecond} B/s");
     }
 
-    /// <param name="areBrokersKnown">False if the client talks to controllers, which do not list the brokers.</param>
     public static async Task ClearAsync(
         KafkaAdmin admin,
+        RunningBrokers running,
         IReadOnlyList<PartitionAssignment> wanted,
-        bool areBrokersKnown,
         TextWriter output,
         CancellationToken cancellation)
     {
-        IReadOnlyList<BrokerInfo> known = areBrokersKnown
-            ? (await admin.DescribeClusterAsync(cancellation).ConfigureAwait(false)).Brokers
-            : [];
-        List<int> brokers =
-        [
-            .. known.Select(static broker => broker.Id)
-                .Union(wanted.SelectMany(static assignment => assignment.Replicas)),
-        ];
+        List<int> brokers = running.Select(
+            running.All.Select(static broker => broker.Id)
+                .Concat(wanted.SelectMany(static assignment => assignment.Replicas)),
+            "its throttles are not cleared. If it returns, run --verify again");
         output.WriteLine(
             $"Clearing broker-level throttles on broker{(brokers.Count == 1 ? "" : "s")} {string.Join(',', brokers)}");
         foreach (int broker in brokers)

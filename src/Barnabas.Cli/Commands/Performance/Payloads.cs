@@ -6,6 +6,9 @@ namespace Barnabas.Cli;
 /// <summary>Makes the values that <c>producer-perf-test</c> sends.</summary>
 internal sealed class Payloads
 {
+    /// <summary>The file is read into one string.</summary>
+    private const int FileBytesMax = 1_000_000_000;
+
     private readonly Random _random;
     private readonly byte[][]? _fromFile;
     private readonly byte[] _buffer;
@@ -18,11 +21,11 @@ internal sealed class Payloads
     /// <param name="file">Values are taken from it at random.</param>
     /// <param name="delimiter">Between two values.</param>
     /// <param name="random">Chooses the values; null for the same in each run.</param>
-    public Payloads(FileInfo file, string delimiter, Random? random = null)
+    public Payloads(FileInfo file, string delimiter, Messages messages, Random? random = null)
     {
         _random = random ?? new Random(0);
         _buffer = [];
-        string text = File.ReadAllText(file.FullName);
+        string text = InputFile.ReadText(file, FileBytesMax, "a payload file", messages.Warning);
         if (text.Length == 0)
         {
             throw new CommandFailure($"File is empty or no records in it: {file}");

@@ -74,7 +74,7 @@ internal sealed class ProducerPerfTestCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Messages messages, CancellationToken cancellation)
     {
-        Func<long, ProducerRecord> records = RecordsOf(parsed);
+        Func<long, ProducerRecord> records = RecordsOf(parsed, messages);
         ClientProperties properties = _client.Read(parsed, messages);
         properties.SetIfAbsent("client.id", "perf-producer-client");
         if (parsed.GetValue(_transactionalId) is { } transactionalId)
@@ -123,12 +123,12 @@ internal sealed class ProducerPerfTestCommand
     }
 
     /// <summary>Makes the record of a number; what it contains is valid until the next call.</summary>
-    private Func<long, ProducerRecord> RecordsOf(ParseResult parsed)
+    private Func<long, ProducerRecord> RecordsOf(ParseResult parsed, Messages messages)
     {
         // Random takes an int only: both halves of the seed count.
         long seed = parsed.GetValue(_seed);
         Random random = new((int)(seed ^ (seed >> 32)));
-        Payloads payloads = PayloadsOf(parsed, random);
+        Payloads payloads = PayloadsOf(parsed, messages, random);
         RecordKeys keys = KeysOf(parsed, random);
         string topic = parsed.GetValue(_topic)!;
         bool isMonotonic = parsed.GetValue(_monotonic);
@@ -149,7 +149,7 @@ internal sealed class ProducerPerfTestCommand
             : throw new CommandFailure("--record-key-range and --key-distribution range or random need each other.");
     }
 
-    private Payloads PayloadsOf(ParseResult parsed, Random random)
+    private Payloads PayloadsOf(ParseResult parsed, Messages messages, Random random)
     {
         FileInfo? file = parsed.GetValue(_file);
         int? size = parsed.GetValue(_size);
@@ -162,7 +162,10 @@ internal sealed class ProducerPerfTestCommand
         return size is <= 0 ? throw new CommandFailure("--record-size should be greater than zero.")
             : file is null ? new Payloads(size, random)
             : new Payloads(
-                file, (parsed.GetValue(_delimiter) ?? "\n").Replace("\\n", "\n", StringComparison.Ordinal), random);
+                file,
+                (parsed.GetValue(_delimiter) ?? "\n").Replace("\\n", "\n", StringComparison.Ordinal),
+                messages,
+                random);
     }
 
     private async Task SendAllAsync(

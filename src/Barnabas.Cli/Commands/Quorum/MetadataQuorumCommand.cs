@@ -158,7 +158,7 @@ internal sealed class MetadataQuorumCommand
     /// <summary>The controller described by a configuration file: its id, directory id and listeners.</summary>
     private static RaftVoter ReadController(FileInfo file)
     {
-        PropertiesFile properties = PropertiesFile.Parse(File.ReadAllBytes(file.FullName));
+        PropertiesFile properties = InputFile.ReadProperties(file);
         NodeConfigurationResult read = NodeConfiguration.Parse(properties, provided: new ProvidedValues());
         NodeConfiguration node = read.Configuration
             ?? throw new CommandFailure($"{file}: {read.Problems[0]}");
@@ -168,7 +168,7 @@ internal sealed class MetadataQuorumCommand
         }
 
         string meta = Path.Combine(node.MetadataLogDirectory, "meta.properties");
-        PropertiesFile identity = PropertiesFile.Parse(File.ReadAllBytes(meta));
+        PropertiesFile identity = InputFile.ReadProperties(new FileInfo(meta));
         if (!identity.Entries.TryGetValue("directory.id", out PropertyEntry entry)
             || !Uuid.TryParse(entry.Value, out Uuid directory))
         {

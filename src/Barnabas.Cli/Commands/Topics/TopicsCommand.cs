@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Cli;
@@ -8,6 +9,9 @@ namespace Barnabas.Cli;
 /// <summary><c>barnabas topics</c>, like <c>kafka-topics</c>.</summary>
 internal sealed class TopicsCommand
 {
+    /// <summary>How long <c>--describe</c> waits for the controller. The broker knows all but reassignments.</summary>
+    private static readonly TimeSpan ControllerTimeout = TimeSpan.FromSeconds(2);
+
     private readonly Option<string> _bootstrap = SharedOptions.BootstrapServer();
     private readonly Option<FileInfo?> _commandConfig =
         SharedOptions.File("--command-config", "A file with properties of the admin client");
@@ -95,7 +99,9 @@ internal sealed class TopicsCommand
         }
         else if (parsed.GetValue(_describe))
         {
-            await DescribeAsync(parsed, admin, requests, topics, printer, cancellation).ConfigureAwait(false);
+            Task<Dictionary<TopicPartition, PartitionReassignment>> moves =
+                ReassignmentsAsync(properties, messages, cancellation);
+            await DescribeAsync(parsed, admin, requests, topics, moves, printer, cancellation).ConfigureAwait(false);
         }
         else if (parsed.GetValue(_delete))
         {
@@ -185,6 +191,15 @@ internal sealed class TopicsCommand
         foreach (AdminResult result in await admin.CreateTopicsAsync([topic], cancellation: cancellation)
             .ConfigureAwait(false))
         {
+            // The broker's message has no number, because Apache Kafka's tests compare all of it.
+            if (result.Message == "Excessively large number of partitions per request.")
+            {
+                throw new KafkaException(
+                    result.Error,
+                    $"{result.Message} The limit is {ControllerOptions.PartitionsPerRequestDefault}: create the "
+                    + "topic with fewer, and add the others with --alter.");
+            }
+
             if (result.Error != ErrorCode.TopicAlreadyExists || !parsed.GetValue(_ifNotExists))
             {
                 result.ThrowIfFailed();
@@ -268,6 +283,7 @@ internal sealed class TopicsCommand
         KafkaAdmin admin,
         KafkaRequests requests,
         List<TopicDescription> topics,
+        Task<Dictionary<TopicPartition, PartitionReassignment>> moves,
         TopicsPrinter printer,
         CancellationToken cancellation)
     {
@@ -283,8 +299,6 @@ internal sealed class TopicsCommand
             live.Add(broker.Id);
         }
 
-        Dictionary<TopicPartition, PartitionReassignment> reassignments =
-            await ReassignmentsAsync(admin, cancellation).ConfigureAwait(false);
         List<string> names = [.. topics.Select(topic => topic.Name)];
         IReadOnlyList<TopicDescription> described =
             await admin.DescribeTopicsAsync(names, parsed.GetValue(_pageSize), cancellation).ConfigureAwait(false);
@@ -296,6 +310,7 @@ internal sealed class TopicsCommand
         LaggingReplicas? lagging = parsed.GetValue(_underReplicated)
             ? await LaggingReplicas.ReadAsync(admin, described, cancellation).ConfigureAwait(false)
             : null;
+        Dictionary<TopicPartition, PartitionReassignment> reassignments = await moves.ConfigureAwait(false);
         printer.BeginDescriptions();
         foreach (TopicDescription topic in described)
         {
@@ -305,18 +320,33 @@ internal sealed class TopicsCommand
         printer.EndDescriptions();
     }
 
-    /// <summary>The reassignments in progress; none if the broker does not tell them to this user.</summary>
+    /// <summary>
+    /// The reassignments in progress; none if the broker does not tell them to this user, or the controller does not
+    /// answer in time. They are requested on their own connection, because a waiting request delays those behind it.
+    /// </summary>
     private static async Task<Dictionary<TopicPartition, PartitionReassignment>> ReassignmentsAsync(
-        KafkaAdmin admin, CancellationToken cancellation)
+        ClientProperties properties, Messages messages, CancellationToken cancellation)
     {
+        await using KafkaAdmin admin = properties.NewAdmin();
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(ControllerTimeout);
         try
         {
-            return (await admin.ListPartitionReassignmentsAsync(cancellation: cancellation).ConfigureAwait(false))
+            return (await admin.ListPartitionReassignmentsAsync(cancellation: limit.Token).ConfigureAwait(false))
                 .ToDictionary(static moving => moving.Partition);
         }
         catch (KafkaException error)
             when (error.ErrorCode is ErrorCode.UnsupportedVersion or ErrorCode.ClusterAuthorizationFailed)
         {
+            return [];
+        }
+        catch (Exception error) when (
+            error is OperationCanceledException or KafkaException { IsRetriable: true }
+            && !cancellation.IsCancellationRequested)
+        {
+            messages.Warning(
+                $"No controller answered within {ControllerTimeout.TotalSeconds} s. This is what the broker knew last, "
+                + "without reassignments; leaders and in-sync replicas may be out of date.");
             return [];
         }
     }

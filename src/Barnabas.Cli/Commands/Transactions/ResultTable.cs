@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Barnabas.Host;
 
 namespace Barnabas.Cli;
 
@@ -8,6 +9,9 @@ namespace Barnabas.Cli;
 /// </summary>
 internal sealed class ResultTable(params IReadOnlyList<string> headers)
 {
+    /// <summary>Columns with names, which stay strings in JSON even if they consist of digits.</summary>
+    private static readonly string[] NameColumns = ["TransactionalId", "Topic"];
+
     private readonly List<string[]> _rows = [];
 
     /// <summary>Adds a row with a cell for each header.</summary>
@@ -21,9 +25,10 @@ internal sealed class ResultTable(params IReadOnlyList<string> headers)
             return;
         }
 
-        int[] widths = [.. headers.Select((header, column) =>
-            _rows.Select(row => row[column].Length).Append(header.Length).Max())];
-        foreach (IReadOnlyList<string> row in _rows.Prepend([.. headers]))
+        string[][] rows =
+            [[.. headers], .. _rows.Select(static row => Array.ConvertAll(row, ControlCharacters.Escape))];
+        int[] widths = [.. headers.Select((_, column) => rows.Max(row => row[column].Length))];
+        foreach (string[] row in rows)
         {
             Console.Out.WriteLine(string.Concat(row.Select((cell, column) => cell.PadRight(widths[column]) + '\t')));
         }
@@ -37,7 +42,7 @@ internal sealed class ResultTable(params IReadOnlyList<string> headers)
             json.WriteStartObject();
             for (int column = 0; column < row.Length; column++)
             {
-                if (long.TryParse(row[column], out long number))
+                if (!NameColumns.Contains(headers[column]) && long.TryParse(row[column], out long number))
                 {
                     json.WriteNumber(headers[column], number);
                 }

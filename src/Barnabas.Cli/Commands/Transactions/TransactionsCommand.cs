@@ -143,6 +143,7 @@ internal static class TransactionsCommand
                 TopicPartition asked = new(parsed.GetValue(topic)!, parsed.GetValue(partition)!.Value);
                 await using KafkaRequests requests = cluster.NewRequests(parsed, messages);
                 await using KafkaAdmin admin = cluster.NewAdmin(parsed, messages);
+                await ClusterPartitions.RequireAsync(admin, asked, cancellation).ConfigureAwait(false);
                 ResultTable table = new(
                     "ProducerId",
                     "ProducerEpoch",
@@ -187,6 +188,7 @@ internal static class TransactionsCommand
         {
             TopicPartition asked = new(parsed.GetValue(topic)!, parsed.GetValue(partition)!.Value);
             await using KafkaAdmin admin = cluster.NewAdmin(parsed, messages);
+            await ClusterPartitions.RequireAsync(admin, asked, cancellation).ConfigureAwait(false);
             ProducerDescription? found;
             if (parsed.GetValue(start) is { } offset)
             {

@@ -93,7 +93,8 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
         {
             throw new ControllerException(
                 ErrorCode.PolicyViolation,
-                "Excessively large number of additional partitions per request.");
+                "Excessively large number of additional partitions per request. "
+                + $"The limit is {step.Options.PartitionsPerRequestMax}.");
         }
 
         List<PartitionImage> partitions = asked.Assignments is null
