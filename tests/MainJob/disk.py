@@ -6,16 +6,24 @@ import shutil
 import subprocess
 import time
 
-from clients import SteadyProducer
-from judge import Wrong
+from clients import SteadyProducer, produce, read_plainly
+from judge import Wrong, judge
 from node import PARTITIONS, Failed, barnabas, run
 
 WAIT_SECONDS = 120
+# With Kafka's default of min.insync.replicas=1, the node that stops last is the only replica known to be complete.
+# Nothing is sent to this topic during the faults, since one node alone could acknowledge it and then lose its disk.
+ARCHIVE, ARCHIVE_LINES = "archive", 3000
 
 
 def produce_through_replacements(cluster, topic, lines, seconds):
     """Returns what was done, in words. The producer is held back between the steps, so that each step has
     records before and after it however slow the machine is."""
+    cluster.create_topic(ARCHIVE, "min.insync.replicas=1")
+    path = cluster.log_path("archive-input")
+    pathlib.Path(path).write_bytes(b"".join(line + b"\n" for line in lines[:ARCHIVE_LINES]))
+    produce(cluster, ARCHIVE, "none", path)
+
     producer = SteadyProducer(cluster, topic, "lz4", lines, seconds, limit=0.3)
     try:
         wait_until_stored(cluster, topic, 0.2 * len(lines))
@@ -29,25 +37,37 @@ def produce_through_replacements(cluster, topic, lines, seconds):
         wait_until_replicated(cluster)
 
         wait_until_stored(cluster, topic, 0.6 * len(lines))
-        # The node that stops last leads what still has a leader, and is the one that the others believe to be complete.
-        last = next(node for node in cluster.nodes if node is not failed)
+        # The active controller stops last, so that the others can hand all their partitions over to it.
+        last = active_controller(cluster)
         producer.limit = 0.8
-        for node in [*(node for node in cluster.nodes if node is not last), last]:
+        others = [node for node in cluster.nodes if node is not last]
+        for node in [*others, last]:
             node.stop()
+        for node in others:
+            node.launch("barnabas")
         replace_disk(last)
-        cluster.start("barnabas")
+        for node in others:
+            node.wait_to_serve()
+        last.start("barnabas")
         wait_until_replicated(cluster)
 
         producer.limit = 1
         producer.finish()
     finally:
         producer.stop()
+    judge([read_plainly(cluster, ARCHIVE)], lines[:ARCHIVE_LINES], first_offset=0)
     return f"new disk for node {failed.number} after a kill, and for node {last.number} after a full stop"
 
 
 def replace_disk(node):
     shutil.rmtree(node.data)
     node.format("barnabas")
+
+
+def active_controller(cluster):
+    path = cluster.log_path("quorum")
+    run([*barnabas(), "metadata-quorum", "--bootstrap-server", cluster.address, "describe", "--status"], path)
+    return cluster.nodes[int(re.search(r"LeaderId:\s+(\d+)", pathlib.Path(path).read_text())[1]) - 1]
 
 
 def wait_until_replicated(cluster):
