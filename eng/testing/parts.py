@@ -39,7 +39,8 @@ class Part:
 
 BUILDS = (
     Part("build", "", ("dotnet", "build", "Barnabas.slnx", "--configuration", "Release", "--nologo", "-v", "quiet"),
-         report="none", needs=(), load=CORES),
+         # Collecting profiles costs the compiler more than it gains from them.
+         report="none", needs=(), load=CORES, environment={"DOTNET_TieredPGO": "0"}),
     Part("native", "", ("./build",), report="none", needs=(), load=CORES),
 )
 
@@ -91,21 +92,16 @@ def script(name: str, suite: str, command: str, *, short: str = "", native: bool
         environment={"BARNABAS": str(NATIVE_BINARY if native else MANAGED_BINARY)}, packages=packages)
 
 
-def simulation(name: str, suite: str, project: str, test: str, minutes: int, **environment: str) -> Part:
-    """A simulation of the default suite, run for longer."""
-    return Part(name, suite, dotnet_test(project, name, f"FullyQualifiedName~{test}", minutes), report="trx",
-                load=CORES, timeout_minutes=minutes, environment=environment)
-
-
 def all_parts() -> list[Part]:
     """In the order in which they start."""
     three_nodes = "tests/MainJob/run --ci --without-java --legs leader,disk"
+    new_seeds = ("tests/Barnabas.Simulation.Tests/long-run", "operator,cluster,power,node", "--seconds")
     with_kafka = (*JAVA, *CLIENTS)
     return [
         Part("Form", "default", ("tests/Form/run",), needs=(), packages=("shellcheck", "mypy")),
         script("MainJob", "default", three_nodes, native=False, load=0.5, packages=CLIENTS),
-        *project_parts(),
         script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1),
+        *project_parts(),
         script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
 
         script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",
@@ -121,8 +117,7 @@ def all_parts() -> list[Part]:
                packages=(*CLIENTS, *NAMESPACES)),
         script("MainJob.faults", "faults", "tests/MainJob/run --without-java --legs crash,leader,disk", short="--ci",
                load=1, packages=CLIENTS),
-        simulation("Simulation.seeds", "faults", "Simulation", "survives_random_faults", 60,
-                   BARNABAS_SIMULATION_SEEDS="1000"),
+        Part("Simulation.seeds", "faults", (*new_seeds, "600"), short=(*new_seeds, "90"), report="none", load=CORES),
 
         script("MainJob.package", "package", "tests/MainJob/run --ci --without-java --legs codecs,crash,disk", load=0.5,
                packages=CLIENTS),
@@ -130,7 +125,8 @@ def all_parts() -> list[Part]:
         script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
 
         script("KafkaSuite.long", "long", "tests/KafkaSuite/run --clusters", load=CORES, minutes=240, packages=JAVA),
-        simulation("Client.Simulation.long", "long", "Client.Simulation", "ClientSimulationTests", 60,
-                   BARNABAS_CLIENT_HOURS="24"),
+        Part("Client.Simulation.long", "long",
+             dotnet_test("Client.Simulation", "Client.Simulation.long", "ClientSimulationTests", hang_minutes=60),
+             report="trx", timeout_minutes=60, environment={"BARNABAS_CLIENT_HOURS": "24"}),
         Part("Mutants", "long", ("tests/Mutants/run",), report="none", needs=(), load=CORES, timeout_minutes=480),
     ]

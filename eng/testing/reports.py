@@ -8,6 +8,7 @@ from parts import RESULTS, Part
 
 TRX = "{http://microsoft.com/schemas/VisualStudio/TeamTest/2010}"
 SUMMARY = re.compile(r"(\d+) passed, (\d+) failed, (\d+) skipped")
+SEEDS = re.compile(r"\b[Ss]eeds:? \d")
 DETAIL_LINES_MAX = 60
 
 
@@ -32,7 +33,8 @@ def read_report(part: Part, exit_code: int) -> Report:
     elif part.report == "line":
         report = read_output(output)
     else:
-        report = Report(passed=int(exit_code == 0))
+        seeds = [line for line in output if SEEDS.search(line)]
+        report = Report(passed=int(exit_code == 0), details=seeds[:DETAIL_LINES_MAX])
     if not report.failed and (exit_code != 0 or report.passed + report.skipped == 0):
         report.failed = 1
         problem = f"ended with exit code {exit_code}" if exit_code else "ran no test"
@@ -61,8 +63,7 @@ def read_trx(part: Part) -> Report:
         report.seconds_by_test[name] = int(hours) * 3600 + int(minutes) * 60 + float(seconds)
         message = result.findtext(f".//{TRX}Message", "")
         output = result.findtext(f".//{TRX}StdOut", "")
-        seeds += [f"{name.partition('.Tests.')[2]}: {line}" for line in output.splitlines()
-                  if line.lower().startswith("seeds")]
+        seeds += [f"{name.partition('.Tests.')[2]}: {line}" for line in output.splitlines() if SEEDS.search(line)]
         if outcome == "Passed":
             report.passed += 1
         elif outcome == "NotExecuted":
