@@ -61,11 +61,24 @@ public sealed class DirectoryHistoryTests
         Assert.Empty(Open("/a", "/b").Absent);
     }
 
+    [Fact]
+    public void A_directory_that_was_formatted_again_with_its_old_id_is_unused()
+    {
+        _disk.DeleteDirectory("/b");
+        Format("/b", Second);
+
+        Assert.Equal([false, true], Open("/a", "/b").All.Select(static directory => directory.WasUnused));
+        Assert.False(Open("/a", "/b").All[1].WasUnused);
+    }
+
     private void Format(string path, Uuid id) => LogDirectories.Format(_disk, path, "cluster", TestLog.NodeId, id);
 
     private LogDirectories Open(params string[] paths)
     {
         _disk.EndProcess();
-        return LogDirectories.Open(new LogDirectoriesOptions(paths, TestLog.NodeId), TestLog.ServicesOf(_disk, 1));
+        LogDirectories directories =
+            LogDirectories.Open(new LogDirectoriesOptions(paths, TestLog.NodeId), TestLog.ServicesOf(_disk, 1));
+        directories.RecordUse();
+        return directories;
     }
 }

@@ -36,6 +36,7 @@ internal sealed class TestLog
 
         Services = ServicesOf(Disk, seed, indexBytesMax);
         Directories = LogDirectories.Open(new LogDirectoriesOptions([root], NodeId), Services);
+        Directories.RecordUse();
     }
 
     public IDisk Disk { get; }

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
@@ -8,6 +9,9 @@ namespace Barnabas.Broker;
 /// <param name="Reason">What the operator is told.</param>
 internal sealed record LostReplica(TopicPartition Partition, ReplicaLogState State, string Reason)
 {
+    /// <summary>The replica's directory, if the only sign of the loss is that it was never used.</summary>
+    public LogDirectory? UnusedDirectory { get; init; }
+
     /// <summary>
     /// This process has seen the replica outside of ISR and ELR. If it is in one of them afterwards, that is because of
     /// its new log.

@@ -49,10 +49,30 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         {
             _lost[id] = InAbsentDirectory(partition, assigned);
         }
-        else if (directories.All.FirstOrDefault(d => (home is null || d == home) && d.Remembers(partition)) is { } last)
+        else if (directories.All.FirstOrDefault(d => (home is null || d == home) && Had(d, partition)) is { } last)
         {
             _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"the folder is gone from {last.Path}");
         }
+        else if (home?.WasUnused ?? (assigned == DirectoryId.Migrating && directories.All.All(static d => d.WasUnused)))
+        {
+            LogDirectory unused = home ?? directories.All[0];
+            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"{unused.Path} was formatted again")
+            {
+                UnusedDirectory = unused,
+            };
+        }
+    }
+
+    /// <summary>All replicas that the broker had before its start were checked. Blocks.</summary>
+    public void FinishChecks()
+    {
+        // The directories will not count as unused again, and this process may end before the controller is told.
+        foreach (IGrouping<LogDirectory?, LostReplica> lost in _lost.Values.GroupBy(static one => one.UnusedDirectory))
+        {
+            lost.Key?.RememberLost(lost.Select(static one => one.Partition));
+        }
+
+        directories.RecordUse();
     }
 
     /// <summary>
@@ -113,6 +133,10 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         assigned != DirectoryId.Unassigned
         && assigned != DirectoryId.Migrating
         && !directories.All.Any(directory => directory.Id == assigned);
+
+    /// <summary>A move to the directory counts, too: the controller is told of it shortly before it ends.</summary>
+    private static bool Had(LogDirectory directory, TopicPartition partition) =>
+        directory.Remembers(partition) || directory.HasUnopenedFuture(partition);
 
     private bool IsElectedEmpty(PartitionImage state, bool leads) =>
         leads && state.DirectoryOf(self) == DirectoryId.Unassigned;

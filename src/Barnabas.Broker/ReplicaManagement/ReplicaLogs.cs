@@ -39,6 +39,7 @@ internal sealed class ReplicaLogs(
         if (!_isOpened && !isTiered)
         {
             _lost.Check(id, topicId, wanted);
+            RequireValidation(id, wanted);
         }
 
         if (isTiered)
@@ -130,6 +131,7 @@ internal sealed class ReplicaLogs(
     public void FinishStartup(Func<TopicPartition, bool> isAssigned)
     {
         _isOpened = true;
+        _lost.FinishChecks();
         SetStraysAside(isAssigned);
         _lost.Describe().ToList().ForEach(events.ClusterImpaired);
     }
@@ -162,6 +164,18 @@ internal sealed class ReplicaLogs(
                     events.PartitionOffline(id, $"{why}; files of its name were set aside as {aside}.");
                 }
             }
+        }
+    }
+
+    /// <summary>
+    /// Unless the partition has gone on without this replica, its log may be compared with the others, which would then
+    /// truncate on its word (I-49). So all its unflushed records are checked, not only the newest.
+    /// </summary>
+    private void RequireValidation(TopicPartition id, PartitionImage state)
+    {
+        if (state.Replicas.Length > 1 && (!state.HasLeader || state.Isr.Contains(metadata.Self)))
+        {
+            directories.All.FirstOrDefault(directory => directory.Contains(id))?.RequireValidation(id);
         }
     }
 

@@ -58,7 +58,7 @@ internal sealed class SimulatedFile(SimulatedDisk disk, string path, SimulatedIn
     public bool IsResident(long position, int count)
     {
         CheckUsable();
-        return disk.DrawResidence();
+        return disk.DrawResidence() && inode.IsCached;
     }
 
     public void Dispose()

@@ -29,12 +29,16 @@ internal sealed class SimulatedInode : SimulatedEntry
     /// <summary>The number of names and open files that refer to it.</summary>
     public int Users { get; set; }
 
+    /// <summary>False from the loss of the page cache until the file is read.</summary>
+    public bool IsCached { get; private set; } = true;
+
     public long Pages => PagesOf(Math.Max(Length, _reserved));
 
     public static long PagesOf(long bytes) => (bytes + PageSize - 1) / PageSize;
 
     public int Read(Span<byte> destination, long position)
     {
+        IsCached = true;
         int count = (int)Math.Clamp(Length - position, 0, destination.Length);
         if (count > 0)
         {
@@ -46,6 +50,7 @@ internal sealed class SimulatedInode : SimulatedEntry
 
     public void Write(ReadOnlySpan<byte> source, long position)
     {
+        IsCached |= Length == 0;
         if (source.IsEmpty)
         {
             return;
@@ -111,6 +116,7 @@ internal sealed class SimulatedInode : SimulatedEntry
 
     public void LosePower(SimulatedRandom random)
     {
+        IsCached = false;
         long length = DrawLength(random);
         Grow(length);
         for (int page = 0; page < _platter.Length; page++)

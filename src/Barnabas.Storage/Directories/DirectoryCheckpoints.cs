@@ -69,6 +69,32 @@ internal sealed class DirectoryCheckpoints(
         }
     }
 
+    /// <summary>See <see cref="LogDirectory.RememberLost"/>.</summary>
+    public int Remember(IEnumerable<TopicPartition> partitions)
+    {
+        lock (_offsets)
+        {
+            int added = partitions.Count(partition => found.HighWatermarks.TryAdd(partition, Offset.Zero));
+            return added > 0 ? WriteHighWatermarks() : 0;
+        }
+    }
+
+    /// <summary>See <see cref="LogDirectory.RequireValidation"/>.</summary>
+    public void DropValidatedPosition(TopicPartition partition)
+    {
+        lock (_offsets)
+        {
+            lock (_positions)
+            {
+                if (found.Validated.Logs.GetValueOrDefault(partition)?.EndOffset
+                    > found.RecoveryPoints.GetValueOrDefault(partition))
+                {
+                    found.Validated.Logs.Remove(partition);
+                }
+            }
+        }
+    }
+
     /// <summary>Drops the values found at startup for a log that is open now.</summary>
     public void Forget(TopicPartition partition)
     {

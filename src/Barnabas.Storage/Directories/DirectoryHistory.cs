@@ -37,15 +37,16 @@ internal sealed class DirectoryHistory
     public bool IsNewPath(string path) => _paths.Count > 0 && !_paths.ContainsValue(path);
 
     /// <summary>
-    /// Records the directories that are in use now. One whose path has another directory now was replaced, and is
-    /// forgotten. Blocks.
+    /// The directories that were used before and are not present, with their paths. One whose path has another
+    /// directory now was replaced, and is forgotten.
     /// </summary>
-    /// <returns>The directories that were used before and were not replaced, with their paths.</returns>
-    public Dictionary<Uuid, string> Update(IDisk disk, IReadOnlyList<LogDirectory> present)
+    public Dictionary<Uuid, string> FindAbsent(IReadOnlyList<LogDirectory> present) => _paths
+        .Where(known => !present.Any(directory => directory.Id == known.Key || directory.Path == known.Value))
+        .ToDictionary();
+
+    /// <summary>Updates the copies in the directories that are present. Blocks.</summary>
+    public static void Write(IDisk disk, IReadOnlyList<LogDirectory> present, IReadOnlyDictionary<Uuid, string> absent)
     {
-        Dictionary<Uuid, string> absent = _paths
-            .Where(known => !present.Any(directory => directory.Id == known.Key || directory.Path == known.Value))
-            .ToDictionary();
         IEnumerable<string> lines = absent.Select(static known => $"{known.Key} {known.Value}\n")
             .Concat(present.Select(static directory => $"{directory.Id} {directory.Path}\n"));
         byte[] content = Encoding.UTF8.GetBytes(string.Concat(lines.Order(StringComparer.Ordinal)));
@@ -56,8 +57,6 @@ internal sealed class DirectoryHistory
                 directory.WriteFile(Name, content);
             }
         }
-
-        return absent;
     }
 
     private static byte[]? TryRead(IDisk disk, string directory)

@@ -18,6 +18,9 @@ internal sealed record DirectoryState
     /// </summary>
     public long IntactBrokerEpoch { get; set; } = -1;
 
+    /// <summary>See <see cref="DirectoryHistory"/>.</summary>
+    public bool HasHistory { get; init; }
+
     /// <summary>See <see cref="IncarnationFile"/>.</summary>
     public Uuid LastIncarnation { get; init; }
 
@@ -57,6 +60,12 @@ internal sealed record DirectoryState
     {
         byte[]? marker = AtomicFile.TryRead(disk, $"{path}/{CleanShutdownMarker.Name}");
         CleanShutdownMarker? parsed = marker is null ? null : CleanShutdownMarker.Parse(marker);
+        if (parsed is null && !ValidatedPositions.IsCached(disk, path))
+        {
+            // Otherwise the next start could find it in the cache.
+            disk.DeleteFile($"{path}/{ValidatedPositions.Name}");
+        }
+
         byte[]? positions = AtomicFile.TryRead(disk, $"{path}/{ValidatedPositions.Name}");
         ValidatedPositions validated = ValidatedPositions.Parse(positions);
         bool belongs = parsed is null
@@ -72,6 +81,7 @@ internal sealed record DirectoryState
             Path = path,
             Meta = meta,
             Marker = parsed,
+            HasHistory = disk.FileExists($"{path}/{DirectoryHistory.Name}"),
             IntactBrokerEpoch = parsed?.BrokerEpoch ?? BrokerEpochFile.Read(disk, path),
             LastIncarnation = IncarnationFile.Read(disk, path),
             RecoveryPoints = checkpoints.RecoveryPoints,

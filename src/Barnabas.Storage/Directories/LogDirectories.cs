@@ -5,12 +5,12 @@ namespace Barnabas.Storage;
 /// <summary>The <c>log.dirs</c> of a node (JBOD, KIP-112). Immutable; from any thread.</summary>
 public sealed class LogDirectories
 {
-    private readonly OpenSegments _openSegments;
+    private readonly LogServices _services;
 
     private LogDirectories(
-        string clusterId, LogDirectory[] directories, Dictionary<string, string> unusable, OpenSegments openSegments)
+        string clusterId, LogDirectory[] directories, Dictionary<string, string> unusable, LogServices services)
     {
-        _openSegments = openSegments;
+        _services = services;
         ClusterId = clusterId;
         All = directories;
         Unusable = unusable;
@@ -79,9 +79,9 @@ public sealed class LogDirectories
             }
 
             return directories.Count > 0
-                ? new LogDirectories(clusterId, [.. directories], unusable, services.OpenSegments)
+                ? new LogDirectories(clusterId, [.. directories], unusable, services)
                 {
-                    Absent = history.Update(services.Disk, directories),
+                    Absent = history.FindAbsent(directories),
                 }
                 : throw NoneUsable(unusable);
         }
@@ -131,7 +131,13 @@ public sealed class LogDirectories
 
     /// <summary>See <see cref="ActiveIndexes.Limit"/>.</summary>
     internal void LimitIndexes() =>
-        ActiveIndexes.Limit([.. All.SelectMany(static directory => directory.OpenLogsAndFutures)], _openSegments);
+        ActiveIndexes.Limit([.. All.SelectMany(static one => one.OpenLogsAndFutures)], _services.OpenSegments);
+
+    /// <summary>
+    /// To be called when the replicas were compared with the metadata. Later starts then know that these directories
+    /// were in use, and notice one that is missing. Blocks.
+    /// </summary>
+    public void RecordUse() => DirectoryHistory.Write(_services.Disk, All, Absent);
 
     /// <summary>The open log of a partition, in whichever directory; null if there is none.</summary>
     public PartitionLog? Find(TopicPartition partition)

@@ -35,6 +35,10 @@ public sealed class LogDirectory : IDisposable
         _disk = services.Disk;
         _found = found;
         _lock = directoryLock;
+        // Apache Kafka and earlier releases write no history.
+        WasUnused = found is { HasHistory: false, IntactBrokerEpoch: < 0 }
+            && found.Partitions.Concat(found.HighWatermarks.Keys)
+                .All(static partition => partition.Topic == PartitionDirectoryName.MetadataTopic);
         Uuid session = Uuid.Random(services.Entropy);
         _logs = new DirectoryLogs(found);
         _health = new DirectoryHealth(found.Path, _logs);
@@ -114,6 +118,12 @@ public sealed class LogDirectory : IDisposable
     /// rebooted since.
     /// </summary>
     public Uuid LastIncarnation => _found.LastIncarnation;
+
+    /// <summary>
+    /// No broker has opened its replicas here before this start. The disk may be new although its id is not: formatting
+    /// with <c>--initial-controllers</c> repeats the id.
+    /// </summary>
+    public bool WasUnused { get; }
 
     /// <summary>The partitions that were here at startup, opened or not.</summary>
     public IReadOnlyCollection<TopicPartition> PartitionsAtStart => _found.Partitions;
@@ -241,7 +251,8 @@ public sealed class LogDirectory : IDisposable
         }
 
         _logs.ForgetCreated(created.Length);
-        return created.Length;
+        // From now on it is noticed if their folders disappear.
+        return created.Length > 0 ? _checkpoints.WriteHighWatermarks() : 0;
     });
 
     /// <summary>
@@ -322,6 +333,22 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>True if the last process had a log of this partition here, which has not been opened since.</summary>
     public bool Remembers(TopicPartition partition) => _checkpoints.Contain(partition);
+
+    /// <summary>Makes <see cref="Remembers"/> true for partitions whose files should be here. Blocks.</summary>
+    public void RememberLost(IEnumerable<TopicPartition> partitions) =>
+        _health.Guard(() => _checkpoints.Remember(partitions));
+
+    /// <summary>
+    /// After a kill, makes <see cref="Open"/> check all records of a log that were not flushed, also those that the
+    /// last process had validated.
+    /// </summary>
+    public void RequireValidation(TopicPartition partition)
+    {
+        if (!WasCleanShutdown)
+        {
+            _checkpoints.DropValidatedPosition(partition);
+        }
+    }
 
     /// <summary>Removes a partition that has no files here from the checkpoints. Blocks.</summary>
     public void ForgetAbsent(TopicPartition partition) => _health.Guard(() =>

@@ -7,8 +7,8 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// Up to where each log of a directory was valid about a second ago, whether synced or not. After a crash of the
-/// process, only the rest must be validated. Only applies until the machine is rebooted, because it refers to the page
-/// cache. Apache Kafka ignores this file.
+/// process, only the rest must be validated. Only applies until the machine is rebooted or the volume is mounted again,
+/// because it refers to the page cache. Apache Kafka ignores this file.
 /// </summary>
 /// <remarks>
 /// Text: <c>1 bootId session</c>, then for each log <c>topic partition segmentBase position endOffset lastBatchPosition
@@ -49,6 +49,21 @@ internal sealed record ValidatedPositions(
 
         byte[] last = TakePiece(text, ref crc);
         yield return [.. last, .. Encoding.UTF8.GetBytes(crc.ToString(culture) + "\n")];
+    }
+
+    /// <summary>
+    /// False if the file is not in the page cache. Then the volume may have been mounted again since it was written,
+    /// and may have lost any pages that were not synced, although the machine was not rebooted.
+    /// </summary>
+    public static bool IsCached(IDisk disk, string directory)
+    {
+        if (!disk.FileExists($"{directory}/{Name}"))
+        {
+            return false;
+        }
+
+        using IDiskFile file = disk.Open($"{directory}/{Name}", FileOpening.Read);
+        return file.IsResident(0, 1);
     }
 
     /// <summary><see cref="None"/> if the content is malformed.</summary>

@@ -225,7 +225,10 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     /// <summary>They refer to the page cache, so the next start ignores those from before the last boot.</summary>
     private void ReadValidatedPositions()
     {
-        var found = ValidatedPositions.Parse(AtomicFile.TryRead(disk, $"{path}/{ValidatedPositions.Name}"));
+        // Reading the file would bring it into the cache, and the next start would trust it.
+        string file = $"{path}/{ValidatedPositions.Name}";
+        byte[] content = ValidatedPositions.IsCached(disk, path) ? AtomicFile.Read(disk, file) : [];
+        var found = ValidatedPositions.Parse(content);
         _validated = found.BootId.Length > 0 && found.BootId == disk.BootId ? found : ValidatedPositions.None;
     }
 

@@ -14,7 +14,7 @@ public sealed record PartitionReport(
     Offset EndOffset,
     IReadOnlyList<Finding> Findings)
 {
-    internal const string ClusterMetadata = "__cluster_metadata";
+    internal const string ClusterMetadata = PartitionDirectoryName.MetadataTopic;
 
     /// <summary>
     /// False for the metadata of the cluster: a node without it would take all its partitions for those of unknown

@@ -16,6 +16,9 @@ public static class PartitionDirectoryName
     /// </summary>
     public const int TopicLengthMax = 249;
 
+    /// <summary>The name under which the metadata log is stored like a partition.</summary>
+    internal const string MetadataTopic = "__cluster_metadata";
+
     private const int FileNameLengthMax = 255;
     private const string DeleteSuffix = "-delete";
     private const string FutureSuffix = "-future";

@@ -7,7 +7,7 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker.Tests;
 
-/// <summary>When a broker that was killed may say that it has all its records (KIP-966).</summary>
+/// <summary>When a broker that was restarted may say that it has all its records (KIP-966).</summary>
 public sealed class PreviousBrokerTests
 {
     private static readonly BrokerId Self = new(1);
@@ -40,6 +40,26 @@ public sealed class PreviousBrokerTests
         Assert.Equal(expected, EpochAfterKill(before, MetadataImage.Empty));
     }
 
+    /// <summary>Its volume may have been rolled back. A clean stop before the registration changes nothing.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_kill_proves_nothing_where_another_replica_may_have_more(bool isClosedInBetween)
+    {
+        LogDirectories before = Open();
+        WriteEpochs(before);
+        OpenLog(before);
+        End(before, isClosed: false, epoch: -1);
+        LogDirectories between = Open();
+        OpenLog(between);
+        End(between, isClosedInBetween, epoch: -1);
+        LogDirectories after = Open();
+        OpenLog(after);
+
+        MetadataImage image = ImageOf(isInSync: true, [before.All[0].Id, DirectoryId.Unassigned]);
+        Assert.Equal(-1, PreviousBroker.IntactEpoch(after, image, Self));
+    }
+
     /// <summary>Its log may be in a directory that was taken out of the configuration.</summary>
     [Theory]
     [InlineData(true, -1)]
@@ -48,7 +68,8 @@ public sealed class PreviousBrokerTests
     {
         LogDirectories before = Open();
         WriteEpochs(before);
-        Assert.Equal(expected, EpochAfterKill(before, ImageOf(isInSync, directories: null)));
+        List<Uuid> directories = isInSync ? [new Uuid(1, 3)] : [new Uuid(1, 3), DirectoryId.Unassigned];
+        Assert.Equal(expected, EpochAfterKill(before, ImageOf(isInSync, directories)));
     }
 
     /// <summary>
@@ -68,7 +89,7 @@ public sealed class PreviousBrokerTests
             _disk.DeleteDirectory("/a/t-0");
         }
 
-        MetadataImage image = ImageOf(isInSync: true, directories: [before.All[0].Id, DirectoryId.Unassigned]);
+        MetadataImage image = ImageOf(isInSync: true, directories: [before.All[0].Id]);
         Assert.Equal(expected, EpochAfterKill(before, image));
     }
 
@@ -124,7 +145,7 @@ public sealed class PreviousBrokerTests
         LogDirectories after = Open();
         _disk.FailNext(SimulatedDiskCall.Names, DiskError.TooManyOpen, below: "/a/t-0");
         Assert.Null(OpenLog(after).Log);
-        MetadataImage image = ImageOf(isInSync: true, directories: [after.All[0].Id, DirectoryId.Unassigned]);
+        MetadataImage image = ImageOf(isInSync: true, directories: [after.All[0].Id]);
         Assert.Equal(-1, PreviousBroker.IntactEpoch(after, image, Self));
     }
 
@@ -138,11 +159,14 @@ public sealed class PreviousBrokerTests
             directories.DirectoryFor(Partition, directories.All[0].Id, preferred: directories.All[1]));
     }
 
-    /// <summary>Otherwise all other partitions would suffer from a damaged one, at each start.</summary>
+    /// <summary>
+    /// Otherwise all other partitions would suffer from a damaged one, at each start. But a repair may have cut it.
+    /// </summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_log_that_was_closed_in_order_concerns_no_other_partition(bool isRepaired)
+    [InlineData(true, -1)]
+    [InlineData(false, 10)]
+    public void A_log_that_was_closed_in_order_concerns_no_other_partition_until_it_is_repaired(
+        bool isRepaired, long expected)
     {
         LogDirectories before = Open();
         OpenLog(before);
@@ -155,7 +179,7 @@ public sealed class PreviousBrokerTests
 
         Assert.Equal(isRepaired, OpenLog(after).Log is not null);
         MetadataImage image = ImageOf(isInSync: true, directories: [DirectoryId.Lost, DirectoryId.Unassigned]);
-        Assert.Equal(10, PreviousBroker.IntactEpoch(after, image, Self));
+        Assert.Equal(expected, PreviousBroker.IntactEpoch(after, image, Self));
     }
 
     /// <summary>The epoch is in the metadata, but the process did not live to record it.</summary>
@@ -169,7 +193,7 @@ public sealed class PreviousBrokerTests
         WriteEpochs(before);
         OpenLog(before);
         before.All[0].WriteIncarnation(incarnation);
-        MetadataDelta delta = new(ImageOf(isInSync: true, [before.All[0].Id, DirectoryId.Unassigned]));
+        MetadataDelta delta = new(ImageOf(isInSync: true, [before.All[0].Id]));
         delta.Replay(
             new RegisterBrokerRecord
             {
@@ -193,7 +217,7 @@ public sealed class PreviousBrokerTests
         _disk.LosePower();
         LogDirectories starting = Open();
         OpenLog(starting);
-        MetadataImage image = ImageOf(isInSync: true, [before.All[0].Id, DirectoryId.Unassigned]);
+        MetadataImage image = ImageOf(isInSync: true, [before.All[0].Id]);
         Assert.Equal(10, EpochAfterKill(starting, image));
     }
 
@@ -206,7 +230,7 @@ public sealed class PreviousBrokerTests
         before.All[0].CheckpointHighWatermarks();
         End(before, wasClosed, epoch: 10);
         _disk.DeleteDirectory("/a/t-0");
-        return ImageOf(isInSync: true, directories: [before.All[0].Id, DirectoryId.Unassigned]);
+        return ImageOf(isInSync: true, directories: [before.All[0].Id]);
     }
 
     private static LogOpenResult OpenLog(LogDirectories directories) =>
@@ -236,18 +260,20 @@ public sealed class PreviousBrokerTests
         }
     }
 
-    private static MetadataImage ImageOf(bool isInSync, List<Uuid>? directories)
+    /// <summary>With one directory, this broker has the only replica.</summary>
+    private static MetadataImage ImageOf(bool isInSync, List<Uuid> directories)
     {
+        List<int> replicas = directories is [_] ? [1] : [1, 2];
         MetadataDelta delta = new(MetadataImage.Empty);
         delta.Replay(new TopicRecord { Name = Partition.Topic, TopicId = TopicId }, 0);
         PartitionRecord partition = new()
         {
             PartitionId = Partition.Partition,
             TopicId = TopicId,
-            Replicas = [1, 2],
-            Isr = isInSync ? [1, 2] : [2],
-            Leader = 2,
-            Directories = directories ?? [],
+            Replicas = replicas,
+            Isr = isInSync ? replicas : [2],
+            Leader = replicas[^1],
+            Directories = directories,
         };
         delta.Replay(partition, 1);
         return delta.Apply(1, 1, 0);

@@ -3,6 +3,7 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Records;
+using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -45,6 +46,26 @@ public sealed class LostReplicaTests
         Stop(2);
         Start(2);
         Assert.Equal(1, Produce(2));
+    }
+
+    /// <summary>Formatting with <c>--initial-controllers</c> gives it the id of the old one.</summary>
+    [Theory]
+    [InlineData(null)]
+    [InlineData("3.6")]
+    public void A_new_disk_is_noticed_although_its_id_does_not_show_it(string? release)
+    {
+        Begin(replicas: [2], release);
+        Stop(2);
+        SimulatedDisk disk = _nodes[1].Node.Disk;
+        Uuid id = LogDirectories.ReadMeta(disk, SimulatedBroker.FirstDirectory)!.DirectoryId;
+        Lose(2, isNewDisk: true);
+        LogDirectories.Format(disk, SimulatedBroker.FirstDirectory, SimulatedBroker.ClusterId, 2, id);
+        Start(2);
+        Stop(2);
+        Start(2);
+
+        Assert.False(disk.DirectoryExists(Folder));
+        Assert.Contains(_nodes[1].Events, static line => line.Contains("lacks its replicas of t-0"));
     }
 
     [Fact]
