@@ -71,7 +71,7 @@ internal static class ConfiguredProperties
                 ? child.GetChildren().SelectMany(own => EntriesOf(own, [own.Key], sources))
                     .Select(static entry => entry with { IsSpecific = true })
                 : EntriesOf(child, [child.Key], sources));
-        Dictionary<string, string> properties = new(StringComparer.Ordinal);
+        RespelledProperties properties = [];
         foreach (IGrouping<string, Entry> same in entries.GroupBy(
             static entry => Letters(entry.CurrentName), StringComparer.OrdinalIgnoreCase))
         {
@@ -79,6 +79,7 @@ internal static class ConfiguredProperties
             Entry winner = same.MaxBy(static entry =>
                 (entry.Source, entry.IsSpecific, entry.Name == entry.CurrentName, entry.IsTranslated))!;
             properties[winner.Name] = winner.Value;
+            properties.ConfluentName ??= winner.HasConfluentSpelling ? winner.Path : null;
             foreach (Entry other in same.Where(other =>
                 (other.Source, other.IsSpecific) == (winner.Source, winner.IsSpecific) && other.Value != winner.Value))
             {
@@ -156,6 +157,11 @@ internal static class ConfiguredProperties
         public string CurrentName { get; } = PropertyAliases.CurrentName(Name);
 
         public bool IsTranslated { get; init; }
+
+        /// <summary>True for a key such as <c>GroupId</c>.</summary>
+        public bool HasConfluentSpelling =>
+            Name.Contains('.', StringComparison.Ordinal) && !Name.Contains(':', StringComparison.Ordinal)
+            && Path.EndsWith(Letters(Name), StringComparison.OrdinalIgnoreCase);
 
         /// <summary>True if it comes from the subsection.</summary>
         public bool IsSpecific { get; init; }

@@ -23,6 +23,28 @@ public sealed class ConfigurationTests
         Assert.Empty(options.IgnoredProperties);
     }
 
+    [Theory]
+    [InlineData("GroupId=g", true)]
+    [InlineData("group.id=g", false)]
+    [InlineData("BarnabasDefaults=Confluent", false)]
+    public async Task Confluents_spelling_gets_a_warning_about_the_defaults(string setting, bool warns)
+    {
+        await using EmbeddedBroker kafka = await EmbeddedBroker.StartAsync();
+        IConfigurationRoot configuration = Build(
+        [
+            $"--Kafka:bootstrap.servers={kafka.BootstrapServers}", "--Kafka:allow.auto.create.topics=false",
+            $"--Kafka:{setting}",
+        ]);
+        TaskCompletionSource<ClientEvent> first = new();
+        await using KafkaConsumer consumer = new(ConsumerOptions.From(configuration.GetSection("Kafka").ToProperties())
+            with { EventRaised = raised => first.TrySetResult(raised) });
+        // Another event follows in any case.
+        consumer.Assign([new Kernel.TopicPartition("absent", 0)]);
+        Assert.Matches(
+            warns ? @"\(Kafka:GroupId\).*isolation\.level" : "absent",
+            (await first.Task.WaitAsync(TestHost.Patience)).Message);
+    }
+
     [Fact]
     public void An_old_name_in_a_later_source_wins_too()
     {

@@ -29,8 +29,11 @@ internal sealed class KafkaConnection : IAsyncDisposable
     private readonly ClientOptions _options;
     private readonly Stream _stream;
     private readonly string _name;
+    private readonly string _host;
     private readonly Lock _gate = new();
     private readonly Queue<PendingRequest> _pending = new();
+    private readonly PausedRequests _paused = new();
+    private readonly CancellationTokenSource _closed = new();
     private readonly SemaphoreSlim _slots = new(InFlightMax, InFlightMax);
     private readonly RequestWriter _writer;
     private readonly RequestMetrics _metrics;
@@ -51,6 +54,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         _stream = stream;
         _options = options;
         _name = address.ToString();
+        _host = address.Host;
         _metrics = new RequestMetrics(address);
         _writer = new RequestWriter(stream, CompleteOneWay, error => Close(ConnectionLost(error)))
         {
@@ -64,10 +68,23 @@ internal sealed class KafkaConnection : IAsyncDisposable
     /// </summary>
     public bool IsOpen => Volatile.Read(ref _closedBy) is null && !IsRetired;
 
-    /// <summary>
-    /// True shortly before the SASL session expires (KIP-368), and after <see cref="ClientOptions.ConnectionIdleMax"/>.
-    /// </summary>
+    /// <summary>True after <see cref="ClientOptions.ConnectionIdleMax"/> without a request.</summary>
     public bool IsRetired => _options.Time.Monotonic >= _retiresAt;
+
+    /// <summary>
+    /// The end of the time in which the broker reads no requests, because the client has exceeded a quota (KIP-219).
+    /// Requests wait until then, and their timeouts do not run meanwhile.
+    /// </summary>
+    public MonotonicTime ThrottledUntil
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _paused.ThrottledUntil;
+            }
+        }
+    }
 
     public BrokerVersions Versions => _versions ?? throw new InvalidOperationException("The connection is not open.");
 
@@ -98,18 +115,13 @@ internal sealed class KafkaConnection : IAsyncDisposable
         KafkaConnection? connection = null;
         try
         {
-            stream = await options.Connect(address, limit.Token).ConfigureAwait(false);
+            stream = await (options.Connect ?? TcpStream.OpenAsync)(address, limit.Token).ConfigureAwait(false);
             stream = options.HasOwnThread && stream is TcpStream socket ? new OwnThreadStream(socket) : stream;
             stream = await EncryptAsync(stream, address, options, limit.Token).ConfigureAwait(false);
             connection = new KafkaConnection(stream, address, options);
             connection.Start();
             await connection.NegotiateAsync(expected, limit.Token).ConfigureAwait(false);
-            if (options.Sasl is { } sasl)
-            {
-                connection.ScheduleReauthentication(
-                    await SaslLogin.RunAsync(connection, address.Host, sasl, limit.Token).ConfigureAwait(false));
-            }
-
+            await connection.AuthenticateAsync(inline: false, limit.Token).ConfigureAwait(false);
             connection._reportsLoss = true;
             return connection;
         }
@@ -195,17 +207,6 @@ internal sealed class KafkaConnection : IAsyncDisposable
     private static bool IsConnectionError(Exception error) =>
         error is SocketException or IOException or ObjectDisposedException;
 
-    private void ScheduleReauthentication(TimeSpan? lifetime)
-    {
-        if (lifetime is { } time)
-        {
-            // Like the Java client: reauthenticate after 85 to 95 % of the session lifetime, at random, so that clients
-            // do not all reconnect at the same moment.
-            double part = 0.85 + (0.1 * (_options.Entropy.NextUInt64() >> 11) / (1UL << 53));
-            _retiresAt = _options.Time.Monotonic + (time * part);
-        }
-    }
-
     private static string Reason(Exception error) =>
         error is OperationCanceledException ? "timed out" : error.Message;
 
@@ -271,12 +272,8 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
     private PendingRequestOf<TResponse> NewPending<TResponse>(
         IApiMessage request, short version, TimeSpan? timeout, bool inline)
-        where TResponse : class, IMessage<TResponse>, new()
-    {
-        MonotonicTime now = _options.Time.Monotonic;
-        return new PendingRequestOf<TResponse>(
-            ApiKeys.Get(request.ApiKey), version, now, now + (timeout ?? _options.RequestTimeout), inline);
-    }
+        where TResponse : class, IMessage<TResponse>, new() =>
+        new(ApiKeys.Get(request.ApiKey), version, _options.Time.Monotonic, timeout ?? _options.RequestTimeout, inline);
 
     private async Task<TResponse> SendAsync<TResponse>(
         IApiMessage request,
@@ -287,29 +284,38 @@ internal sealed class KafkaConnection : IAsyncDisposable
     {
         (byte[] buffer, int length) =
             RequestEncoder.Encode(request, pending.Api, pending.Version, _options.ClientId);
-        if (!_slots.Wait(0, CancellationToken.None))
+        if (!pending.IsLogin && !_slots.Wait(0, CancellationToken.None))
         {
             await _slots.WaitAsync(cancellation).ConfigureAwait(false);
         }
 
+        OutboundFrame frame = new(buffer, length, expectsResponse ? null : pending);
+        bool beginsPause = false;
         lock (_gate)
         {
+            MonotonicTime now = _options.Time.Monotonic;
             if (_closedBy is { } reason)
             {
                 ArrayPool<byte>.Shared.Return(buffer);
-                _slots.Release();
+                ReleaseSlot(pending);
                 pending.Fail(reason);
+            }
+            else if (_paused.MustWait(now) && !pending.IsLogin)
+            {
+                beginsPause = _paused.Count == 0;
+                _paused.Add(pending, frame);
             }
             else
             {
-                pending.CorrelationId = _nextCorrelation++;
-                RequestEncoder.SetCorrelation(buffer, pending.CorrelationId);
-                if (expectsResponse)
-                {
-                    _pending.Enqueue(pending);
-                }
+                Enqueue(pending, frame, now);
+            }
+        }
 
-                _writer.Add(new OutboundFrame(buffer, length, expectsResponse ? null : pending));
+        if (beginsPause)
+        {
+            using (CallerContext.Leave())
+            {
+                _ = ResumeAsync();
             }
         }
 
@@ -317,12 +323,108 @@ internal sealed class KafkaConnection : IAsyncDisposable
         return await pending.Task.ConfigureAwait(false);
     }
 
+    // Call under the lock.
+    private void Enqueue(PendingRequest pending, OutboundFrame frame, MonotonicTime now)
+    {
+        pending.Deadline = now + pending.Timeout;
+        pending.CorrelationId = _nextCorrelation++;
+        RequestEncoder.SetCorrelation(frame.Buffer, pending.CorrelationId);
+        if (frame.CompleteOnWrite is null)
+        {
+            _pending.Enqueue(pending);
+        }
+
+        _writer.Add(frame);
+    }
+
+    private void ReleaseSlot(PendingRequest request)
+    {
+        if (!request.IsLogin)
+        {
+            _slots.Release();
+        }
+    }
+
+    // Writes the paused requests as soon as that is possible. Runs once for each pause.
+    private async Task ResumeAsync()
+    {
+        // A session that is very short would otherwise be renewed for ever.
+        bool isRenewed = false;
+        while (true)
+        {
+            Task? obstacle;
+            lock (_gate)
+            {
+                MonotonicTime now = _options.Time.Monotonic;
+                if (_closedBy is not null)
+                {
+                    return;
+                }
+
+                if (now < _paused.ThrottledUntil)
+                {
+                    double left = Math.Ceiling((_paused.ThrottledUntil - now).TotalMilliseconds);
+                    TimeProvider time = _options.HasOwnThread ? OwnThreadTime.For(_options.Time) : _options.Time;
+                    obstacle = Task.Delay(TimeSpan.FromMilliseconds(left), time, _closed.Token);
+                }
+                else if (now >= _paused.ReauthenticateAt && !isRenewed)
+                {
+                    // Their responses come first, and may take longer than an authentication is given.
+                    obstacle = _pending.LastOrDefault()?.Completion;
+                }
+                else
+                {
+                    _paused.TakeAll().ForEach(one => Enqueue(one.Request, one.Frame, now));
+                    break;
+                }
+            }
+
+            isRenewed |= obstacle is null;
+            await (obstacle ?? ReauthenticateAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        _writer.Start();
+    }
+
+    private async Task AuthenticateAsync(bool inline, CancellationToken cancellation)
+    {
+        if (_options.Sasl is { } sasl)
+        {
+            TimeSpan? lifetime =
+                await SaslLogin.RunAsync(this, _host, sasl, inline, cancellation).ConfigureAwait(false);
+            lock (_gate)
+            {
+                _paused.Authenticated(_options.Time.Monotonic, lifetime, _options.Entropy.NextUInt64());
+            }
+        }
+    }
+
+    // On the same connection, because the broker ends a share session with it.
+    private async Task ReauthenticateAsync()
+    {
+        using CancellationTokenSource timeout = new(_options.ConnectionSetupTimeout, _options.Time);
+        using CancellationTokenSource limit =
+            CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _closed.Token);
+        try
+        {
+            // Code of the application must not run on the threads that send heartbeats.
+            bool inline = _options.HasOwnThread && !_options.Sasl!.CallsApplication;
+            await AuthenticateAsync(inline, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            // Retriable: if the credentials are no longer valid, opening the next connection says so.
+            Close(new KafkaException(
+                ErrorCode.NetworkException, $"re-authentication at {_name} failed: {Reason(error)}", inner: error));
+        }
+    }
+
     private void CompleteOneWay(PendingRequest request, KafkaException? error)
     {
         _slots.Release();
         if (error is null)
         {
-            request.CompleteEmpty();
+            request.Complete();
         }
         else
         {
@@ -390,7 +492,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
             }
         }
 
-        _slots.Release();
+        ReleaseSlot(pending);
         MonotonicTime received = _options.Time.Monotonic;
         try
         {
@@ -411,19 +513,39 @@ internal sealed class KafkaConnection : IAsyncDisposable
                 pending.Memory?.Lend(frame.Array, buffers);
             }
 
-            if (!pending.TryComplete(ref reader))
+            if (!pending.TryRead(ref reader))
             {
                 throw new KafkaException(
                     ErrorCode.CorruptMessage,
                         $"{_name} sent an invalid {pending.Api.Name} response (version {pending.Version})");
             }
 
+            if (pending.ThrottleTimeMs > 0)
+            {
+                // Before the request completes: its continuation may send the next one.
+                Throttle(received, TimeSpan.FromMilliseconds(pending.ThrottleTimeMs));
+            }
+
+            pending.Complete();
             _metrics.Answered(pending.Api.Name, received - pending.Begun, pending.ThrottleTimeMs);
         }
         catch (KafkaException error)
         {
             pending.Fail(error);
             throw;
+        }
+    }
+
+    private void Throttle(MonotonicTime now, TimeSpan time)
+    {
+        lock (_gate)
+        {
+            _paused.Throttle(now + time);
+            // The broker reads them afterwards. To give up on them and retry would write their records twice.
+            foreach (PendingRequest pending in _pending)
+            {
+                pending.Deadline += time;
+            }
         }
     }
 
@@ -437,7 +559,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         bool isRetired;
         lock (_gate)
         {
-            isRetired = _pending.Count == 0 && now >= _retiresAt;
+            isRetired = _pending.Count + _paused.Count == 0 && now >= _retiresAt;
             RetireIfIdle(now);
             foreach (PendingRequest pending in _pending)
             {
@@ -463,7 +585,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
     // The connection closes with the next check, so that no request is lost that is just being sent.
     private void RetireIfIdle(MonotonicTime now)
     {
-        if (_pending.Count > 0 || _nextCorrelation != _usesBefore)
+        if (_pending.Count > 0 || _paused.Count > 0 || now < _paused.ThrottledUntil || _nextCorrelation != _usesBefore)
         {
             _usesBefore = _nextCorrelation;
             _lastUse = now;
@@ -487,15 +609,21 @@ internal sealed class KafkaConnection : IAsyncDisposable
             _closedBy = reason;
             unanswered = [.. _pending];
             _pending.Clear();
+            foreach ((PendingRequest request, OutboundFrame frame) in _paused.TakeAll())
+            {
+                ArrayPool<byte>.Shared.Return(frame.Buffer);
+                unanswered.Add(request);
+            }
         }
 
+        _closed.Cancel();
         _timeoutTimer?.Dispose();
         _stream.Dispose();
         _writer.Close(reason);
         foreach (PendingRequest request in unanswered)
         {
             request.Fail(reason);
-            _slots.Release();
+            ReleaseSlot(request);
         }
 
         if (_reportsLoss)

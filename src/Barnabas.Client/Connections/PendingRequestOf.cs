@@ -5,17 +5,21 @@ namespace Barnabas.Client;
 
 /// <summary>A <see cref="PendingRequest"/> whose response is a <typeparamref name="TResponse"/>.</summary>
 internal sealed class PendingRequestOf<TResponse>(
-    ApiKeyFacts api, short version, MonotonicTime begun, MonotonicTime deadline, bool inline)
-    : PendingRequest(api, version, begun, deadline)
+    ApiKeyFacts api, short version, MonotonicTime begun, TimeSpan timeout, bool inline)
+    : PendingRequest(api, version, begun, timeout)
     where TResponse : class, IMessage<TResponse>, new()
 {
     // Inline continuations belong to this client, are short, and must run in the order of the responses.
     private readonly TaskCompletionSource<TResponse> _completion = new(
         inline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private TResponse? _response;
+
     public Task<TResponse> Task => _completion.Task;
 
-    public override bool TryComplete(ref KafkaReader body)
+    public override Task Completion => _completion.Task;
+
+    public override bool TryRead(ref KafkaReader body)
     {
         short version = Version;
         if (Api.Key == ApiKey.ApiVersions && PeekError(body) == ErrorCode.UnsupportedVersion)
@@ -33,11 +37,11 @@ internal sealed class PendingRequestOf<TResponse>(
         }
 
         ThrottleTimeMs = (response as IThrottledResponse)?.ThrottleTimeMs ?? 0;
-        _completion.TrySetResult(response);
+        _response = response;
         return true;
     }
 
-    public override void CompleteEmpty() => _completion.TrySetResult(new TResponse());
+    public override void Complete() => _completion.TrySetResult(_response ?? new TResponse());
 
     public override void Fail(KafkaException error) => _completion.TrySetException(error);
 

@@ -14,8 +14,9 @@ public sealed record ConsumerOptions : ClientOptions
     private const string HeartbeatKey = "heartbeat.interval.ms";
 
     private readonly int? _fetchBytesMax;
+
     // An option that was set and has no effect with the protocol "consumer"; null if there is none.
-    private readonly string? _classicOnly;
+    private string? ClassicOnly { get; init; }
 
     /// <summary>
     /// <c>group.id</c>; null for a consumer that assigns its partitions itself and commits no offsets.
@@ -54,7 +55,7 @@ public sealed record ConsumerOptions : ClientOptions
     public IReadOnlyList<IGroupAssignor> Assignors
     {
         get;
-        init => (field, _classicOnly) = (value, _classicOnly ?? AssignorsKey);
+        init => (field, ClassicOnly) = (value, ClassicOnly ?? AssignorsKey);
     }
     = [new RangeAssignor(), new CooperativeStickyAssignor()];
 
@@ -108,7 +109,7 @@ public sealed record ConsumerOptions : ClientOptions
     public TimeSpan SessionTimeout
     {
         get;
-        init => (field, _classicOnly) = (value, _classicOnly ?? SessionKey);
+        init => (field, ClassicOnly) = (value, ClassicOnly ?? SessionKey);
     }
     = TimeSpan.FromSeconds(45);
 
@@ -119,7 +120,7 @@ public sealed record ConsumerOptions : ClientOptions
     public TimeSpan HeartbeatInterval
     {
         get;
-        init => (field, _classicOnly) = (value, _classicOnly ?? HeartbeatKey);
+        init => (field, ClassicOnly) = (value, ClassicOnly ?? HeartbeatKey);
     }
     = TimeSpan.FromSeconds(3);
 
@@ -191,6 +192,14 @@ public sealed record ConsumerOptions : ClientOptions
     /// </summary>
     internal bool ReusePolledList { get; init; }
 
+    /// <summary>
+    /// Like <c>enable.partition.eof</c> of librdkafka: called when the application has processed all records of a
+    /// partition, also of an empty one, and again each time it has caught up with new ones. With
+    /// <see cref="IsolationLevel.ReadCommitted"/>, a partition ends before its first open transaction. Called during a
+    /// poll, which throws what it throws. Null for no calls.
+    /// </summary>
+    public Action<PartitionEnd>? EndReached { get; init; }
+
     /// <summary><c>check.crcs</c>, default true: verifies the checksum of each batch.</summary>
     public bool CheckCrcs { get; init; } = true;
 
@@ -218,6 +227,7 @@ public sealed record ConsumerOptions : ClientOptions
     public static new ConsumerOptions From(IReadOnlyDictionary<string, string> properties)
     {
         OptionReader reader = new(properties);
+        UnsetProperties? unset = reader.UseConfluentDefaults(ConfluentDefaults.Consumer);
         ClientOptions common = FromReader(reader);
         string? group = reader.Text("group.id");
         TimeSpan? resetAge = ResetAgeOf(reader.Text("auto.offset.reset"));
@@ -250,10 +260,17 @@ public sealed record ConsumerOptions : ClientOptions
             CallTimeout = reader.Milliseconds("default.api.timeout.ms", TimeSpan.FromMinutes(1)),
             CheckCrcs = reader.Flag("check.crcs", true),
         };
-        options = WithClassicOptions(options, reader) with { IgnoredProperties = reader.Complete() };
+        options = WithClassicOptions(options, reader) with { IgnoredProperties = reader.Complete(), Unset = unset };
         options.Validate();
         return options;
     }
+
+    /// <summary>
+    /// Options with the defaults of Confluent.Kafka and librdkafka instead of Java's, like the property
+    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The README lists them.
+    /// </summary>
+    public static ConsumerOptions WithConfluentDefaults(BrokerList bootstrapServers) =>
+        From(ConfluentDefaults.Preset(bootstrapServers)) with { EnableAutoCommit = true };
 
     /// <summary>The former name of <see cref="From"/>.</summary>
     [Obsolete("Use From, and IgnoredProperties of its result.")]
@@ -287,7 +304,7 @@ public sealed record ConsumerOptions : ClientOptions
             throw new ClientOptionException(HeartbeatKey, null, "must be less than session.timeout.ms");
         }
 
-        if (GroupProtocol == GroupProtocol.Consumer && _classicOnly is { } key)
+        if (GroupProtocol == GroupProtocol.Consumer && ClassicOnly is { } key)
         {
             string instead = key == AssignorsKey ? "group.remote.assignor" : $"the group config consumer.{key}";
             throw new ClientOptionException(key, null, $"cannot be set with group.protocol=consumer; use {instead}");
@@ -304,12 +321,31 @@ public sealed record ConsumerOptions : ClientOptions
         }
     }
 
+    private protected override IEnumerable<(string Key, string Difference)> DifferencesFromConfluent()
+    {
+        if (IsolationLevel == IsolationLevel.ReadUncommitted)
+        {
+            yield return (
+                "isolation.level",
+                "isolation.level is read_uncommitted here and read_committed there, so aborted records are returned");
+        }
+
+        if (AllowAutoCreateTopics)
+        {
+            yield return (
+                "allow.auto.create.topics",
+                "allow.auto.create.topics is true here and false there, so a mistyped topic may be created");
+        }
+    }
+
     // Only those that are given: the others must not count as set.
     private static ConsumerOptions WithClassicOptions(ConsumerOptions options, OptionReader reader)
     {
+        bool isGiven = reader.Has(AssignorsKey);
+        reader.UseConfluentDefaults(ConfluentDefaults.ClassicConsumer);
         if (reader.List(AssignorsKey) is { Count: > 0 } assignors)
         {
-            options = options with { Assignors = AssignorsOf(assignors) };
+            options = options with { Assignors = AssignorsOf(assignors), ClassicOnly = isGiven ? AssignorsKey : null };
         }
 
         if (reader.Text(SessionKey) is not null)

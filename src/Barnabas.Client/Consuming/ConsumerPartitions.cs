@@ -149,6 +149,22 @@ internal sealed class ConsumerPartitions(Lock gate, Fetcher fetcher)
         return lags;
     }
 
+    /// <summary>The partitions whose records are all processed, each once for the same end.</summary>
+    public List<PartitionEnd> TakeEnds(IsolationLevel isolation)
+    {
+        List<PartitionEnd> ends = [];
+        ForEach(state =>
+        {
+            long end = isolation == IsolationLevel.ReadCommitted ? state.LastStableOffset : state.HighWatermark;
+            if (state.Position == end && state.ReportedEnd != end && Handling?.FirstUnfinished(state.Partition) is null)
+            {
+                state.ReportedEnd = end;
+                ends.Add(new PartitionEnd(state.Partition, new Offset(end)));
+            }
+        });
+        return ends;
+    }
+
     /// <summary>
     /// The offset to commit for each partition: that of the first record that is not processed yet. Without partitions
     /// of which nothing is processed as far as this consumer knows.

@@ -512,5 +512,10 @@ internal sealed class ConsumerSession : IAsyncDisposable
         {
             throw error;
         }
+
+        if (Options.EndReached is { } reached)
+        {
+            Partitions.TakeEnds(Options.IsolationLevel).ForEach(reached);
+        }
     }
 }

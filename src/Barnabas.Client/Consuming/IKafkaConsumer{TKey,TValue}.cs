@@ -32,6 +32,9 @@ public interface IKafkaConsumer<TKey, TValue> : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="KafkaConsumerBase.Subscribe(Regex, IRebalanceListener)"/>
     void Subscribe(Regex pattern, IRebalanceListener? listener = null);
 
+    /// <inheritdoc cref="KafkaConsumerBase.Unsubscribe"/>
+    void Unsubscribe() => Assign([]);
+
     /// <inheritdoc cref="KafkaConsumerBase.EnforceRebalance"/>
     void EnforceRebalance();
 

@@ -74,6 +74,12 @@ public abstract class KafkaConsumerBase : IAsyncDisposable, IDisposable
     }
 
     /// <summary>
+    /// Ends the subscription or the assignment. The next poll, or closing the consumer, revokes the partitions of a
+    /// subscription and leaves the group.
+    /// </summary>
+    public void Unsubscribe() => Session.Assign([]);
+
+    /// <summary>
     /// Requests a rebalance although neither members nor subscriptions have changed. Has no such effect with
     /// <see cref="GroupProtocol.Consumer"/>, where the coordinator decides.
     /// </summary>

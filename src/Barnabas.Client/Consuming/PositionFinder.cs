@@ -142,10 +142,9 @@ internal sealed class PositionFinder(
             End(lost, state =>
             {
                 long position = listed[state.Partition].Offset!.Value.Value;
-                if (state.OutOfRange is { } offset)
+                if (state.ResetReason is { } reason)
                 {
-                    options.Raise(
-                        ClientEvent.OffsetReset(state.Partition, $"offset {offset} is not in the log", position));
+                    options.Raise(ClientEvent.OffsetReset(state.Partition, reason, position));
                 }
 
                 state.MoveTo(position);
@@ -213,7 +212,11 @@ internal sealed class PositionFinder(
 
     private OffsetSpec SpecOf(Lost lost) => lost.Reset switch
     {
-        AutoOffsetReset.None => throw NoOffset(lost.Partition),
+        AutoOffsetReset.None => throw (lost.State.ResetReason is { } reason
+            ? new KafkaException(
+                ErrorCode.OffsetOutOfRange,
+                $"{lost.Partition}: {reason}; seek to continue, because auto.offset.reset is none")
+            : NoOffset(lost.Partition)),
         AutoOffsetReset.Earliest => OffsetSpec.Earliest,
         AutoOffsetReset.ByDuration => OffsetSpec.At(Math.Max(
             0, options.Time.UnixMilliseconds - (long)options.AutoOffsetResetAge.TotalMilliseconds)),

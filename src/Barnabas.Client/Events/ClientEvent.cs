@@ -102,6 +102,15 @@ public sealed record ClientEvent(ClientEventLevel Level, ClientEventKind Kind, s
         Error = failure.Error,
     };
 
+    internal static ClientEvent DefaultDiffers(string key, string difference, string evidence) => new(
+        ClientEventLevel.Warning,
+        ClientEventKind.DefaultDiffers,
+        $"The settings seem to be written for Confluent.Kafka or librdkafka ({evidence}), but Java's defaults apply: "
+            + $"{difference}. Set this property, or set barnabas.defaults to confluent or java")
+    {
+        Subject = key,
+    };
+
     internal static ClientEvent PropertiesIgnored(IEnumerable<string> properties) => new(
         ClientEventLevel.Warning,
         ClientEventKind.PropertiesIgnored,

@@ -16,7 +16,8 @@ public enum ClientEventKind
 
     /// <summary>
     /// The offset of a consumer is no longer in the log, which may mean that records were deleted before they were
-    /// read; or an unclean leader election has removed records that were read.
+    /// read; or an unclean leader election has removed records that were read; or the topic was deleted and created
+    /// again.
     /// </summary>
     OffsetReset,
 
@@ -56,4 +57,10 @@ public enum ClientEventKind
 
     /// <summary>An internal topic of a streams application has a setting with which state is lost.</summary>
     InternalTopicMisconfigured,
+
+    /// <summary>
+    /// The client was created from properties that were written for Confluent.Kafka or librdkafka, and one that is not
+    /// set has another default here.
+    /// </summary>
+    DefaultDiffers,
 }

@@ -127,8 +127,8 @@ public record ClientOptions
     /// <summary>The source of random numbers for jitter and partitioning; replaced only in tests.</summary>
     public IEntropy Entropy { get; init; } = new SystemEntropy();
 
-    /// <summary>Opens the stream to a broker before TLS; replaced only in tests.</summary>
-    internal Func<BrokerAddress, CancellationToken, ValueTask<Stream>> Connect { get; init; } = TcpStream.OpenAsync;
+    /// <summary>Opens the stream to a broker before TLS; null for TCP. Set only in tests.</summary>
+    internal Func<BrokerAddress, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
 
     /// <summary>True for a connection that works without the thread pool once it is open.</summary>
     internal bool HasOwnThread { get; init; }
@@ -155,6 +155,14 @@ public record ClientOptions
         return FromReader(reader) with { IgnoredProperties = reader.Complete() };
     }
 
+    /// <summary>Null unless the properties were written for Confluent.Kafka and chose no defaults.</summary>
+    private protected UnsetProperties? Unset { get; init; }
+
+    /// <summary>
+    /// The options that decide about records and have another value than Confluent's default, each with a description.
+    /// </summary>
+    private protected virtual IEnumerable<(string Key, string Difference)> DifferencesFromConfluent() => [];
+
     /// <summary>True if brokers of another cluster are refused.</summary>
     internal bool ChecksCluster => CheckCluster && Rebootstrap;
 
@@ -171,6 +179,14 @@ public record ClientOptions
         if (IgnoredProperties.Count > 0)
         {
             Raise(ClientEvent.PropertiesIgnored(IgnoredProperties));
+        }
+
+        foreach ((string key, string difference) in DifferencesFromConfluent())
+        {
+            if (Unset?.Contains(key) == true)
+            {
+                Raise(ClientEvent.DefaultDiffers(key, difference, Unset.Evidence));
+            }
         }
     }
 
@@ -239,6 +255,7 @@ public record ClientOptions
     /// <param name="serversKey">The property with the addresses to connect to first.</param>
     internal static ClientOptions FromReader(OptionReader reader, string serversKey = ServersKey)
     {
+        reader.UseConfluentDefaults(ConfluentDefaults.Common);
         (bool usesTls, bool usesSasl) = reader.OneOf("security.protocol", (false, false),
             ("PLAINTEXT", (false, false)), ("SSL", (true, false)),
             ("SASL_PLAINTEXT", (false, true)), ("SASL_SSL", (true, true)));

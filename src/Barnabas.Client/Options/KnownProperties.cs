@@ -31,7 +31,7 @@ internal static class KnownProperties
         "security.protocol", "security.providers", "send.buffer.bytes", "session.timeout.ms",
         "share.acknowledgement.mode", "share.acquire.mode", "socket.connection.setup.timeout.max.ms",
         "socket.connection.setup.timeout.ms", "transaction.timeout.ms", "transaction.two.phase.commit.enable",
-        "transactional.id", "value.deserializer", "value.serializer",
+        "transactional.id", "value.deserializer", "value.serializer", ConfluentDefaults.Key,
     }.ToFrozenSet(StringComparer.Ordinal);
 
     /// <summary>The <c>ssl.*</c> and <c>sasl.*</c> properties that this client reads.</summary>

@@ -10,6 +10,10 @@ internal sealed class OptionReader
 {
     private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
+    // Current names of all that was given, also of those whose value needs no translation.
+    private readonly HashSet<string> _given = new(StringComparer.Ordinal);
+    private readonly bool _hasConfluentDefaults;
+    private readonly string? _confluentEvidence;
 
     /// <summary>Copies the properties and translates old names to current ones.</summary>
     /// <exception cref="ClientOptionException">An old name has no current equivalent.</exception>
@@ -31,7 +35,30 @@ internal sealed class OptionReader
                 // If both names are given, the current one wins.
                 _properties.TryAdd(current, translated);
             }
+
+            _given.Add(current);
         }
+
+        _hasConfluentDefaults =
+            OneOf(ConfluentDefaults.Key, false, ("java", false), ("confluent", true), ("librdkafka", true));
+        _confluentEvidence = Has(ConfluentDefaults.Key) ? null : ConfluentDefaults.Evidence(properties);
+    }
+
+    /// <summary>
+    /// Takes these values for the properties that are not given, if Confluent's defaults were chosen. If none were
+    /// chosen although the properties were written for Confluent.Kafka, returns those that are not given.
+    /// </summary>
+    public UnsetProperties? UseConfluentDefaults(IReadOnlyList<(string Key, string Value)> defaults)
+    {
+        List<(string Key, string Value)> unset = [.. defaults.Where(one => !_given.Contains(one.Key))];
+        if (_hasConfluentDefaults)
+        {
+            unset.ForEach(one => _properties[one.Key] = one.Value);
+        }
+
+        return _confluentEvidence is null
+            ? null
+            : new UnsetProperties(_confluentEvidence, string.Join(',', unset.Select(static one => one.Key)));
     }
 
     public bool Has(string key) => _properties.ContainsKey(key);

@@ -47,7 +47,9 @@ internal static class PropertyAliases
         ["socket.send.buffer.bytes"] = new("send.buffer.bytes"),
         ["socket.keepalive.enable"] = new("socket.keepalive.enable", Harmless: "true"),
         ["auto.offset.reset"] = new("auto.offset.reset", Value: Reset),
-        ["enable.partition.eof"] = Unsupported("compare Position with EndOffset of the consumer", unless: "false"),
+        ["enable.partition.eof"] = Unsupported(
+            "set ConsumerOptions.EndReached instead, or compare Position with EndOffset of the consumer",
+            unless: "false"),
         ["offset.store.method"] = Unsupported("offsets are always stored by the brokers", unless: "broker"),
         ["topic.blacklist"] = Unsupported("exclude the topics in the pattern of the subscription", unless: ""),
     }.ToFrozenDictionary(StringComparer.Ordinal);

@@ -8,6 +8,6 @@ internal interface IPartitionLeaders
     /// <summary>Returns the broker id of the leader; -1 if it is unknown.</summary>
     int LeaderOf(TopicPartition partition);
 
-    /// <summary>Returns false while no connection to the broker is open.</summary>
+    /// <summary>Returns false while no connection to the broker is open, or it throttles this client.</summary>
     bool IsReady(int brokerId);
 }

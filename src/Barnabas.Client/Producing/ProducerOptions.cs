@@ -147,6 +147,7 @@ public sealed record ProducerOptions : ClientOptions
     public static new ProducerOptions From(IReadOnlyDictionary<string, string> properties)
     {
         OptionReader reader = new(properties);
+        UnsetProperties? unset = reader.UseConfluentDefaults(ConfluentDefaults.Producer);
         Acks acks =
             reader.OneOf("acks", Acks.All, ("all", Acks.All), ("-1", Acks.All), ("0", Acks.None), ("1", Acks.Leader));
         int inFlight = reader.Integer("max.in.flight.requests.per.connection", 5, 1);
@@ -193,10 +194,17 @@ public sealed record ProducerOptions : ClientOptions
                 : options;
         }
 
-        options = options with { IgnoredProperties = reader.Complete() };
+        options = options with { IgnoredProperties = reader.Complete(), Unset = unset };
         options.Validate();
         return options;
     }
+
+    /// <summary>
+    /// Options with the defaults of Confluent.Kafka and librdkafka instead of Java's, like the property
+    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The README lists them.
+    /// </summary>
+    public static ProducerOptions WithConfluentDefaults(BrokerList bootstrapServers) =>
+        From(ConfluentDefaults.Preset(bootstrapServers));
 
     /// <summary>The former name of <see cref="From"/>.</summary>
     [Obsolete("Use From, and IgnoredProperties of its result.")]
@@ -248,6 +256,16 @@ public sealed record ProducerOptions : ClientOptions
         if (Compression != CompressionType.None && Codecs.Find(Compression) is null)
         {
             throw new ClientOptionException("compression.type", null, "ClientOptions.Codecs has no such codec");
+        }
+    }
+
+    private protected override IEnumerable<(string Key, string Difference)> DifferencesFromConfluent()
+    {
+        if (Partitioner is null)
+        {
+            yield return (
+                "partitioner.class",
+                "partitioner is murmur2_random here and consistent_random there, so keys go to other partitions");
         }
     }
 

@@ -398,7 +398,7 @@ internal sealed class ProducerSender : IAsyncDisposable
     private DrainResult SendDue()
     {
         ClusterSnapshot cluster = _metadata.Current;
-        ProducerLeaders leaders = new(cluster, _connections, ConnectionOpened);
+        ProducerLeaders leaders = new(cluster, _connections, ConnectionOpened, _options.Time.Monotonic);
         DrainResult drained;
         lock (_gate)
         {
@@ -419,7 +419,7 @@ internal sealed class ProducerSender : IAsyncDisposable
             _metadata.Request();
         }
 
-        return drained;
+        return leaders.ThrottledUntil < drained.Next ? drained with { Next = leaders.ThrottledUntil } : drained;
     }
 
     private void Complete(ProduceCommand command, BatchResult[] results)

@@ -19,6 +19,9 @@ public sealed class SaslCredentials
     /// <summary>The name of the mechanism, such as <c>SCRAM-SHA-512</c>.</summary>
     public string Mechanism { get; }
 
+    /// <summary>True if an authentication may run a callback of the application.</summary>
+    internal bool CallsApplication => Mechanism == "OAUTHBEARER";
+
     /// <summary>PLAIN: sends user name and password in clear text. Use it only with TLS.</summary>
     public static SaslCredentials Plain(string user, string password) =>
         new("PLAIN", _ => new PlainExchange(user, password));
@@ -36,8 +39,8 @@ public sealed class SaslCredentials
 
     /// <summary>OAUTHBEARER: sends a token of an identity provider (KIP-255). Use it only with TLS.</summary>
     /// <param name="token">
-    /// Returns a valid token (JWT). Called for every new connection, so it should cache the token until shortly before
-    /// it expires.
+    /// Returns a valid token (JWT). Called for every new connection and every re-authentication, so it should cache the
+    /// token until shortly before it expires.
     /// </param>
     /// <param name="extensions">
     /// What the broker wants to know besides the token, by name, such as <c>logicalCluster</c> for Confluent Cloud

@@ -10,7 +10,8 @@ internal sealed class JsonSerde<T>(JsonTypeInfo<T> type, JavaScriptEncoder? enco
 {
     public void Serialize(T value, IBufferWriter<byte> destination, in SerializationContext context)
     {
-        using Utf8JsonWriter writer = new(destination, new JsonWriterOptions { SkipValidation = true, Encoder = encoder });
+        using Utf8JsonWriter writer =
+            new(destination, new JsonWriterOptions { SkipValidation = true, Encoder = encoder });
         JsonSerializer.Serialize(writer, value, type);
     }
 

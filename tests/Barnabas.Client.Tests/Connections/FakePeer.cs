@@ -26,6 +26,9 @@ internal sealed class FakePeer : IAsyncDisposable
         ResponseBytesMax = 1024 * 1024,
     };
 
+    /// <summary>True if the client has written something that was not received yet.</summary>
+    public bool HasRequest => _socket!.Available > 0;
+
     /// <summary>Accepts a connection and answers its handshake.</summary>
     public async Task AcceptAsync()
     {

@@ -25,18 +25,32 @@ public sealed class SecurityTests(SecureBroker broker) : IClassFixture<SecureBro
             200_000, Assert.Single(await consumer.PollAsync(TimeSpan.FromSeconds(20))).Value!.Length);
     }
 
-    [PeerFact(NeedsKafka = true)]
-    public async Task Clients_reauthenticate_before_the_session_expires()
+    [PeerTheory(NeedsKafka = true)]
+    [InlineData("SCRAM-SHA-256")]
+    [InlineData("OAUTHBEARER")]
+    public async Task Clients_reauthenticate_on_the_same_connection(string mechanism)
     {
         string topic = $"renewed-{Guid.NewGuid():N}";
-        await using KafkaProducer<int, int> producer =
-            new(new ProducerOptions(broker.Options(Credentials("SCRAM-SHA-256", "wonder"))));
-        // The broker ends a login after three seconds.
-        for (int i = 0; i < 50; i++)
+        int connections = 0;
+        await using KafkaProducer<int, int> producer = new(new ProducerOptions(
+            broker.Options(Credentials(mechanism, "wonder")))
         {
-            await producer.ProduceAsync(topic, 1, i);
-            await Task.Delay(100);
+            Connect = (address, cancellation) =>
+            {
+                Interlocked.Increment(ref connections);
+                return TcpStream.OpenAsync(address, cancellation);
+            },
+        });
+        await producer.ProduceAsync(topic, 1, 0);
+        int opened = connections;
+        // The broker ends a session after three seconds, and closes a connection that is used after that.
+        for (int i = 1; i <= 3; i++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(3.2));
+            Assert.Equal(i, (await producer.ProduceAsync(topic, 1, i)).Offset.Value);
         }
+
+        Assert.Equal(opened, connections);
     }
 
     [PeerFact(NeedsKafka = true)]

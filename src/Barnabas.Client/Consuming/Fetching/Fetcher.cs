@@ -240,7 +240,7 @@ internal sealed class Fetcher(
                     && known.State.Position == known.Offset
                     && _assigned.Contains(known.State))
                 {
-                    refresh |= Accept(known, data, memory);
+                    refresh |= Accept(known, topic.TopicId, data, memory);
                 }
             }
         }
@@ -248,7 +248,7 @@ internal sealed class Fetcher(
         return refresh;
     }
 
-    private bool Accept(in PlannedFetch planned, FetchResponse.PartitionData data, ResponseMemory memory)
+    private bool Accept(in PlannedFetch planned, Uuid topicId, FetchResponse.PartitionData data, ResponseMemory memory)
     {
         (PartitionState state, long offset, int leaderEpoch, LeaderEpoch lastEpoch) = planned;
         ErrorCode error = (ErrorCode)data.ErrorCode;
@@ -257,6 +257,12 @@ internal sealed class Fetcher(
             // The leader may have what the follower does not have.
             state.Follower = null;
             return true;
+        }
+
+        if (topicId != state.TopicId && error is (ErrorCode.None or ErrorCode.OffsetOutOfRange)
+            && !TryFollow(state, topicId))
+        {
+            return false;
         }
 
         switch (error)
@@ -296,7 +302,7 @@ internal sealed class Fetcher(
                 else
                 {
                     state.ResetPosition(reset);
-                    state.OutOfRange = offset;
+                    state.ResetReason = $"offset {offset} is not in the log";
                 }
 
                 return false;
@@ -310,6 +316,25 @@ internal sealed class Fetcher(
 
                 return true;
         }
+    }
+
+    // The broker has answered for a topic with this id. Returns false if the position belongs to an earlier topic of
+    // the same name: the new one has other records at its offsets.
+    private bool TryFollow(PartitionState state, Uuid topicId)
+    {
+        if (state.TopicId.IsZero || topicId.IsZero || state.Position == 0)
+        {
+            state.TopicId = topicId.IsZero ? state.TopicId : topicId;
+            return true;
+        }
+
+        state.ResetPosition(options.ResetOf(state.Partition));
+        state.ResetReason = "the topic was deleted and created again";
+        state.Succeeded();
+        state.Stored = null;
+        state.HighWatermark = state.LastStableOffset = -1;
+        Handling?.Restart(state.Partition);
+        return false;
     }
 
     // An unclean election has removed records that this consumer has read; others may have taken their offsets.

@@ -40,10 +40,17 @@ internal sealed class PartitionState(TopicPartition partition)
     /// </summary>
     public int Resets { get; private set; }
 
+    /// <summary>Why the last position was lost; null unless it is being reset against the application's will.</summary>
+    public string? ResetReason { get; set; }
+
     /// <summary>
-    /// The last position, if it was reset because the log does not contain it; null otherwise.
+    /// The id of the topic that <see cref="Position"/> belongs to; zero until a fetch by id has succeeded. Metadata is
+    /// not evidence enough, because it may be older than the position.
     /// </summary>
-    public long? OutOfRange { get; set; }
+    public Uuid TopicId { get; set; }
+
+    /// <summary>The last end of the partition that the application was told of; -1 for none since a seek.</summary>
+    public long ReportedEnd { get; set; } = -1;
 
     /// <summary>True while a missing position is being looked up.</summary>
     public bool IsSought { get; set; }
@@ -121,7 +128,8 @@ internal sealed class PartitionState(TopicPartition partition)
         Position = position;
         LastEpoch = lastEpoch;
         CheckedEpoch = -1;
-        OutOfRange = null;
+        ResetReason = null;
+        ReportedEnd = -1;
         Reset = null;
         WasEmpty = false;
         Succeeded();
@@ -146,7 +154,8 @@ internal sealed class PartitionState(TopicPartition partition)
     public void ResetPosition(AutoOffsetReset? reset)
     {
         Position = null;
-        OutOfRange = null;
+        ResetReason = null;
+        TopicId = Uuid.Zero;
         Reset = reset;
         Resets++;
         Discard();

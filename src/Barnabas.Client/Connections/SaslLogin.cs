@@ -3,12 +3,16 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Client;
 
-/// <summary>Authenticates a new connection; these are the first requests after ApiVersions (KIP-43, KIP-152).</summary>
+/// <summary>
+/// Authenticates a connection: right after ApiVersions (KIP-43, KIP-152), and again before its session expires
+/// (KIP-368).
+/// </summary>
 internal static class SaslLogin
 {
     // More round trips than any mechanism needs.
     private const int RoundsMax = 8;
 
+    /// <param name="inline">True to continue on the connection's read loop instead of the thread pool.</param>
     /// <returns>
     /// The lifetime of the session, after which the client must reauthenticate (KIP-368); null for no limit.
     /// </returns>
@@ -16,10 +20,14 @@ internal static class SaslLogin
     /// <see cref="ErrorCode.SaslAuthenticationFailed"/> or <see cref="ErrorCode.UnsupportedSaslMechanism"/>.
     /// </exception>
     public static async Task<TimeSpan?> RunAsync(
-        KafkaConnection connection, string host, SaslCredentials credentials, CancellationToken cancellation)
+        KafkaConnection connection,
+        string host,
+        SaslCredentials credentials,
+        bool inline,
+        CancellationToken cancellation)
     {
         SaslHandshakeResponse handshake = await connection.SendAsync<SaslHandshakeResponse>(
-            new SaslHandshakeRequest { Mechanism = credentials.Mechanism }, cancellation: cancellation)
+            new SaslHandshakeRequest { Mechanism = credentials.Mechanism }, inline: inline, cancellation: cancellation)
             .ConfigureAwait(false);
         if (handshake.ErrorCode != 0)
         {
@@ -30,11 +38,14 @@ internal static class SaslLogin
 
         ISaslExchange exchange = credentials.Begin(host);
         using IDisposable? owned = exchange as IDisposable;
-        byte[]? message = await exchange.BeginAsync(cancellation).ConfigureAwait(false);
+        // The application's token callback may ignore the cancellation.
+        byte[]? message =
+            await exchange.BeginAsync(cancellation).AsTask().WaitAsync(cancellation).ConfigureAwait(false);
         for (int round = 0; round < RoundsMax && message is not null; round++)
         {
             SaslAuthenticateResponse response = await connection.SendAsync<SaslAuthenticateResponse>(
-                new SaslAuthenticateRequest { AuthBytes = message }, cancellation: cancellation).ConfigureAwait(false);
+                new SaslAuthenticateRequest { AuthBytes = message }, inline: inline, cancellation: cancellation)
+                .ConfigureAwait(false);
             if (response.ErrorCode != 0)
             {
                 throw new KafkaException(
