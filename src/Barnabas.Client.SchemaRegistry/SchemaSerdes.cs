@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Avro.Generic;
 using Avro.Specific;
@@ -11,6 +13,9 @@ namespace Barnabas.Client.SchemaRegistry;
 /// </summary>
 public static class SchemaSerdes
 {
+    private const string NeedsReflection =
+        "JSON by reflection is not safe for trimming. Use the overload with a source-generated JsonTypeInfo.";
+
     /// <summary>
     /// Avro for a generated class. Records written with another version of the schema are converted by Avro's schema
     /// resolution.
@@ -51,5 +56,22 @@ public static class SchemaSerdes
         ArgumentNullException.ThrowIfNull(registry);
         ArgumentNullException.ThrowIfNull(type);
         return new JsonSchemaSerde<T>(registry, type, options);
+    }
+
+    /// <summary>
+    /// JSON by reflection, without a source-generated context. Not for applications that are trimmed or compiled ahead
+    /// of time.
+    /// </summary>
+    /// <param name="registry">The registry.</param>
+    /// <param name="options">How schemas are registered; null for the defaults.</param>
+    /// <param name="json">Read-only from now on; null for <see cref="JsonSerializerOptions.Default"/>.</param>
+    [RequiresUnreferencedCode(NeedsReflection)]
+    [RequiresDynamicCode(NeedsReflection)]
+    public static ISerde<T> Json<T>(
+        SchemaRegistryClient registry, SchemaSerdeOptions? options = null, JsonSerializerOptions? json = null)
+    {
+        json ??= JsonSerializerOptions.Default;
+        json.MakeReadOnly(populateMissingResolver: true);
+        return Json(registry, (JsonTypeInfo<T>)json.GetTypeInfo(typeof(T)), options);
     }
 }

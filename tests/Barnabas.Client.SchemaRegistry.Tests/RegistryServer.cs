@@ -168,13 +168,32 @@ public sealed class RegistryServer : IDisposable
 
     private bool IsCompatible(string subject, JsonObject schema)
     {
-        if (schema["schemaType"] is not null || !_subjects.TryGetValue(subject, out List<int>? versions))
+        if ((string?)schema["schemaType"] == "PROTOBUF" || !_subjects.TryGetValue(subject, out List<int>? versions))
         {
             return true;
         }
 
+        if (schema["schemaType"] is not null)
+        {
+            return versions.Contains(IdOf(schema))
+                || CanRead(TextOf(schema), TextOf(_schemas[versions[^1] - 1]));
+        }
+
         HashSet<string> known = [.. Fields(_schemas[versions[^1] - 1]).Select(NameOf)];
         return Fields(schema).All(field => known.Contains(NameOf(field)) || field.ContainsKey("default"));
+    }
+
+    private static JsonNode TextOf(JsonObject schema) => JsonNode.Parse(schema["schema"]!.GetValue<string>())!;
+
+    // BACKWARD for JSON objects: an open one is neither closed nor extended, and new properties are optional.
+    private static bool CanRead(JsonNode reader, JsonNode writer)
+    {
+        bool wasClosed = writer["additionalProperties"]?.ToJsonString() == "false";
+        return (wasClosed || reader["additionalProperties"] is null)
+            && (reader["properties"]?.AsObject() ?? []).All(property =>
+                writer["properties"]?[property.Key] is { } before
+                    ? CanRead(property.Value!, before)
+                    : wasClosed && reader["required"]?.AsArray().Any(name => (string?)name == property.Key) != true);
     }
 
     private static string NameOf(JsonObject field) => field["name"]!.GetValue<string>();

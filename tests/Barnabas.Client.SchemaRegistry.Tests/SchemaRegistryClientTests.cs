@@ -45,7 +45,8 @@ public sealed class SchemaRegistryClientTests : IDisposable
     [Fact]
     public async Task A_failed_request_is_made_again_and_a_successful_one_is_not()
     {
-        using SchemaRegistryClient registry = new(_server.Url);
+        using SchemaRegistryClient registry =
+            new(new SchemaRegistryOptions { Urls = [new Uri(_server.Url)], RetriesMax = 0 });
         _server.Broken = HttpStatusCode.ServiceUnavailable;
         await Assert.ThrowsAsync<SchemaRegistryException>(
             () => registry.RegisterAsync("a", new Schema(SchemaType.Avro, First)));

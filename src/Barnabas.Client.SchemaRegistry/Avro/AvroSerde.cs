@@ -14,24 +14,25 @@ namespace Barnabas.Client.SchemaRegistry;
 internal abstract class AvroSerde<T>(SchemaRegistryClient registry, SchemaSerdeOptions? options)
     : SchemaSerde<T>(registry, options), IPreparingDeserializer<T>
 {
-    private readonly ConcurrentDictionary<int, DatumReader<T>> _readers = new();
+    // With the topic, because ids are unique only within a context of the registry.
+    private readonly ConcurrentDictionary<(int Id, string Topic, bool IsKey), DatumReader<T>> _readers = new();
 
     public bool IsReady(ReadOnlySpan<byte> data, in SerializationContext context) =>
-        !WireFormat.TryReadId(data, out int id) || _readers.ContainsKey(id);
+        !WireFormat.TryReadId(data, out int id) || _readers.ContainsKey((id, context.Topic, context.IsKey));
 
     public async ValueTask PrepareAsync(
         ReadOnlyMemory<byte> data, SerializationContext context, CancellationToken cancellation)
     {
         WireFormat.Body(data.Span, out int id);
-        await LoadAsync(id, cancellation).ConfigureAwait(false);
+        await LoadAsync(id, context, cancellation).ConfigureAwait(false);
     }
 
     public override T Deserialize(ReadOnlySpan<byte> data, in SerializationContext context)
     {
         ReadOnlySpan<byte> body = WireFormat.Body(data, out int id);
-        if (!_readers.TryGetValue(id, out DatumReader<T>? reader))
+        if (!_readers.TryGetValue((id, context.Topic, context.IsKey), out DatumReader<T>? reader))
         {
-            reader = Load(id);
+            reader = Load(id, context);
         }
 
         using MemoryStream stream = new(body.ToArray(), writable: false);
@@ -40,17 +41,19 @@ internal abstract class AvroSerde<T>(SchemaRegistryClient registry, SchemaSerdeO
 
     protected abstract DatumReader<T> NewReader(AvroSchema written);
 
-    private DatumReader<T> Load(int id) => Blocking.ResultOf(() => LoadAsync(id, CancellationToken.None));
+    private DatumReader<T> Load(int id, SerializationContext context) =>
+        Blocking.ResultOf(() => LoadAsync(id, context, CancellationToken.None));
 
-    private async Task<DatumReader<T>> LoadAsync(int id, CancellationToken cancellation)
+    private async Task<DatumReader<T>> LoadAsync(int id, SerializationContext context, CancellationToken cancellation)
     {
-        Schema schema = await Registry.GetAsync(id, cancellation).ConfigureAwait(false);
+        Schema schema = await Registry.GetForSubjectAsync(id, SubjectOf(context), cancellation).ConfigureAwait(false);
         if (schema.Type != SchemaType.Avro)
         {
             throw new FormatException($"The value was written as {schema.Type}, not as Avro (schema id {id}).");
         }
 
-        return _readers[id] = NewReader(await ParseAsync(schema, cancellation).ConfigureAwait(false));
+        return _readers[(id, context.Topic, context.IsKey)] =
+            NewReader(await ParseAsync(schema, cancellation).ConfigureAwait(false));
     }
 
     // The bytes contain no names: readers take them apart by the schema alone. Documentation, aliases and defaults may
@@ -105,10 +108,9 @@ internal abstract class AvroSerde<T>(SchemaRegistryClient registry, SchemaSerdeO
         {
             if (names.Add(reference.Name))
             {
-                RegisteredSchema used = await Registry
-                    .GetVersionAsync(reference.Subject, reference.Version, cancellation).ConfigureAwait(false);
-                await AddReferencesAsync(used.Schema, texts, names, cancellation).ConfigureAwait(false);
-                texts.Add(used.Schema.Text);
+                Schema used = await Registry.GetReferencedAsync(reference, cancellation).ConfigureAwait(false);
+                await AddReferencesAsync(used, texts, names, cancellation).ConfigureAwait(false);
+                texts.Add(used.Text);
             }
         }
     }

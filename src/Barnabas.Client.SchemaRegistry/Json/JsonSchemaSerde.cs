@@ -1,7 +1,7 @@
 using System.Buffers;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client.SchemaRegistry;
@@ -11,7 +11,8 @@ internal sealed class JsonSchemaSerde<T>(
     SchemaRegistryClient registry, JsonTypeInfo<T> type, SchemaSerdeOptions? options)
     : SchemaSerde<T>(registry, options)
 {
-    private readonly TypeSchema _schema = new(typeof(T).Name, new Schema(SchemaType.Json, Describe(type)));
+    private readonly TypeSchema _schema = new(typeof(T).Name, JsonSchemas.Closed(type));
+    private readonly Schema _open = JsonSchemas.Open(type);
 
     public override T Deserialize(ReadOnlySpan<byte> data, in SerializationContext context) =>
         JsonSerializer.Deserialize(WireFormat.Body(data, out _), type)
@@ -25,18 +26,29 @@ internal sealed class JsonSchemaSerde<T>(
         JsonSerializer.Serialize(writer, value, type);
     }
 
-    private static string Describe(JsonTypeInfo<T> type)
-    {
-        // Values are never null: a record with a null value is a tombstone.
-        JsonNode schema = type.GetJsonSchemaAsNode(
-            new JsonSchemaExporterOptions { TreatNullObliviousAsNonNullable = true });
-        if (schema is not JsonObject members)
-        {
-            return schema.ToJsonString();
-        }
+    // A subject keeps its form, because a registry refuses the change from open to closed.
+    protected override async ValueTask<Schema> ResolveAsync(
+        TypeSchema type, string subject, CancellationToken cancellation) =>
+        Options.OpenJsonSchemas ?? await IsOpenAsync(subject, cancellation).ConfigureAwait(false)
+            ? _open
+            : type.Schema;
 
-        members.Insert(0, "$schema", "https://json-schema.org/draft/2020-12/schema");
-        members.Insert(1, "title", typeof(T).Name);
-        return members.ToJsonString();
+    protected override ValueTask<Schema?> OtherFormAsync(TypeSchema type, CancellationToken cancellation) =>
+        new(Options.OpenJsonSchemas is null ? _open : null);
+
+    private async Task<bool> IsOpenAsync(string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            Schema latest =
+                (await Registry.GetVersionAsync(subject, cancellation: cancellation).ConfigureAwait(false)).Schema;
+            return latest.Type == SchemaType.Json && JsonNode.Parse(latest.Text) is var registered
+                && (!JsonSchemas.IsClosed(registered) || JsonNode.DeepEquals(registered, JsonNode.Parse(_open.Text)));
+        }
+        catch (SchemaRegistryException error) when (error.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        {
+            // A client that may only write cannot tell; under BACKWARD the open form may follow either.
+            return error.Status == HttpStatusCode.Forbidden;
+        }
     }
 }

@@ -14,7 +14,9 @@ internal static class MessageIndexes
         List<int> indexes = [];
         for (MessageDescriptor? type = descriptor; type is not null; type = type.ContainingType)
         {
-            indexes.Insert(0, type.Index);
+            // The entry types of map fields are not counted: the text of the file, which readers use, has none.
+            int hidden = type.ContainingType?.NestedTypes.Take(type.Index).Count(static one => one.IsMapEntry) ?? 0;
+            indexes.Insert(0, type.Index - hidden);
         }
 
         List<byte> bytes = [];

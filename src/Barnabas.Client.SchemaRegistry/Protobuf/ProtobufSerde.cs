@@ -37,8 +37,16 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
         value.WriteTo(destination);
     }
 
-    protected override async ValueTask<Schema> ResolveAsync(TypeSchema type, CancellationToken cancellation) =>
-        TextOf(_descriptor.File, await ResolveImportsAsync(_descriptor.File, cancellation).ConfigureAwait(false));
+    protected override async ValueTask<Schema> ResolveAsync(
+        TypeSchema type, string subject, CancellationToken cancellation) =>
+        await WithImportsAsync(_descriptor.File, WellKnownImports.Contains, cancellation).ConfigureAwait(false);
+
+    // Some serializers register well-known files like any other.
+    protected override async ValueTask<Schema?> OtherFormAsync(TypeSchema type, CancellationToken cancellation) =>
+        HasOptionalImports(_descriptor.File)
+            ? await WithImportsAsync(_descriptor.File, WellKnownImports.IsOfProtobuf, cancellation)
+                .ConfigureAwait(false)
+            : null;
 
     // The data names its type by the position in the file, and readers look that up in the registered schema.
     protected override ValueTask<bool> FitsAsync(
@@ -50,19 +58,24 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
     private static Schema TextOf(FileDescriptor file, IReadOnlyList<SchemaReference> references) =>
         new(SchemaType.Protobuf, file.SerializedData.ToBase64()) { References = references };
 
-    // Every imported file has a subject with its file name, as with Confluent's serializers. The registry knows
-    // Google's own files. Imports cannot be circular.
-    private async Task<List<SchemaReference>> ResolveImportsAsync(FileDescriptor file, CancellationToken cancellation)
+    private static bool HasOptionalImports(FileDescriptor file) => file.Dependencies.Any(static import =>
+        !WellKnownImports.IsOfProtobuf(import.Name)
+        && (WellKnownImports.Contains(import.Name) || HasOptionalImports(import)));
+
+    // Every imported file has a subject with its file name, as with Confluent's serializers, unless the registry has it
+    // built in. Imports cannot be circular.
+    private async Task<Schema> WithImportsAsync(
+        FileDescriptor file, Func<string, bool> isBuiltIn, CancellationToken cancellation)
     {
         List<SchemaReference> references = [];
         foreach (FileDescriptor import in file.Dependencies)
         {
-            if (import.Name.StartsWith("google/protobuf/", StringComparison.Ordinal))
+            if (isBuiltIn(import.Name))
             {
                 continue;
             }
 
-            Schema schema = TextOf(import, await ResolveImportsAsync(import, cancellation).ConfigureAwait(false));
+            Schema schema = await WithImportsAsync(import, isBuiltIn, cancellation).ConfigureAwait(false);
             if (Options.AutoRegister)
             {
                 await Registry.RegisterAsync(import.Name, schema, cancellation).ConfigureAwait(false);
@@ -73,6 +86,6 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
             references.Add(new SchemaReference(import.Name, import.Name, registered.Version));
         }
 
-        return references;
+        return TextOf(file, references);
     }
 }

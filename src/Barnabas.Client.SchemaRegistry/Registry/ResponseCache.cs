@@ -29,4 +29,12 @@ internal sealed class ResponseCache<TKey, TResponse>(int max)
 
         return response.WaitAsync(cancellation);
     }
+
+    public void Remove(Func<TKey, bool> isOutdated)
+    {
+        lock (_gate)
+        {
+            _responses.Keys.Where(isOutdated).ToList().ForEach(key => _responses.Remove(key));
+        }
+    }
 }

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Net.Http.Headers;
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Barnabas.Client.SchemaRegistry;
@@ -12,12 +10,10 @@ namespace Barnabas.Client.SchemaRegistry;
 /// </summary>
 public sealed class SchemaRegistryClient : IDisposable
 {
-    private const string ContentType = "application/vnd.schemaregistry.v1+json";
-
-    private readonly SchemaRegistryOptions _options;
-    private readonly HttpClient _http;
-    private readonly ResponseCache<(string Subject, string Text), int> _ids;
-    private readonly ResponseCache<int, Schema> _schemas;
+    private readonly RegistryRequests _requests;
+    private readonly ResponseCache<(string Subject, SchemaType Type, string Text, string References), int> _ids;
+    private readonly ResponseCache<(int Id, string? Subject), Schema> _schemas;
+    private int _deletions;
 
     /// <summary>Creates a client; it connects on the first request.</summary>
     public SchemaRegistryClient(string url)
@@ -34,22 +30,20 @@ public sealed class SchemaRegistryClient : IDisposable
     public SchemaRegistryClient(SchemaRegistryOptions options, HttpMessageHandler? handler = null)
     {
         ArgumentNullException.ThrowIfNull(options);
-        ArgumentOutOfRangeException.ThrowIfZero(options.Urls.Count, nameof(options));
-        _options = options;
-        _http = new HttpClient(handler ?? new SocketsHttpHandler(), disposeHandler: true)
-        {
-            Timeout = options.RequestTimeout,
-        };
-        _ids = new ResponseCache<(string, string), int>(options.CachedMax);
-        _schemas = new ResponseCache<int, Schema>(options.CachedMax);
+        _requests = new RegistryRequests(options, handler);
+        _ids = new ResponseCache<(string, SchemaType, string, string), int>(options.CachedMax);
+        _schemas = new ResponseCache<(int, string?), Schema>(options.CachedMax);
     }
+
+    /// <summary>How many subjects this client has deleted. When it changes, serdes look their ids up again.</summary>
+    internal int Deletions => Volatile.Read(ref _deletions);
 
     /// <summary>
     /// Registers a schema under a subject, unless it is registered already, and returns its id. The result is cached.
     /// </summary>
     public Task<int> RegisterAsync(string subject, Schema schema, CancellationToken cancellation = default) =>
         _ids.GetAsync(
-            (subject, schema.Text),
+            (subject, schema.Type, schema.Text, string.Join('\n', schema.References)),
             async () => (await PostAsync($"subjects/{Escape(subject)}/versions", schema).ConfigureAwait(false)).Id
                 ?? throw MissingField("id"),
             cancellation);
@@ -61,12 +55,20 @@ public sealed class SchemaRegistryClient : IDisposable
 
     /// <summary>Returns the schema with this id. The result is cached.</summary>
     public Task<Schema> GetAsync(int id, CancellationToken cancellation = default) =>
-        _schemas.GetAsync(
-            id,
-            async () => SchemaOf(await SendAsync(
-                HttpMethod.Get, $"schemas/ids/{id}", null, RegistryJson.Default.RegistryMessage, CancellationToken.None)
-                .ConfigureAwait(false)),
-            cancellation);
+        GetForSubjectAsync(id, subject: null, cancellation);
+
+    /// <summary>
+    /// Returns the schema with this id in the context of a subject. In a registry with several contexts, ids are unique
+    /// only within each. The result is cached.
+    /// </summary>
+    public Task<Schema> GetForSubjectAsync(int id, string? subject, CancellationToken cancellation = default) =>
+        _schemas.GetAsync((id, subject), () => FetchAsync(id, subject), cancellation);
+
+    /// <summary>Returns a referenced schema, also a soft-deleted one: old records still need it.</summary>
+    internal async Task<Schema> GetReferencedAsync(SchemaReference reference, CancellationToken cancellation) =>
+        SchemaOf(await GetMessageAsync(
+            $"subjects/{Escape(reference.Subject)}/versions/{reference.Version}?deleted=true", cancellation)
+            .ConfigureAwait(false));
 
     /// <summary>Returns one version of a subject.</summary>
     /// <param name="subject">The subject.</param>
@@ -104,13 +106,25 @@ public sealed class SchemaRegistryClient : IDisposable
     /// <param name="cancellation">Stops waiting.</param>
     /// <returns>The deleted versions.</returns>
     public async Task<IReadOnlyList<int>> DeleteSubjectAsync(
-        string subject, bool permanent = false, CancellationToken cancellation = default) =>
-        await SendAsync(
-            HttpMethod.Delete,
-            $"subjects/{Escape(subject)}{(permanent ? "?permanent=true" : "")}",
-            null,
-            RegistryJson.Default.ListInt32,
-            cancellation).ConfigureAwait(false);
+        string subject, bool permanent = false, CancellationToken cancellation = default)
+    {
+        try
+        {
+            return await SendAsync(
+                HttpMethod.Delete,
+                $"subjects/{Escape(subject)}{(permanent ? "?permanent=true" : "")}",
+                null,
+                RegistryJson.Default.ListInt32,
+                cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            // Also after an error, which may have come after the deletion.
+            _ids.Remove(key => key.Subject == subject);
+            _schemas.Remove(_ => permanent);
+            Interlocked.Increment(ref _deletions);
+        }
+    }
 
     /// <summary>Returns true if a schema is compatible with the latest version of a subject.</summary>
     public async Task<bool> IsCompatibleAsync(
@@ -144,7 +158,7 @@ public sealed class SchemaRegistryClient : IDisposable
             cancellation);
 
     /// <summary>Closes the connections.</summary>
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _requests.Dispose();
 
     private static string Escape(string subject) => Uri.EscapeDataString(subject);
 
@@ -191,78 +205,28 @@ public sealed class SchemaRegistryClient : IDisposable
             RegistryJson.Default.RegistryMessage,
             cancellation);
 
-    private async Task<TResponse> SendAsync<TResponse>(
+    private Task<TResponse> SendAsync<TResponse>(
         HttpMethod method,
         string path,
         RegistryMessage? body,
         JsonTypeInfo<TResponse> responseType,
-        CancellationToken cancellation)
+        CancellationToken cancellation) => _requests.SendAsync(method, path, body, responseType, cancellation);
+
+    private Task<RegistryMessage> GetMessageAsync(string path, CancellationToken cancellation = default) =>
+        SendAsync(HttpMethod.Get, path, null, RegistryJson.Default.RegistryMessage, cancellation);
+
+    private async Task<Schema> FetchAsync(int id, string? subject)
     {
-        SchemaRegistryException? failure = null;
-        foreach (Uri url in _options.Urls)
-        {
-            try
-            {
-                return await SendAsync(url, method, path, body, responseType, cancellation).ConfigureAwait(false);
-            }
-            catch (Exception error) when (error is HttpRequestException or IOException or JsonException
-                || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
-            {
-                failure = new SchemaRegistryException(null, 0, $"The request to {url} failed: {error.Message}", error);
-            }
-            catch (SchemaRegistryException error) when (error.Status >= HttpStatusCode.InternalServerError)
-            {
-                failure = error;
-            }
-        }
-
-        throw failure!;
-    }
-
-    private async Task<TResponse> SendAsync<TResponse>(
-        Uri url,
-        HttpMethod method,
-        string path,
-        RegistryMessage? body,
-        JsonTypeInfo<TResponse> responseType,
-        CancellationToken cancellation)
-    {
-        using HttpRequestMessage request = new(method, new Uri($"{url.AbsoluteUri.TrimEnd('/')}/{path}"));
-        if (_options.Authorization is { } authorization)
-        {
-            request.Headers.Authorization =
-                AuthenticationHeaderValue.Parse(await authorization(cancellation).ConfigureAwait(false));
-        }
-
-        if (body is not null)
-        {
-            request.Content = new ByteArrayContent(
-                JsonSerializer.SerializeToUtf8Bytes(body, RegistryJson.Default.RegistryMessage));
-            request.Content.Headers.ContentType = new MediaTypeHeaderValue(ContentType);
-        }
-
-        using HttpResponseMessage response = await _http.SendAsync(request, cancellation).ConfigureAwait(false);
-        byte[] content = await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false);
-        return response.IsSuccessStatusCode
-            ? JsonSerializer.Deserialize(content, responseType) ?? throw MissingField("content")
-            : throw ErrorOf(url, response.StatusCode, content);
-    }
-
-    private static SchemaRegistryException ErrorOf(Uri url, HttpStatusCode status, byte[] content)
-    {
-        RegistryMessage? reason = null;
         try
         {
-            reason = JsonSerializer.Deserialize(content, RegistryJson.Default.RegistryMessage);
+            string query = subject is null ? "" : $"?subject={Escape(subject)}";
+            return SchemaOf(await GetMessageAsync($"schemas/ids/{id}{query}").ConfigureAwait(false));
         }
-        catch (JsonException)
+        catch (SchemaRegistryException error) when (
+            subject is not null && error.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
-            // The body is not from the registry, for example an error page of a proxy.
+            // The record was written under another subject, for example to a topic that was copied since.
+            return await FetchAsync(id, subject: null).ConfigureAwait(false);
         }
-
-        return new SchemaRegistryException(
-            status,
-            reason?.ErrorCode ?? (int)status,
-            $"{url} answered {(int)status}: {reason?.Message ?? status.ToString()}");
     }
 }

@@ -20,4 +20,7 @@ public sealed class SchemaRegistryException : Exception
     /// incompatible schema; 0 if there was no response.
     /// </summary>
     public int ErrorCode { get; }
+
+    /// <summary>How long the registry has asked the client to wait; null if it has not.</summary>
+    internal TimeSpan? RetryAfter { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Net;
 
 namespace Barnabas.Client.SchemaRegistry;
 
@@ -10,15 +11,17 @@ namespace Barnabas.Client.SchemaRegistry;
 internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerdeOptions? options)
     : ISerde<T>, IPreparingSerializer<T>
 {
+    private const int SchemaNotFound = 40403;
+
     // One entry per topic, key or value, and type. TypeSchema is compared by reference.
-    private readonly ConcurrentDictionary<(string Topic, bool IsKey, TypeSchema Schema), int> _ids = new();
+    private readonly ConcurrentDictionary<(string Topic, bool IsKey, TypeSchema Schema), (int Id, int Deletions)> _ids =
+        new();
 
     protected SchemaRegistryClient Registry { get; } = registry;
 
     protected SchemaSerdeOptions Options { get; } = options ?? new SchemaSerdeOptions();
 
-    public bool IsReady(T value, in SerializationContext context) =>
-        _ids.ContainsKey((context.Topic, context.IsKey, SchemaOf(value)));
+    public bool IsReady(T value, in SerializationContext context) => TryGetId(SchemaOf(value), context, out _);
 
     public async ValueTask PrepareAsync(T value, SerializationContext context, CancellationToken cancellation) =>
         await FindIdAsync(SchemaOf(value), context, cancellation).ConfigureAwait(false);
@@ -26,7 +29,7 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
     public void Serialize(T value, IBufferWriter<byte> destination, in SerializationContext context)
     {
         TypeSchema schema = SchemaOf(value);
-        if (!_ids.TryGetValue((context.Topic, context.IsKey, schema), out int id))
+        if (!TryGetId(schema, context, out int id))
         {
             id = FindId(schema, context);
         }
@@ -45,13 +48,30 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
     /// <summary>
     /// Returns the schema to register or to find, after doing the same with the schemas that it references.
     /// </summary>
-    protected virtual ValueTask<Schema> ResolveAsync(TypeSchema type, CancellationToken cancellation) =>
-        new(type.Schema);
+    protected virtual ValueTask<Schema> ResolveAsync(
+        TypeSchema type, string subject, CancellationToken cancellation) => new(type.Schema);
+
+    /// <summary>
+    /// Returns another form in which the schema may have been registered; null for none. Only asked if schemas are not
+    /// registered automatically and the usual form was not found.
+    /// </summary>
+    protected virtual ValueTask<Schema?> OtherFormAsync(TypeSchema type, CancellationToken cancellation) => default;
+
+    /// <summary>The subject of what is read; null if it depends on the name of the type.</summary>
+    protected string? SubjectOf(in SerializationContext context) =>
+        Options.Subjects == SubjectNaming.Topic ? SubjectOf(context, name: "") : null;
 
     /// <summary>Returns true if readers with a registered schema understand what this serde writes.</summary>
     protected virtual ValueTask<bool> FitsAsync(
         TypeSchema type, Schema registered, CancellationToken cancellation) =>
         new(registered.Type == type.Schema.Type);
+
+    private bool TryGetId(TypeSchema type, in SerializationContext context, out int id)
+    {
+        bool isKnown = _ids.TryGetValue((context.Topic, context.IsKey, type), out (int Id, int Deletions) found);
+        id = found.Id;
+        return isKnown && found.Deletions == Registry.Deletions;
+    }
 
     private int FindId(TypeSchema type, SerializationContext context) =>
         Blocking.ResultOf(() => FindIdAsync(type, context, CancellationToken.None));
@@ -60,17 +80,49 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         TypeSchema type, SerializationContext context, CancellationToken cancellation)
     {
         string subject = SubjectOf(context, type.Name);
-        return _ids[(context.Topic, context.IsKey, type)] = Options.UseLatestVersion
+        int deletions = Registry.Deletions;
+        int id = Options.UseLatestVersion
             ? await LatestIdAsync(subject, type, cancellation).ConfigureAwait(false)
             : await OwnIdAsync(subject, type, cancellation).ConfigureAwait(false);
+        _ids[(context.Topic, context.IsKey, type)] = (id, deletions);
+        return id;
     }
 
     private async Task<int> OwnIdAsync(string subject, TypeSchema type, CancellationToken cancellation)
     {
-        Schema schema = await ResolveAsync(type, cancellation).ConfigureAwait(false);
-        return Options.AutoRegister
-            ? await Registry.RegisterAsync(subject, schema, cancellation).ConfigureAwait(false)
-            : (await Registry.FindAsync(subject, schema, cancellation).ConfigureAwait(false)).Id;
+        Schema schema = await ResolveAsync(type, subject, cancellation).ConfigureAwait(false);
+        if (Options.AutoRegister)
+        {
+            return await Registry.RegisterAsync(subject, schema, cancellation).ConfigureAwait(false);
+        }
+
+        try
+        {
+            return (await Registry.FindAsync(subject, schema, cancellation).ConfigureAwait(false)).Id;
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode == SchemaNotFound)
+        {
+            if (await OtherIdAsync(subject, type, cancellation).ConfigureAwait(false) is { } id)
+            {
+                return id;
+            }
+
+            throw;
+        }
+    }
+
+    private async Task<int?> OtherIdAsync(string subject, TypeSchema type, CancellationToken cancellation)
+    {
+        try
+        {
+            return await OtherFormAsync(type, cancellation).ConfigureAwait(false) is { } other
+                ? (await Registry.FindAsync(subject, other, cancellation).ConfigureAwait(false)).Id
+                : null;
+        }
+        catch (SchemaRegistryException error) when (error.Status == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
     }
 
     private async Task<int> LatestIdAsync(string subject, TypeSchema type, CancellationToken cancellation)

@@ -22,4 +22,11 @@ public sealed record SchemaSerdeOptions
     /// it must have the message type at the same position.
     /// </summary>
     public bool UseLatestVersion { get; init; }
+
+    /// <summary>
+    /// Whether generated JSON schemas allow other properties. A closed schema can gain a property under BACKWARD
+    /// compatibility, an open one under FORWARD. Null, the default: closed, unless the latest schema of the subject is
+    /// open.
+    /// </summary>
+    public bool? OpenJsonSchemas { get; init; }
 }

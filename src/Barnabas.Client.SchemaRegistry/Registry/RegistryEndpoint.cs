@@ -1,0 +1,34 @@
+namespace Barnabas.Client.SchemaRegistry;
+
+/// <summary>The URL of a registry, split from the credentials in it, so that no message can contain them.</summary>
+internal sealed class RegistryEndpoint
+{
+    /// <exception cref="ArgumentException">The credentials cannot be told from the rest.</exception>
+    public RegistryEndpoint(Uri url)
+    {
+        ArgumentNullException.ThrowIfNull(url);
+        if (!url.IsAbsoluteUri || url.Scheme is not ("http" or "https")
+            || (url.PathAndQuery + url.Fragment).Contains('@', StringComparison.Ordinal))
+        {
+            throw new ArgumentException(
+                "The URL of a schema registry must begin with http:// or https://, and characters such as / ? # @ in "
+                + "its user name and password must be percent-encoded.",
+                nameof(url));
+        }
+
+        Address = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)
+            .TrimEnd('/');
+        if (url.UserInfo.Length > 0)
+        {
+            string[] parts = url.UserInfo.Split(':', 2);
+            Authorization = SchemaRegistryOptions.Basic(
+                Uri.UnescapeDataString(parts[0]), Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? ""));
+        }
+    }
+
+    /// <summary>Without credentials and without a final slash.</summary>
+    public string Address { get; }
+
+    /// <summary>Null if the URL has no credentials.</summary>
+    public Func<CancellationToken, ValueTask<string>>? Authorization { get; }
+}

@@ -1,0 +1,116 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Avro.Generic;
+
+namespace Barnabas.Client.SchemaRegistry.Tests;
+
+/// <summary>What is sent, to a handler that stands for the network.</summary>
+public sealed class RegistryRequestTests
+{
+    private readonly List<string> _requests = [];
+
+    [Theory]
+    [InlineData(HttpStatusCode.Unauthorized)]
+    [InlineData(null)]
+    public async Task Credentials_in_the_url_are_sent_and_never_printed(HttpStatusCode? status)
+    {
+        string? sent = null;
+        using SchemaRegistryClient registry = Client(
+            request =>
+            {
+                sent = request.Headers.Authorization?.ToString();
+                return (status ?? throw new HttpRequestException($"{request.RequestUri} is away"), "{}");
+            },
+            "https://alice:s%2Fcret@a.invalid/registry/");
+        Exception error = await Assert.ThrowsAsync<SchemaRegistryException>(() => registry.ListSubjectsAsync());
+        Assert.Equal($"Basic {Convert.ToBase64String("alice:s/cret"u8)}", sent);
+        Assert.Contains("https://a.invalid/registry", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("cret", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("http://alice:12/secret@a.invalid")]
+    [InlineData("alice:secret@a.invalid")]
+    public void Credentials_that_cannot_be_told_from_the_address_are_refused(string url) => Assert.DoesNotContain(
+        "secret",
+        Assert.Throws<ArgumentException>(() => new SchemaRegistryClient(url)).Message,
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(408, 4)]
+    [InlineData(429, 4)]
+    [InlineData(503, 4)]
+    [InlineData(404, 0)]
+    public async Task Errors_that_may_pass_are_retried_over_all_urls(int status, int rounds)
+    {
+        using SchemaRegistryClient registry =
+            Client(_ => ((HttpStatusCode)status, "{}"), "http://a.invalid", "http://b.invalid");
+        await Assert.ThrowsAsync<SchemaRegistryException>(() => registry.ListSubjectsAsync());
+        Assert.Equal(
+            rounds == 0 ? "a" : string.Concat(Enumerable.Repeat("ab", rounds)),
+            string.Concat(_requests.Select(static request => request[0])));
+    }
+
+    [Fact]
+    public async Task A_retry_returns_its_response()
+    {
+        using SchemaRegistryClient registry = Client(
+            _ => _requests.Count < 3 ? (HttpStatusCode.TooManyRequests, "") : (HttpStatusCode.OK, """["s"]"""));
+        Assert.Equal(["s"], await registry.ListSubjectsAsync());
+    }
+
+    [Fact]
+    public async Task The_same_text_with_other_references_is_another_schema()
+    {
+        using SchemaRegistryClient registry = Client(_ => (HttpStatusCode.OK, $$"""{"id":{{_requests.Count}}}"""));
+        Assert.Equal((1, 2, 1), (await RegisterAsync(1), await RegisterAsync(2), await RegisterAsync(1)));
+
+        Task<int> RegisterAsync(int version) => registry.RegisterAsync(
+            "s", new Schema(SchemaType.Avro, "{}") { References = [new SchemaReference("n", "other", version)] });
+    }
+
+    [Fact]
+    public async Task An_id_is_read_in_the_context_of_its_subject_with_soft_deleted_references()
+    {
+        using SchemaRegistryClient registry = Client(static request => request.RequestUri!.PathAndQuery switch
+        {
+            "/schemas/ids/1?subject=a-value" => Record("A", "\"int\""),
+            "/schemas/ids/1?subject=b-value" => Record("B", "\"Unit\""),
+            "/schemas/ids/1" => Record("Default", "\"int\""),
+            "/subjects/unit/versions/1?deleted=true" => Found("""{"type":"enum","name":"Unit","symbols":["K"]}"""),
+            _ => (HttpStatusCode.NotFound, "{}"),
+        });
+        ISerde<GenericRecord> serde = SchemaSerdes.Avro(registry);
+        byte[] data = [0, 0, 0, 0, 1, 0];
+        Assert.Equal("A", (await serde.ReadAsync("a", data)).Schema.Name);
+        Assert.Equal("B", (await serde.ReadAsync("b", data)).Schema.Name);
+        Assert.Equal("Default", (await serde.ReadAsync("copied", data)).Schema.Name);
+
+        static (HttpStatusCode, string) Record(string name, string type) => Found(
+            $$"""{"type":"record","name":"{{name}}","fields":[{"name":"x","type":{{type}}}]}""",
+            name == "B" ? JsonNode.Parse("""[{"name":"Unit","subject":"unit","version":1}]""") : null);
+
+        static (HttpStatusCode, string) Found(string schema, JsonNode? references = null) =>
+            (HttpStatusCode.OK, new JsonObject { ["schema"] = schema, ["references"] = references }.ToJsonString());
+    }
+
+    private SchemaRegistryClient Client(
+        Func<HttpRequestMessage, (HttpStatusCode, string)> answer, params string[] urls) => new(
+        new SchemaRegistryOptions
+        {
+            Urls = [.. urls.DefaultIfEmpty("http://a.invalid").Select(static url => new Uri(url))],
+            RetryBackoff = TimeSpan.FromMilliseconds(1),
+        },
+        new Network(_requests, answer));
+
+    private sealed class Network(List<string> requests, Func<HttpRequestMessage, (HttpStatusCode, string)> answer)
+        : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken token)
+        {
+            requests.Add(request.RequestUri!.Host);
+            (HttpStatusCode status, string body) = answer(request);
+            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(body) });
+        }
+    }
+}
