@@ -11,6 +11,7 @@ internal sealed class StreamsHealth(KafkaStreams streams) : IHealthCheck
         StreamsState state = streams.State;
         return Task.FromResult(state switch
         {
+            _ when streams.Stuck is { } stuck => new HealthCheckResult(context.Registration.FailureStatus, stuck),
             StreamsState.Running => HealthCheckResult.Healthy($"{state}"),
             StreamsState.Created or StreamsState.Starting =>
                 HealthCheckResult.Degraded($"{state}, {streams.RecordsToRestore} record(s) to restore"),

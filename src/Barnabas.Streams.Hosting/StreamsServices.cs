@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Barnabas.Streams.Hosting;
 
@@ -25,14 +26,15 @@ public static class StreamsServices
         string application = options.ApplicationId;
         services.AddKeyedSingleton(application, (provider, _) => new KafkaStreams(
             topology(provider),
-            new StreamsLog(provider.GetRequiredService<ILoggerFactory>(), application).WithLogging(options)));
+            new StreamsLog(provider.GetRequiredService<ILoggerFactory>(), application).WithLogging(
+                options with { StopTimeout = options.StopTimeout ?? StopTimeout(provider) })));
         return services.AddSingleton<IHostedService>(provider =>
             new StreamsService(provider.GetRequiredKeyedService<KafkaStreams>(application)));
     }
 
     /// <summary>
     /// Adds a health check: healthy while all tasks of the instance are processing, degraded before that, and unhealthy
-    /// when the instance is stopping or has ended.
+    /// when the instance is stopping, has ended or is <see cref="KafkaStreams.Stuck"/>.
     /// </summary>
     /// <param name="checks">The services of the host.</param>
     /// <param name="applicationId">The id of an application that was added with the other overload.</param>
@@ -48,4 +50,10 @@ public static class StreamsServices
             failureStatus: null,
             tags));
     }
+
+    // A little less than the host waits, so that it still logs what was not committed.
+    private static TimeSpan? StopTimeout(IServiceProvider provider) =>
+        provider.GetService<IOptions<HostOptions>>()?.Value.ShutdownTimeout is { Ticks: >= 0 } timeout
+            ? timeout * 0.95
+            : null;
 }

@@ -65,13 +65,13 @@ public sealed class RocksDbEngine : IStoreEngine
         _configure?.Invoke(options);
         try
         {
-            RocksDbTables tables = new(Database.Open(options, folder), _buffers.Closed);
+            RocksDbTables tables = new(Database.Open(options, folder), folder, _buffers.Closed);
             _buffers.Opened();
             return tables;
         }
-        catch (RocksDbException failure) when (failure.Message.Contains("Corruption", StringComparison.Ordinal))
+        catch (RocksDbException failure) when (RocksDbTables.IsCorruption(failure))
         {
-            throw new InvalidDataException($"The stores in {folder} are corrupt: {failure.Message}", failure);
+            throw RocksDbTables.Corrupt(folder, failure);
         }
     }
 }

@@ -9,8 +9,9 @@ namespace Barnabas.Streams.RocksDb;
 /// disabled: after a crash the database has the content of its last file, and the rest is restored from the changelogs.
 /// </summary>
 /// <param name="database">The database.</param>
+/// <param name="folder">Its directory.</param>
 /// <param name="closed">Called once, after the database is closed.</param>
-internal sealed class RocksDbTables(Database database, Action closed) : IStoredTables
+internal sealed class RocksDbTables(Database database, string folder, Action closed) : IStoredTables
 {
     private const int TableBytes = sizeof(int);
 
@@ -20,10 +21,24 @@ internal sealed class RocksDbTables(Database database, Action closed) : IStoredT
     private readonly WriteOptions _withoutLog = new WriteOptions().DisableWal(1);
     private bool _isClosed;
 
+    /// <summary>RocksDB tells the kind of an error only in its text.</summary>
+    public static bool IsCorruption(RocksDbException failure) =>
+        failure.Message.Contains("Corruption", StringComparison.Ordinal);
+
+    public static InvalidDataException Corrupt(string folder, RocksDbException failure) =>
+        new($"The stores in {folder} are corrupt: {failure.Message}", failure);
+
     public byte[]? Get(int table, ReadOnlySpan<byte> key)
     {
         Span<byte> buffer = stackalloc byte[StackBytesMax];
-        return database.Get(FullKey(table, key, buffer));
+        try
+        {
+            return database.Get(FullKey(table, key, buffer));
+        }
+        catch (RocksDbException failure) when (IsCorruption(failure))
+        {
+            throw Corrupt(folder, failure);
+        }
     }
 
     public IEnumerable<KeyValuePair<byte[], byte[]>> Scan(int table, byte[]? from, byte[]? until, bool backward)
@@ -52,7 +67,14 @@ internal sealed class RocksDbTables(Database database, Action closed) : IStoredT
         }
 
         // An iterator also ends at a block that cannot be read. Throws in that case.
-        Native.Instance.rocksdb_iter_get_error(iterator.Handle);
+        try
+        {
+            Native.Instance.rocksdb_iter_get_error(iterator.Handle);
+        }
+        catch (RocksDbException failure) when (IsCorruption(failure))
+        {
+            throw Corrupt(folder, failure);
+        }
     }
 
     public void Write(IReadOnlyCollection<StoredChange> changes)
@@ -66,7 +88,15 @@ internal sealed class RocksDbTables(Database database, Action closed) : IStoredT
             _ = value is null ? batch.Delete(full) : batch.Put(full, value);
         }
 
-        database.Write(batch, _withoutLog);
+        // A write fails after a compaction has met a damaged block.
+        try
+        {
+            database.Write(batch, _withoutLog);
+        }
+        catch (RocksDbException failure) when (IsCorruption(failure))
+        {
+            throw Corrupt(folder, failure);
+        }
     }
 
     public void Dispose()

@@ -98,6 +98,16 @@ public class ProjectTests
     }
 
     [Fact]
+    public void Every_library_for_applications_is_barred_from_the_context_of_its_caller()
+    {
+        string[] libraries = [.. Checkout.Projects.Where(IsProduct).Where(static path =>
+            Path.GetFileName(path).Split('.')[1] is "Client" or "Streams")];
+        Assert.NotEmpty(libraries);
+        Assert.All(libraries, static path => Assert.Contains(
+            "eng/ApplicationLibrary.props", File.ReadAllText(path), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Nobody_switches_the_ban_list_off()
     {
         string[] off = [.. Checkout.Sources

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Barnabas.Client;
 
 namespace Barnabas.Streams;
@@ -95,6 +96,26 @@ public sealed class KStream<TKey, TValue>
     /// <summary>Calls <paramref name="action"/> for each record. This is a terminal operation.</summary>
     public void ForEach(Action<TKey, TValue> action, string? name = null) =>
         Same(Graph.NameOr(name, NodePrefix.StreamForEach), () => new StreamPeek<TKey, TValue>(action));
+
+    /// <summary>Awaits <paramref name="action"/> for one record at a time; see <see cref="KStreamCalls"/>.</summary>
+    [OverloadResolutionPriority(2)]
+    public KStream<TKey, TValue> Peek(Func<TKey, TValue, Task> action, string? name = null) =>
+        this.PeekAsync((key, value, _) => new ValueTask(action(key, value)), name: name);
+
+    /// <inheritdoc cref="Peek(Func{TKey, TValue, Task}, string?)"/>
+    [OverloadResolutionPriority(1)]
+    public KStream<TKey, TValue> Peek(Func<TKey, TValue, ValueTask> action, string? name = null) =>
+        this.PeekAsync((key, value, _) => action(key, value), name: name);
+
+    /// <inheritdoc cref="Peek(Func{TKey, TValue, Task}, string?)"/>
+    [OverloadResolutionPriority(2)]
+    public void ForEach(Func<TKey, TValue, Task> action, string? name = null) =>
+        this.ForEachAsync((key, value, _) => new ValueTask(action(key, value)), name: name);
+
+    /// <inheritdoc cref="Peek(Func{TKey, TValue, Task}, string?)"/>
+    [OverloadResolutionPriority(1)]
+    public void ForEach(Func<TKey, TValue, ValueTask> action, string? name = null) =>
+        this.ForEachAsync((key, value, _) => action(key, value), name: name);
 
     /// <summary>Writes each record as a line <c>[label]: key, value</c>.</summary>
     /// <param name="output">Shared by all tasks, so it must be thread-safe; null writes to the console.</param>
@@ -267,7 +288,7 @@ public sealed class KStream<TKey, TValue>
     private KStream<TKey, TValue> Filter(Func<TKey, TValue, bool> predicate, bool wanted, string? name) =>
         Same(Graph.NameOr(name, NodePrefix.StreamFilter), () => new StreamFilter<TKey, TValue>(predicate, wanted));
 
-    private KStream<TKeyOut, TValueOut> Rekeyed<TKeyOut, TValueOut>(
+    internal KStream<TKeyOut, TValueOut> Rekeyed<TKeyOut, TValueOut>(
         string name, Func<Processor<TKey, TValue, TKeyOut, TValueOut>> processor)
     {
         GraphNode node = new(name, (topology, parents) => topology.AddProcessor(name, processor, parents))
@@ -279,7 +300,7 @@ public sealed class KStream<TKey, TValue>
             Place.Then(node), KeySerde as ISerde<TKeyOut>, ValueSerde as ISerde<TValueOut>, true);
     }
 
-    private KStream<TKey, TValueOut> Revalued<TValueOut>(
+    internal KStream<TKey, TValueOut> Revalued<TValueOut>(
         string name, Func<Processor<TKey, TValue, TKey, TValueOut>> processor)
     {
         GraphNode node = new(name, (topology, parents) => topology.AddProcessor(name, processor, parents))

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Barnabas.Client;
 
@@ -23,6 +25,19 @@ public sealed class StreamsBuilder
     public StreamsBuilder SetDefaultSerde<T>(ISerde<T> serde)
     {
         _graph.Defaults.Set(serde);
+        return this;
+    }
+
+    /// <summary>
+    /// Uses JSON, by reflection, for every type that has no other default serde. Must be called before the operations
+    /// that need it. Not for applications that are trimmed or compiled ahead of time.
+    /// </summary>
+    /// <param name="options">Read-only from its first use on; null for the defaults of System.Text.Json.</param>
+    [RequiresUnreferencedCode(JsonDefaults.NeedsReflection)]
+    [RequiresDynamicCode(JsonDefaults.NeedsReflection)]
+    public StreamsBuilder UseJsonSerdes(JsonSerializerOptions? options = null)
+    {
+        _graph.Defaults.Others = new JsonDefaults(options);
         return this;
     }
 

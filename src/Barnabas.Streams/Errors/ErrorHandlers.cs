@@ -12,7 +12,7 @@ internal sealed class ErrorHandlers(
     /// </summary>
     public bool Skips(ErrorStage stage, string nodeName, in ConsumeResult? source, Exception exception)
     {
-        if (ReferenceEquals(exception, task.Fatal?.Exception))
+        if (ReferenceEquals(exception, task.Fatal?.Exception) || IsDamage(exception))
         {
             return false;
         }
@@ -38,4 +38,7 @@ internal sealed class ErrorHandlers(
         task.Fatal = error;
         return false;
     }
+
+    private static bool IsDamage(Exception? error) =>
+        error is not null && (error is StoreDamagedException || IsDamage(error.InnerException));
 }

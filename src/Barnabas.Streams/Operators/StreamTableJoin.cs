@@ -54,7 +54,7 @@ internal sealed class StreamTableJoin<TKey, TValue, TRowKey, TRow, TResult>(
     private void JoinWaiting(JoinBuffer<TKey, TValue> buffer, TaskContext task)
     {
         RecordContext current = task.Current;
-        PartitionQueue? input = task.Input;
+        IInputRecord? input = task.Input;
 
         // An error is not the fault of the record that has just arrived.
         task.Input = null;

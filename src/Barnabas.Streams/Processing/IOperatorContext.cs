@@ -7,4 +7,7 @@ internal interface IOperatorContext : IProcessingContext
 
     /// <summary>Whether forwarded records go anywhere. False for a table that is only looked up.</summary>
     bool HasChildren { get; }
+
+    /// <summary>Continues to process an earlier record. Errors are handled as if it had just arrived.</summary>
+    void Resume(Action work);
 }

@@ -48,6 +48,16 @@ public interface IProcessingContext
     /// <inheritdoc cref="Schedule(TimeSpan, PunctuationType, Action{long})"/>
     IDisposable Schedule(DateTimeOffset start, TimeSpan interval, PunctuationType type, Action<long> action);
 
+    /// <summary>Only there to warn of an asynchronous lambda, which would silently be <c>async void</c>.</summary>
+    [Obsolete("Punctuations are not awaited. Forward a record to an asynchronous operation such as ForEachAsync.")]
+    IDisposable Schedule(TimeSpan interval, PunctuationType type, Func<long, Task> action) =>
+        Schedule(interval, type, new Action<long>(now => action(now)));
+
+    /// <inheritdoc cref="Schedule(TimeSpan, PunctuationType, Func{long, Task})"/>
+    [Obsolete("Punctuations are not awaited. Forward a record to an asynchronous operation such as ForEachAsync.")]
+    IDisposable Schedule(DateTimeOffset start, TimeSpan interval, PunctuationType type, Func<long, Task> action) =>
+        Schedule(start, interval, type, new Action<long>(now => action(now)));
+
     /// <summary>Requests a commit as soon as possible instead of after the commit interval.</summary>
     void RequestCommit();
 }

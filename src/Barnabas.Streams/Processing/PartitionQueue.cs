@@ -4,7 +4,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Streams;
 
 /// <summary>The buffered records of one input partition. The first one is already deserialized.</summary>
-internal abstract class PartitionQueue(TopicPartition partition)
+internal abstract class PartitionQueue(TopicPartition partition) : IInputRecord
 {
     public TopicPartition Partition => partition;
 

@@ -40,6 +40,18 @@ internal sealed class ProcessorNode<TKeyIn, TValueIn, TKeyOut, TValueOut>(
         }
     }
 
+    public void Resume(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception failure) when (errors.Skips(ErrorStage.Processing, Name, Task.Source, failure))
+        {
+            Task.Drop(DropReason.Failed);
+        }
+    }
+
     public override void Close() => processor.Close();
 
     public TStore GetStateStore<TStore>(string name)

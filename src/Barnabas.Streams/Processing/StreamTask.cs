@@ -53,6 +53,28 @@ internal sealed class StreamTask
     /// </summary>
     public long? NextPunctuationMs => _context.Punctuations.NextWallClockMs;
 
+    /// <summary>Whether the topology of the task has asynchronous operators.</summary>
+    public bool MakesCalls => _context.Calls.Count > 0;
+
+    /// <summary>Whether the task must not take input, because an asynchronous operator is full.</summary>
+    public bool IsFull => _context.Calls.Exists(static calls => calls.IsFull);
+
+    /// <summary>The calls whose results are forwarded next. While there are any, nothing may be committed.</summary>
+    public IEnumerable<Task> Awaited => _context.Calls.Select(static calls => calls.Oldest).OfType<Task>();
+
+    /// <summary>The input record that the task processes or waits for; null for none. For any thread.</summary>
+    public ConsumeResult? Unfinished => _context.Source
+        ?? _context.Calls.Select(static calls => calls.OldestSource).LastOrDefault(static one => one is not null);
+
+    /// <summary>Forwards the results of asynchronous operators that are next in order.</summary>
+    public void ForwardResults()
+    {
+        foreach (IAsyncCalls calls in _context.Calls)
+        {
+            calls.ForwardResults();
+        }
+    }
+
     /// <summary>Adds an input partition.</summary>
     public void AddPartition(string source, TopicPartition partition)
     {

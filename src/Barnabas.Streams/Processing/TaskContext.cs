@@ -46,8 +46,8 @@ internal sealed class TaskContext(TaskId id, OutputReceiver output, CacheBudget 
     /// <summary>The headers of <see cref="Current"/>.</summary>
     public IReadOnlyList<RecordHeader> Headers { get; private set; } = [];
 
-    /// <summary>The queue of the input record that is being processed; null in a punctuation or a flush.</summary>
-    public PartitionQueue? Input { get; set; }
+    /// <summary>Knows the input record that is being processed; null in a punctuation or a flush.</summary>
+    public IInputRecord? Input { get; set; }
 
     /// <summary>The input record as consumed; null in a punctuation or a flush.</summary>
     public ConsumeResult? Source => Input?.Processed;
@@ -83,6 +83,9 @@ internal sealed class TaskContext(TaskId id, OutputReceiver output, CacheBudget 
     public bool CommitRequested { get; set; }
 
     public Punctuations Punctuations { get; } = new();
+
+    /// <summary>The asynchronous operators, parents before their children.</summary>
+    public List<IAsyncCalls> Calls { get; } = [];
 
     /// <summary>Called when the task is closed, after its processors.</summary>
     public List<Action> Closing { get; } = [];

@@ -51,6 +51,9 @@ internal sealed class GlobalTables : IAsyncDisposable
     /// <summary>Number of records that remain to be read until the stores are restored.</summary>
     public long RecordsToRestore { get; private set; }
 
+    /// <summary>True if the stores on disk have turned out to be corrupt.</summary>
+    public bool AreDamaged => _storage?.Damage is not null;
+
     /// <summary>The content of a global store, shared by all tasks.</summary>
     public IOrderedBytes Open(string name) => _bytes.GetOrAdd(name, Share);
 
@@ -228,6 +231,12 @@ internal sealed class GlobalTables : IAsyncDisposable
 
     private async Task AdvanceAsync(KafkaConsumer consumer, StreamTask task, CancellationToken cancellation)
     {
+        // A query may have found it.
+        if (_storage?.Damage is { } damage)
+        {
+            throw damage;
+        }
+
         HashSet<TopicPartition> advanced = [];
         foreach (ConsumeResult record in await consumer.PollAsync(StreamWorker.PollWait, cancellation)
             .ConfigureAwait(false))

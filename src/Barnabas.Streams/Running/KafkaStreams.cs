@@ -34,6 +34,7 @@ public sealed class KafkaStreams
         ArgumentOutOfRangeException.ThrowIfNegative(options.StandbyReplicas);
         ArgumentOutOfRangeException.ThrowIfNegative(options.WarmupReplicasMax);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.StateCleanupDelay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.StopTimeout?.Ticks ?? 0, nameof(options.StopTimeout));
         if (options.IsExactlyOnce)
         {
             // Otherwise the cluster would abort each transaction before its commit.
@@ -69,6 +70,12 @@ public sealed class KafkaStreams
     public IReadOnlyList<LocalTask> Tasks =>
         [.. Workers.SelectMany(static worker => worker.Tasks).OrderBy(static task => task.Id)];
 
+    /// <summary>
+    /// Names the record at which a processor or an asynchronous operation has held up a worker for longer than
+    /// <c>max.poll.interval.ms</c>, so that it has lost its tasks; null if there is none. For health checks.
+    /// </summary>
+    public string? Stuck => Workers.Select(static worker => worker.Stuck).FirstOrDefault(static one => one is not null);
+
     /// <summary>The address at which this instance answers others; null for none.</summary>
     internal HostInfo? Address => _options.ApplicationServer is { } server ? HostInfo.Parse(server) : null;
 
@@ -84,7 +91,7 @@ public sealed class KafkaStreams
     /// </summary>
     /// <param name="stop">
     /// Stops the instance: processed records are committed, and other instances take over the tasks. The returned task
-    /// then completes without an exception.
+    /// then completes without an exception, within <see cref="StreamsOptions.StopTimeout"/>.
     /// </param>
     /// <exception cref="InvalidOperationException">The instance was started before.</exception>
     /// <exception cref="StreamsException">
@@ -104,9 +111,11 @@ public sealed class KafkaStreams
         }
 
         StreamsState end = StreamsState.Failed;
+        using StopLimits limits = new(_options, stop);
         try
         {
-            await RunWorkersAsync(stop).ConfigureAwait(false);
+            // A processor that does not return keeps its worker and the stores open, but not the caller waiting.
+            await RunRestoringAsync(stop, limits.Deadline).WaitAsync(limits.Abandon).ConfigureAwait(false);
             end = StreamsState.Stopped;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -126,6 +135,8 @@ public sealed class KafkaStreams
                 _global = null;
                 Set(end);
             }
+
+            await _options.FinishEventsAsync().ConfigureAwait(false);
         }
     }
 
@@ -315,11 +326,38 @@ public sealed class KafkaStreams
         }
     }
 
-    private async Task RunWorkersAsync(CancellationToken stop)
+    /// <summary>Runs the workers, and starts anew if the global stores, which all of them use, are damaged.</summary>
+    private async Task RunRestoringAsync(CancellationToken stop, CancellationToken deadline)
     {
         TopicSetup topics = new(_topology, _options);
         await topics.RunAsync(new Dictionary<string, int>(), stop).ConfigureAwait(false);
         using TaskFolders folders = new(_options);
+        while (true)
+        {
+            int damages = folders.GlobalDamages;
+            try
+            {
+                await RunWorkersAsync(topics, folders, stop, deadline).ConfigureAwait(false);
+                return;
+            }
+            catch (Exception)
+            {
+                // Not in a filter, which would run before the stores are closed.
+                if (folders.GlobalDamages == damages)
+                {
+                    throw;
+                }
+            }
+
+            stop.ThrowIfCancellationRequested();
+            (_pool, _global) = (null, null);
+            Change(StreamsState.Starting);
+        }
+    }
+
+    private async Task RunWorkersAsync(
+        TopicSetup topics, TaskFolders folders, CancellationToken stop, CancellationToken deadline)
+    {
         GlobalTables global = new(_topology, _options, folders);
         await using (global.ConfigureAwait(false))
         {
@@ -328,9 +366,11 @@ public sealed class KafkaStreams
             await global.StartAsync(stop).ConfigureAwait(false);
             _sources = new SourceTopics(_topology, _options.ApplicationId);
             using var stopAll = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            using CancellationTokenRegistration stopping = stopAll.Token.Register(() => Change(StreamsState.Stopping));
+            using CancellationTokenRegistration stopping = stopAll.Token.Register(() => Change(
+                global.AreDamaged && !stop.IsCancellationRequested ? StreamsState.Starting : StreamsState.Stopping));
             TaskFactory factory = new(_topology, _options, _sources, global, folders);
-            WorkerPool pool = new(WorkerFactory(factory, _sources, topics, folders.ProcessId), _options, UpdateState);
+            WorkerPool pool = new(
+                WorkerFactory(factory, _sources, topics, folders.ProcessId, deadline), _options, UpdateState);
             if (_sources.IsEmpty)
             {
                 // An instance with only global stores has no workers, and is already running.
@@ -352,7 +392,7 @@ public sealed class KafkaStreams
 
     /// <summary>Returns a function that creates the worker with a given number.</summary>
     private Func<int, StreamWorker> WorkerFactory(
-        TaskFactory factory, SourceTopics sources, TopicSetup topics, Guid process)
+        TaskFactory factory, SourceTopics sources, TopicSetup topics, Guid process, CancellationToken deadline)
     {
         AssignorSettings settings = new()
         {
@@ -379,7 +419,7 @@ public sealed class KafkaStreams
         var run = Guid.NewGuid();
         return number => new StreamWorker(
             number, factory, settings, RoleFor, _options, sources,
-            _options.IsExactlyOnce ? $"{_options.ApplicationId}-{run}-{number}" : null, UpdateState);
+            _options.IsExactlyOnce ? $"{_options.ApplicationId}-{run}-{number}" : null, UpdateState, deadline);
     }
 
     /// <summary>Runs one part of the instance; if it fails, the other parts are stopped.</summary>
@@ -402,7 +442,8 @@ public sealed class KafkaStreams
         // The workers are read under the lock too, so that the last call sets what the last change has led to.
         lock (_gate)
         {
-            Change(Workers.All(static worker => worker.IsRunning) ? StreamsState.Running : StreamsState.Starting);
+            bool isRunning = _global?.AreDamaged != true && Workers.All(static worker => worker.IsRunning);
+            Change(isRunning ? StreamsState.Running : StreamsState.Starting);
         }
     }
 

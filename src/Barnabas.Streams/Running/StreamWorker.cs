@@ -36,6 +36,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     private readonly WorkerQueries _queries;
     private readonly Action _stateChanged;
     private readonly TimeSpan _roundMax;
+    private readonly WorkerWatch _watch;
+    private readonly CancellationToken _deadline;
     private TimeSpan _wait = PollWait;
     private TaskId _lastTurn;
     private volatile IReadOnlyDictionary<TaskId, long> _offsetSums = new Dictionary<TaskId, long>();
@@ -55,6 +57,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     /// <param name="sources">The source topics of the application.</param>
     /// <param name="transactionalId">The producer's transactional id; null for at-least-once.</param>
     /// <param name="stateChanged">Called when <see cref="IsRunning"/> changes.</param>
+    /// <param name="deadline">Cancelled when the time for stopping is over; ends all waiting.</param>
     public StreamWorker(
         int number,
         TaskFactory factory,
@@ -63,8 +66,10 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         StreamsOptions options,
         SourceTopics sources,
         string? transactionalId,
-        Action stateChanged)
+        Action stateChanged,
+        CancellationToken deadline)
     {
+        _deadline = deadline;
         _stateChanged = stateChanged;
         _options = options;
         _role = roleFor(settings with { OffsetSums = () => _offsetSums, EndSums = () => _endSums });
@@ -73,7 +78,9 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             _role.Join(options.ConsumerOptions(number)) with { AutoOffsetResetOf = factory.ResetOf };
         _consumer = new KafkaConsumer(consumer);
         _roundMax = consumer.PollIntervalMax / 2;
-        _output = new TaskOutput(options, transactionalId);
+        _consumer.LimitDisposal(() => deadline);
+        _watch = new WorkerWatch(options, consumer.PollIntervalMax, deadline);
+        _output = new TaskOutput(options, transactionalId) { Deadline = deadline };
         _queries = new WorkerQueries(query => _tasks!.Stores(query));
         _tasks = new WorkerTasks(factory, options, _consumer, _output, _queries);
         _purge = new RepartitionPurge(options, sources.IsRepartition);
@@ -98,6 +105,9 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     /// <summary>The tasks of this worker. Updated about once per second.</summary>
     public IReadOnlyList<LocalTask> Tasks { get; private set; } = [];
 
+    /// <inheritdoc cref="WorkerWatch.Stuck"/>
+    public string? Stuck => _watch.Stuck;
+
     /// <summary>Sets the number of workers that share the memory limits.</summary>
     public void Share(int workers)
     {
@@ -109,25 +119,31 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     public async Task RunAsync(CancellationToken stop)
     {
         _committedMs = _options.Time.UnixMilliseconds;
-        while (!stop.IsCancellationRequested)
-        {
-            try
-            {
-                await AdvanceAsync().ConfigureAwait(false);
-            }
-            catch (KafkaException error) when (CanRestart(error))
-            {
-                await RestartTasksAsync(error).ConfigureAwait(false);
-            }
-        }
-
         try
         {
-            await CommitAsync().ConfigureAwait(false);
+            while (!stop.IsCancellationRequested)
+            {
+                try
+                {
+                    await AdvanceAsync().ConfigureAwait(false);
+                }
+                catch (Exception error) when (RestartCause(error) is { } cause)
+                {
+                    await RestartTasksAsync(cause).ConfigureAwait(false);
+                }
+            }
+
+            await CommitAsync(isLast: true).ConfigureAwait(false);
         }
-        catch (KafkaException error) when (CanRestart(error))
+        catch (OperationCanceledException) when (_deadline.IsCancellationRequested)
+        {
+            ReportUncommitted(new KafkaException(
+                ErrorCode.RequestTimedOut, "the deadline for stopping is over, and output may not have been written"));
+        }
+        catch (Exception error) when (stop.IsCancellationRequested && RestartCause(error) is { } cause)
         {
             // Another instance reprocesses what could not be committed.
+            ReportUncommitted(cause);
         }
     }
 
@@ -166,10 +182,10 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         {
             await CommitAsync().ConfigureAwait(false);
         }
-        catch (KafkaException error) when (CanRestart(error))
+        catch (Exception error) when (RestartCause(error) is { } cause)
         {
             // Also the tasks that remain here.
-            await RestartTasksAsync(error).ConfigureAwait(false);
+            await RestartTasksAsync(cause).ConfigureAwait(false);
         }
 
         _added.ExceptWith(partitions);
@@ -207,7 +223,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         while (_role.View.Error != AssignmentError.Stop
             && _options.Time.GetElapsedTime(began) < _options.RequestTimeout)
         {
-            await _consumer.PollAsync(PollWait).ConfigureAwait(false);
+            await _consumer.PollAsync(PollWait, _deadline).ConfigureAwait(false);
         }
     }
 
@@ -225,7 +241,8 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         finally
         {
             _queries.Close();
-            await _purge.Purging.ConfigureAwait(false);
+            _watch.Dispose();
+            await _purge.Purging.WaitAsync(_deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _output.DisposeAsync().ConfigureAwait(false);
             await _consumer.DisposeAsync().ConfigureAwait(false);
         }
@@ -234,17 +251,19 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     private async Task AdvanceAsync()
     {
         // Must come first: partitions are revoked only during a poll.
-        Buffer(await _consumer.PollAsync(_wait).ConfigureAwait(false));
+        Buffer(await _consumer.PollAsync(_wait, _deadline).ConfigureAwait(false));
+        _watch.Polled();
         ApplyGroupView();
         if (_added.Count > 0)
         {
-            await _tasks.AddAsync(_added, CancellationToken.None).ConfigureAwait(false);
+            await _tasks.AddAsync(_added, _deadline).ConfigureAwait(false);
         }
 
-        await _tasks.AdvanceAsync(_view.Standbys, _added, CancellationToken.None).ConfigureAwait(false);
+        await _tasks.AdvanceAsync(_view.Standbys, _added, _deadline).ConfigureAwait(false);
         RecordsToRestore = _tasks.RecordsToRestore;
         bool hasBacklog = await ProcessAsync().ConfigureAwait(false);
         _queries.Run();
+        ThrowIfDamaged();
         if (_options.Time.UnixMilliseconds - _committedMs >= _options.CommitEvery.TotalMilliseconds
             || _tasks.ChangedBytes > _options.UncommittedBytesMax / _workers
             || _tasks.Running.Any(static task => task.Task.CommitRequested))
@@ -252,6 +271,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             await CommitAsync().ConfigureAwait(false);
         }
 
+        hasBacklog = hasBacklog || await WaitForRoomAsync().ConfigureAwait(false);
         _wait = hasBacklog || !_tasks.AreAllRunning ? TimeSpan.Zero : PollWait;
         SetRunning(_hasJoined && _view.IsAssigned && _tasks.AreAllRunning && _added.Count == 0);
     }
@@ -322,11 +342,7 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
             int records = Process(task, endMs);
             StreamsTelemetry.Processed(_options.ApplicationId, task.Task, records);
             task.LimitFetching();
-            if (_output.Count > 0)
-            {
-                await _queries.RunUntilAsync(_output.SendAsync(CancellationToken.None).AsTask()).ConfigureAwait(false);
-            }
-
+            await SendAsync().ConfigureAwait(false);
             _lastTurn = task.Id;
             hasBacklog |= records == TurnRecordsMax;
             now = _options.Time.UnixMilliseconds;
@@ -344,9 +360,13 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
     {
         int records = 0;
         long now = _options.Time.UnixMilliseconds;
+        bool makesCalls = task.Task.MakesCalls;
+        _watch.Enter(task.Task);
         try
         {
-            while (!IsPaused && records < TurnRecordsMax && now < endMs && task.IsReady(now) && task.Task.Process(now))
+            task.Task.ForwardResults();
+            while (!IsPaused && records < TurnRecordsMax && now < endMs && !(makesCalls && task.Task.IsFull)
+                && task.IsReady(now) && task.Task.Process(now))
             {
                 records++;
                 task.Task.Punctuate(PunctuationType.StreamTime, now);
@@ -363,30 +383,96 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         {
             throw task.Task.FailureOf(error);
         }
+        finally
+        {
+            _watch.Enter(null);
+        }
 
         return records;
     }
 
-    private async Task CommitAsync()
+    private Task SendAsync() =>
+        _output.Count > 0 ? _queries.RunUntilAsync(_output.SendAsync(_deadline).AsTask()) : Task.CompletedTask;
+
+    /// <summary>
+    /// If the asynchronous operators of a task are full, waits for a result instead of for input. Returns whether so.
+    /// </summary>
+    private async ValueTask<bool> WaitForRoomAsync()
+    {
+        if (!_tasks.Running.Any(static task => task.Task.MakesCalls && task.Task.IsFull))
+        {
+            return false;
+        }
+
+        using CancellationTokenSource waited = new();
+        await _queries.RunUntilAsync(Task.WhenAny(
+            _tasks.Running.SelectMany(static task => task.Task.Awaited)
+                .Append(Task.Delay(PollWait, _options.Time, waited.Token)))).ConfigureAwait(false);
+        await waited.CancelAsync().ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Flushes the caches of a task and finishes its calls; each can cause the other.</summary>
+    private async ValueTask FinishRecordsAsync(WorkerTask task)
+    {
+        try
+        {
+            while (true)
+            {
+                _watch.Enter(task.Task);
+                task.ForwardResults();
+                if (!task.Task.Awaited.Any())
+                {
+                    task.PrepareCommit();
+                }
+
+                if (task.Task.Awaited.ToArray() is not { Length: > 0 } calls)
+                {
+                    return;
+                }
+
+                await SendAsync().ConfigureAwait(false);
+                await _queries.RunUntilAsync(Task.WhenAny(calls).WaitAsync(_deadline)).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (_deadline.IsCancellationRequested)
+        {
+            _watch.ReportAbandoned();
+            throw;
+        }
+        finally
+        {
+            _watch.Enter(null);
+        }
+    }
+
+    private async Task CommitAsync(bool isLast = false)
     {
         Dictionary<TopicPartition, CommittedOffset> offsets = [];
         List<WorkerTask> tasks = [.. _tasks.Running.Where(static task => task.Task.NeedsCommit)];
         long began = _options.Time.GetTimestamp();
         foreach (WorkerTask task in tasks)
         {
-            task.PrepareCommit();
+            await FinishRecordsAsync(task).ConfigureAwait(false);
             task.AddOffsets(offsets);
         }
 
+        ThrowIfDamaged();
         if (tasks.Count > 0)
         {
             Task<IReadOnlyDictionary<TopicPartition, CommittedOffset>> committing =
-                _output.CommitAsync(_consumer, offsets, CancellationToken.None);
+                _output.CommitAsync(_consumer, offsets, _deadline);
             await _queries.RunUntilAsync(committing).ConfigureAwait(false);
             IReadOnlyDictionary<TopicPartition, CommittedOffset> committed = await committing.ConfigureAwait(false);
             long now = _options.Time.UnixMilliseconds;
             tasks.ForEach(task => task.Committed(committed, _output.Logged, now));
             _purge.Committed(committed);
+            if (isLast && committed.Count == 0 && offsets.Count > 0)
+            {
+                ReportUncommitted(new KafkaException(
+                    ErrorCode.CoordinatorNotAvailable, "the coordinator did not accept them"));
+            }
+
             StreamsTelemetry.Committed(_options.ApplicationId, _options.Time.GetElapsedTime(began));
         }
 
@@ -400,6 +486,28 @@ internal sealed class StreamWorker : IRebalanceListener, IAsyncDisposable
         await DiscardTasksAsync().ConfigureAwait(false);
         await OnAssignedAsync(_consumer.Assignment, CancellationToken.None).ConfigureAwait(false);
     }
+
+    /// <summary>A processor or a query may have caught the exception.</summary>
+    private void ThrowIfDamaged()
+    {
+        if (_tasks.Damage is { } damage)
+        {
+            throw damage;
+        }
+    }
+
+    /// <summary>Why the tasks restart after this error; null if that does not help.</summary>
+    private KafkaException? RestartCause(Exception error) => error switch
+    {
+        KafkaException known when CanRestart(known) => known,
+        StreamsException { IsOfWholeApplication: true } => null,
+        _ => (error as StoreDamagedException ?? _tasks.Damage) is { } damage
+            ? new KafkaException(ErrorCode.KafkaStorageError, damage.Message, inner: damage)
+            : null,
+    };
+
+    private void ReportUncommitted(KafkaException cause) =>
+        _options.Warn(ClientEvent.CommitFailed(_options.ApplicationId, cause, isLast: true));
 
     private void ReportRestart(KafkaException cause)
     {

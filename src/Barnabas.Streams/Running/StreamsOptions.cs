@@ -224,6 +224,13 @@ public sealed record StreamsOptions : ClientOptions
     /// </summary>
     public Func<RecordContext, string?>? DeadLetterTopicOf { get; init; }
 
+    /// <summary>
+    /// How long <see cref="KafkaStreams.RunAsync"/> may take after it was told to stop. What is not committed by then
+    /// is reported to <see cref="ClientOptions.EventRaised"/> and processed again. Null, the default, waits for
+    /// processors and for the timeouts of the clients; a host uses its <c>ShutdownTimeout</c> instead.
+    /// </summary>
+    public TimeSpan? StopTimeout { get; init; }
+
     /// <summary>Called after each change of state. Must be short and must not throw.</summary>
     public Action<StreamsState>? StateChanged { get; init; }
 
@@ -274,6 +281,20 @@ public sealed record StreamsOptions : ClientOptions
 
     internal TimeSpan CommitEvery => CommitInterval
         ?? (IsExactlyOnce ? TimeSpan.FromMilliseconds(100) : TimeSpan.FromSeconds(30));
+
+    /// <summary>
+    /// Raises an event that must not go unnoticed, because state or results are at stake. If the application does not
+    /// listen, it is written to standard error.
+    /// </summary>
+    internal void Warn(ClientEvent raised)
+    {
+        if (EventRaised is null)
+        {
+            Console.Error.WriteLine($"{ApplicationId}: {raised.Message}");
+        }
+
+        Raise(raised);
+    }
 
     /// <summary>Options of the consumer with which a worker joins the group and reads its input.</summary>
     /// <param name="worker">The number of the worker in the instance, from 1.</param>

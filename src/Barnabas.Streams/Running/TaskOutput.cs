@@ -39,6 +39,9 @@ internal sealed class TaskOutput : IAsyncDisposable
         _onLogged = options.StoreEngine is null ? null : OnLogged;
     }
 
+    /// <summary>Cancelled when the time for stopping is over.</summary>
+    public CancellationToken Deadline { get; init; }
+
     /// <summary>Number of records not yet handed to the producer.</summary>
     public int Count => _waiting.Count;
 
@@ -219,7 +222,8 @@ internal sealed class TaskOutput : IAsyncDisposable
         _inTransaction = false;
         KafkaProducer? producer = _producer;
         _producer = null;
-        using CancellationTokenSource limit = new(_options.RequestTimeout, _options.Time);
+        using CancellationTokenSource timer = new(_options.RequestTimeout, _options.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, Deadline);
         if (producer is not null)
         {
             await producer.CloseAsync(limit.Token).ConfigureAwait(false);

@@ -50,6 +50,9 @@ internal sealed class WorkerTask(
     /// <summary>Flushes the caches of the stores, before a commit.</summary>
     public void PrepareCommit() => Run(task.PrepareCommit);
 
+    /// <inheritdoc cref="StreamTask.ForwardResults"/>
+    public void ForwardResults() => Run(task.ForwardResults);
+
     /// <summary>
     /// Whether the next record can be processed: every input partition has a buffered record, or has had nothing more
     /// to fetch for <see cref="StreamsOptions.TaskIdleMax"/>. Joins thus see records in timestamp order, as far as they

@@ -32,6 +32,12 @@ internal sealed class WorkerTasks(
 
     public bool AreAllRunning => _tasks.Values.All(static task => task.IsRunning);
 
+    /// <summary>The damage that was found in the stores of a task; null for none.</summary>
+    public StoreDamagedException? Damage => options.StoreEngine is null
+        ? null
+        : _tasks.Values.Concat(_standbys.Values).Select(static task => task.Storage?.Damage)
+            .FirstOrDefault(static damage => damage is not null);
+
     public long RecordsToRestore => _restorer.Remaining;
 
     /// <summary>Size of the uncommitted changes to stores on disk, in bytes.</summary>

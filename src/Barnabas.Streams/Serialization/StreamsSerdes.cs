@@ -31,10 +31,10 @@ public static class StreamsSerdes
         /// <exception cref="TopologyException">There is no default serde for <typeparamref name="T"/>.</exception>
         public static ISerde<T> For<T>() => Find(typeof(T)) as ISerde<T> ?? throw new TopologyException(
             $"There is no default serde for {typeof(T)}. Pass one, for example with Consumed, Produced, Grouped or "
-            + "Materialized.");
+            + "Materialized, or call StreamsBuilder.SetDefaultSerde or UseJsonSerdes.");
     }
 
-    private static object? Find(Type type) => type switch
+    internal static object? Find(Type type) => type switch
     {
         _ when type == typeof(string) => Serdes.Utf8,
         _ when type == typeof(byte[]) => Serdes.ByteArray,

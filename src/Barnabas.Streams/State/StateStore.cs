@@ -61,7 +61,7 @@ internal abstract class StateStore : IStateStore
         }
 
         RecordContext current = Task.Current;
-        PartitionQueue? input = Task.Input;
+        IInputRecord? input = Task.Input;
 
         // The changes come from earlier records, so an error is not the fault of the current one.
         Task.Input = null;

@@ -6,7 +6,7 @@ namespace Barnabas.Streams;
 /// <summary>
 /// Runs a topology without a cluster, in the calling thread and with a clock that only the test advances. Every topic
 /// has one partition. Each record is fully processed, through all repartition topics, before the call that pipes it
-/// returns.
+/// returns. That call blocks while asynchronous operations run.
 /// <para>
 /// Left and outer joins of streams check for closed windows at every record; a running application does so once per
 /// second.
@@ -179,6 +179,13 @@ public sealed class TopologyTestDriver : IDisposable
     private void Commit(StreamTask task)
     {
         task.PrepareCommit();
+        while (task.Awaited.FirstOrDefault() is { } call)
+        {
+            call.Wait();
+            task.ForwardResults();
+            task.PrepareCommit();
+        }
+
         task.Committed();
         _storage?.Commit([], NowMs);
     }

@@ -1,3 +1,4 @@
+using Barnabas.Client;
 using Barnabas.Kernel;
 
 namespace Barnabas.Streams;
@@ -27,6 +28,9 @@ internal sealed class TaskFolders(StreamsOptions options) : IDisposable
     /// <summary>Identifies this instance in the group. With a store engine it stays the same after a restart.</summary>
     public Guid ProcessId => _directory?.ProcessId ?? _inMemory;
 
+    /// <summary>How often the global stores were deleted because they were found damaged while in use.</summary>
+    public int GlobalDamages { get; private set; }
+
     /// <summary>Opens the stores of a task; <paramref name="storage"/> is null if stores are in memory.</summary>
     /// <returns>False while another worker of this instance has the task.</returns>
     public bool TryOpen(TaskId task, out TaskStorage? storage)
@@ -44,7 +48,7 @@ internal sealed class TaskFolders(StreamsOptions options) : IDisposable
 
         try
         {
-            storage = Open(folder);
+            storage = Open(task, folder);
             return true;
         }
         catch
@@ -54,21 +58,26 @@ internal sealed class TaskFolders(StreamsOptions options) : IDisposable
         }
     }
 
-    /// <summary>Closes the stores of a task. Uncommitted changes are discarded.</summary>
+    /// <summary>Closes the stores of a task. Uncommitted changes are discarded, and damaged stores deleted.</summary>
     public void Close(TaskId task, TaskStorage? storage)
     {
-        if (storage is not null)
+        if (storage is null)
         {
-            try
+            return;
+        }
+
+        try
+        {
+            CloseTables(storage);
+            if (storage.Damage is { } damage)
             {
-                storage.Touch(options.Time.UnixMilliseconds);
-                storage.WriteCheckpoint();
+                Discard(task, _directory!.FolderOf(task), damage);
+                GlobalDamages += task == TaskId.Global ? 1 : 0;
             }
-            finally
-            {
-                storage.Dispose();
-                _directory!.Release(task);
-            }
+        }
+        finally
+        {
+            _directory!.Release(task);
         }
     }
 
@@ -100,13 +109,12 @@ internal sealed class TaskFolders(StreamsOptions options) : IDisposable
     /// Opens the stores in a directory. If they are too old, those with a changelog are cleared when their task starts;
     /// corrupt ones are deleted at once.
     /// </summary>
-    private TaskStorage Open(string folder)
+    private TaskStorage Open(TaskId task, string folder)
     {
-        string stores = Path.Combine(folder, Stores);
-        string checkpoint = Path.Combine(folder, Checkpoint);
+        TaskStorage? storage = null;
         try
         {
-            TaskStorage storage = new(options.StoreEngine!.Open(stores), checkpoint);
+            storage = OpenTables(task, folder);
             long now = options.Time.UnixMilliseconds;
             if (storage.CurrentMs is { } current && now - current >= TaskStorage.AgeMaxMs)
             {
@@ -115,16 +123,52 @@ internal sealed class TaskFolders(StreamsOptions options) : IDisposable
 
             return storage;
         }
-        catch (InvalidDataException)
+        catch (Exception damage) when (damage is InvalidDataException or StoreDamagedException)
         {
-            // Corrupt: deleted below.
+            storage?.Dispose();
+            Discard(task, folder, damage);
         }
 
+        return OpenTables(task, folder);
+    }
+
+    private TaskStorage OpenTables(TaskId task, string folder) => new(
+        options.StoreEngine!.Open(Path.Combine(folder, Stores)),
+        Path.Combine(folder, Checkpoint),
+        isGlobal: task == TaskId.Global);
+
+    private void CloseTables(TaskStorage storage)
+    {
+        try
+        {
+            storage.Touch(options.Time.UnixMilliseconds);
+            storage.WriteCheckpoint();
+        }
+        catch (StoreDamagedException)
+        {
+            // The storage remembers it.
+        }
+        finally
+        {
+            storage.Dispose();
+        }
+    }
+
+    private void Discard(TaskId task, string folder, Exception damage)
+    {
+        string owner = task == TaskId.Global ? "The global stores" : $"The stores of task {task}";
+        options.Warn(new ClientEvent(
+            ClientEventLevel.Error,
+            ClientEventKind.StoreDamaged,
+            $"{owner} are deleted and restored from their changelogs; stores without one start empty. {damage.Message}")
+        {
+            Error = damage,
+        });
+        File.Delete(Path.Combine(folder, Checkpoint));
+        string stores = Path.Combine(folder, Stores);
         if (Directory.Exists(stores))
         {
             Directory.Delete(stores, recursive: true);
         }
-
-        return new TaskStorage(options.StoreEngine!.Open(stores), checkpoint);
     }
 }

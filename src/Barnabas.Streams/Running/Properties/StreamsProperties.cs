@@ -47,11 +47,12 @@ internal static class StreamsProperties
     public static StreamsOptions Read(IReadOnlyDictionary<string, string> properties)
     {
         ArgumentNullException.ThrowIfNull(properties);
+        List<string> ignored = [];
+        properties = Flatten(properties, ignored);
         Dictionary<string, string> own = [];
         Dictionary<string, string> shared = [];
         Dictionary<string, string> tags = [];
         Dictionary<string, string> topics = [];
-        List<string> ignored = [];
         foreach ((string key, string value) in properties)
         {
             JavaClasses.Check(key, value);
@@ -97,6 +98,31 @@ internal static class StreamsProperties
             Clients = clients,
             IgnoredProperties = [.. ignored.Concat(clients.IgnoredProperties).Order(StringComparer.Ordinal)],
         };
+    }
+
+    /// <summary>
+    /// Keys with colons come from nested sections of a host's configuration. Those that spell a property, such as
+    /// <c>consumer:max.poll.records</c>, get its name; the others are ignored.
+    /// </summary>
+    private static Dictionary<string, string> Flatten(
+        IReadOnlyDictionary<string, string> properties, List<string> ignored)
+    {
+        Dictionary<string, string> flat = [];
+        foreach ((string key, string value) in properties)
+        {
+            string name = key.Replace(':', '.');
+            if (name == key || Names.Contains(name) || ClientPrefixes.Any(
+                prefix => StartsWith(name, prefix) && OptionReader.IsKnown(name[prefix.Length..])))
+            {
+                flat[name] = value;
+            }
+            else
+            {
+                ignored.Add(key);
+            }
+        }
+
+        return flat;
     }
 
     private static StreamsOptions Read(OptionReader reader, ClientOptions common)

@@ -13,6 +13,8 @@ internal sealed class TopicSetup(Topology topology, StreamsOptions options)
     /// <summary>Delay between checks whether a new topic exists.</summary>
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromMilliseconds(50);
 
+    private bool _areConfigsChecked;
+
     /// <summary>Creates the missing topics. Waits if the cluster is unavailable.</summary>
     /// <param name="known">
     /// The source topics of the current assignment with their number of partitions. The broker that is asked for all
@@ -52,13 +54,15 @@ internal sealed class TopicSetup(Topology topology, StreamsOptions options)
             }
 
             TopicPlan plan = new(topology, options, existing);
+            List<NewTopic> needed = [.. plan.InternalTopics()];
+            await CheckConfigsAsync(admin, needed.FindAll(topic => existing.ContainsKey(topic.Name)), cancellation)
+                .ConfigureAwait(false);
             if (options.GroupProtocol == StreamsGroupProtocol.Streams)
             {
                 await GroupConfigs.ApplyAsync(admin, options, cancellation).ConfigureAwait(false);
                 return;
             }
 
-            List<NewTopic> needed = [.. plan.InternalTopics()];
             List<NewTopic> missing = [.. needed.Where(topic => !existing.ContainsKey(topic.Name))];
             if (missing.Count > 0)
             {
@@ -68,6 +72,36 @@ internal sealed class TopicSetup(Topology topology, StreamsOptions options)
 
             Check(needed, existing);
         }
+    }
+
+    /// <summary>Warns, and does not fail: an application that runs with such a topic today must still start.</summary>
+    private async Task CheckConfigsAsync(KafkaAdmin admin, List<NewTopic> topics, CancellationToken cancellation)
+    {
+        if (!_areConfigsChecked && topics.Count > 0)
+        {
+            try
+            {
+                IReadOnlyDictionary<ConfigResource, IReadOnlyList<ConfigEntry>> configs = await admin
+                    .DescribeConfigsAsync([.. topics.Select(ResourceOf)], cancellation: cancellation)
+                    .ConfigureAwait(false);
+                topics.SelectMany(topic => InternalTopicCheck.Findings(topic, configs[ResourceOf(topic)]))
+                    .ToList().ForEach(Warn);
+            }
+            catch (KafkaException error) when (!error.IsRetriable)
+            {
+                Warn($"The settings of the internal topics could not be checked: {error.Message}");
+            }
+        }
+
+        _areConfigsChecked = true;
+
+        static ConfigResource ResourceOf(NewTopic topic) => new(ConfigResourceType.Topic, topic.Name);
+
+        void Warn(string message) => options.Warn(
+            new ClientEvent(ClientEventLevel.Warning, ClientEventKind.InternalTopicMisconfigured, message)
+            {
+                Subject = message,
+            });
     }
 
     private static async Task<Dictionary<string, int>> CountAsync(

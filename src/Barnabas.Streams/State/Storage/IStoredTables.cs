@@ -3,7 +3,8 @@ namespace Barnabas.Streams;
 /// <summary>
 /// The stores of one task on disk: numbered tables, whose keys are ordered by their unsigned bytes. After a crash, all
 /// tables must be in the state after the same call of <see cref="Write"/>, which need not be the last one. Not
-/// thread-safe.
+/// thread-safe. A method that finds the content corrupt throws an <see cref="InvalidDataException"/>; the stores are
+/// then deleted and restored from their changelogs.
 /// </summary>
 public interface IStoredTables : IDisposable
 {

@@ -30,7 +30,7 @@ internal sealed class TaskStorage : IDisposable
 
     private static readonly byte[] TimeKey = [(byte)'t'];
 
-    private readonly IStoredTables _tables;
+    private readonly CheckedTables _tables;
     private readonly string? _checkpoint;
     private readonly Dictionary<string, StoredBytes> _open = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicPartition, long> _offsets = [];
@@ -42,11 +42,15 @@ internal sealed class TaskStorage : IDisposable
     /// A file with the changelog offsets, readable without opening the stores; null for none. It can be older than the
     /// stores.
     /// </param>
-    public TaskStorage(IStoredTables tables, string? checkpoint = null)
+    /// <param name="isGlobal">True for the global stores.</param>
+    public TaskStorage(IStoredTables tables, string? checkpoint = null, bool isGlobal = false)
     {
-        _tables = tables;
+        _tables = new CheckedTables(tables, isGlobal);
         _checkpoint = checkpoint;
     }
+
+    /// <inheritdoc cref="CheckedTables.Damage"/>
+    public StoreDamagedException? Damage => _tables.Damage;
 
     /// <summary>Approximate memory used by uncommitted changes, in bytes.</summary>
     public long ChangedBytes => _open.Values.Sum(static store => store.ChangedBytes);
