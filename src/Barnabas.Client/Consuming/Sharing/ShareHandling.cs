@@ -144,6 +144,8 @@ internal sealed class ShareHandling : IDisposable
         int taken = 0;
         try
         {
+            // The wait for room may have succeeded although it was cancelled. A poll would acquire further records.
+            stop.Starting.ThrowIfCancellationRequested();
             foreach (AcquiredRecord record in await _session
                 .PollAsync(PollWait, room, ShareAcquireMode.RecordLimit, stop.Starting).ConfigureAwait(false))
             {
