@@ -119,9 +119,10 @@ public sealed record ProducerOptions : ClientOptions
     public bool RackAwarePartitioning { get; init; }
 
     /// <summary>
-    /// Called for records that were enqueued without a callback and could not be delivered. Must be short, because it
-    /// delays the sender. Exceptions that it throws go to <see cref="TaskScheduler.UnobservedTaskException"/>. Null to
-    /// report them to <see cref="ClientOptions.EventRaised"/>.
+    /// Called for records that could not be delivered and that nobody waits for: they were enqueued without a callback,
+    /// or the wait was cancelled. Must be short, because it delays the sender. Exceptions that it throws go to
+    /// <see cref="TaskScheduler.UnobservedTaskException"/>. Null to report them to
+    /// <see cref="ClientOptions.EventRaised"/>.
     /// </summary>
     public Action<DeliveryFailure>? DeliveryFailed { get; init; }
 
