@@ -10,6 +10,14 @@ public sealed class FetchedPartitionTests
 {
     private const long Producer = 7;
 
+    // Shared, so that a test that counts allocations does not count them.
+    private static readonly ConsumerOptions Options = new()
+    {
+        BootstrapServers = "localhost:9092",
+        IsolationLevel = IsolationLevel.ReadCommitted,
+        CheckCrcs = false,
+    };
+
     /// <summary>
     /// The broker reports a transaction whose marker is in the response, although its records are not. The records of
     /// the producer's next transaction are committed.
@@ -99,12 +107,7 @@ public sealed class FetchedPartitionTests
 
     private static FetchedPartition Fetched(
         byte[] response, long fetchOffset, RecordMemory? memory = null, RecordScratch? scratch = null) => new(
-        new ConsumerOptions
-        {
-            BootstrapServers = "localhost:9092",
-            IsolationLevel = IsolationLevel.ReadCommitted,
-            CheckCrcs = false,
-        },
+        Options,
         new TopicPartition("t", 0),
         response,
         [new AbortedTransaction(Producer, 10)],

@@ -31,7 +31,7 @@ public sealed class OptionsTests
     [InlineData("linger.ms", "-1")]
     [InlineData("acks", "2")]
     [InlineData("linger.msec", "5")]
-    [InlineData("bootstrap.servers", "nohost")]
+    [InlineData("bootstrap.servers", "9092")]
     [InlineData("bootstrap.servers", "host:0")]
     [InlineData("security.protocol", "TLS")]
     [InlineData("bootstrap.servers", " ")]
