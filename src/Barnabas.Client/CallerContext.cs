@@ -16,7 +16,7 @@ internal static class CallerContext
         ExecutionContext.IsFlowSuppressed() ? null : ExecutionContext.SuppressFlow();
 
     /// <summary>
-    /// Continues on the thread pool. <see cref="Task.Yield"/> would return to the caller's synchronization context or
+    /// Continues on the thread pool. <c>Task.Yield</c> would return to the caller's synchronization context or
     /// task scheduler, whose thread may be blocked on this very call.
     /// </summary>
     public static ConfiguredTaskAwaitable SwitchToThreadPool() =>

@@ -94,8 +94,8 @@ internal sealed class ConsumerSession : IAsyncDisposable
     {
         ThrowIfClosed();
         List<TopicPartition> wanted = [.. partitions];
-        _group?.End();
         Metadata.Track(wanted.Select(static partition => partition.Topic), only: true);
+        _group?.End();
         lock (_gate)
         {
             foreach (TopicPartition dropped in Partitions.All().Except(wanted).Except(_group?.Ended ?? []))

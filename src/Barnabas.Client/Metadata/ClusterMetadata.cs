@@ -1,4 +1,5 @@
 using System.Security.Authentication;
+using System.Text;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
@@ -70,8 +71,17 @@ internal sealed class ClusterMetadata : IAsyncDisposable
     /// <summary>
     /// Adds topics to be included in every refresh; if <paramref name="only"/> is true, they replace the previous ones.
     /// </summary>
+    /// <exception cref="KafkaException">A name does not fit into a request.</exception>
     public void Track(IEnumerable<string> topics, bool only = false)
     {
+        List<string> names = [.. topics];
+        if (names.Find(static name => Encoding.UTF8.GetByteCount(name) > short.MaxValue) is { } invalid)
+        {
+            // It would end the refresh loop. Brokers judge all other names.
+            throw new KafkaException(
+                ErrorCode.InvalidTopicException, $"a topic name has {invalid.Length} characters; the limit is 249");
+        }
+
         bool added = false;
         lock (_gate)
         {
@@ -83,7 +93,7 @@ internal sealed class ClusterMetadata : IAsyncDisposable
                 _hasNews = false;
             }
 
-            foreach (string topic in topics)
+            foreach (string topic in names)
             {
                 _ = only && _read.Add(topic);
                 added |= !_topics.ContainsKey(topic);

@@ -54,6 +54,7 @@ internal sealed class GroupSubscription : IAsyncDisposable
 
     public void Begin(Subscription subscription)
     {
+        subscription.Track(_metadata);
         if (_current is null && _partitions.All().Count > 0)
         {
             // What the application has assigned itself is given up, too: members begin at the offsets of the group.
@@ -62,7 +63,6 @@ internal sealed class GroupSubscription : IAsyncDisposable
         }
 
         _current = subscription;
-        subscription.Track(_metadata);
         Member.RequestRebalance();
     }
 
