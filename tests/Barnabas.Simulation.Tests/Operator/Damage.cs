@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Kernel;
 using Barnabas.Records;
 using Barnabas.Storage;
@@ -17,13 +18,20 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
         OperatorActs.NewDisk,
         $"node {node.Id} gets new disks for {string.Join(',', paths)}",
         () => paths.ToList().ForEach(path => node.Node.Disk.Restore(path, SimulatedSnapshot.Empty)),
-        removesFolders: true);
+        isNoticeable: true);
 
-    public void RemoveFolder(SimulatedBroker node, string path) => Destroy(
-        OperatorActs.FolderRemoved,
-        $"{path} of node {node.Id} is removed",
-        () => node.Node.Disk.Restore(path, null),
-        removesFolders: true);
+    public void RemoveFolder(SimulatedBroker node, string volume, string folder)
+    {
+        // The lines of checkpoints begin with topic and partition.
+        byte[] entry = Encoding.UTF8.GetBytes($"\n{folder[..folder.LastIndexOf('-')]} 0 ");
+        bool leavesTrace = volumes.Read(node, volume).Files.Any(file =>
+            file.Name.EndsWith("-checkpoint", StringComparison.Ordinal) && file.Content.Span.IndexOf(entry) >= 0);
+        Destroy(
+            OperatorActs.FolderRemoved,
+            $"{volume}/{folder} of node {node.Id} is removed{(leavesTrace ? "" : ", and no checkpoint names it")}",
+            () => node.Node.Disk.Restore($"{volume}/{folder}", null),
+            isNoticeable: leavesTrace);
+    }
 
     /// <param name="file">One file of the metadata log's folder; null for the whole folder.</param>
     public void RemoveMetadata(SimulatedBroker node, string? file = null)
@@ -75,7 +83,7 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
                 }
             }
         },
-        removesFolders: true);
+        isNoticeable: true);
 
     /// <summary>The node may still be running.</summary>
     public void LosePower(SimulatedBroker node) => Destroy(
@@ -126,7 +134,8 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
         }
     }
 
-    private void Destroy(OperatorActs act, string step, Action destroy, bool removesFolders = false)
+    /// <param name="isNoticeable">A node can know that folders are gone, if they are.</param>
+    private void Destroy(OperatorActs act, string step, Action destroy, bool isNoticeable = false)
     {
         List<(SimulatedBroker, SimulatedSnapshot)> before = volumes.ReadAll();
         destroy();
@@ -144,7 +153,7 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
             }
 
             topic.MayStayOffline |= kept.Count == 0 && (gone.Length > 0 || left.Count < had.Count);
-            if (removesFolders && left.Count == 0 && gone.Length > 0)
+            if (isNoticeable && left.Count == 0 && gone.Length > 0)
             {
                 topic.OnLastFolderDestroyed();
             }

@@ -272,7 +272,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
             .Where(static name => name != StoredLog.MetadataFolder)];
         if (folders.Length > 0 && MayLoseRecords(node))
         {
-            run.Damage.RemoveFolder(node, $"{path}/{Pick(folders)}");
+            run.Damage.RemoveFolder(node, path, Pick(folders));
         }
     }
 

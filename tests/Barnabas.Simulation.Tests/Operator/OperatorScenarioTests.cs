@@ -83,13 +83,18 @@ public sealed class OperatorScenarioTests(ITestOutputHelper output)
         StartFirst(run, node);
     });
 
-    [Fact]
-    public void A_partition_whose_only_folder_is_gone_is_not_served_empty() => Run(
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_partition_whose_only_folder_is_gone_is_not_served_empty(bool kills) => Run(
         Alone with { Directories = 1 },
         run =>
         {
-            run.Machines.Stop(run.Machines[1]);
-            run.Damage.RemoveFolder(run.Machines[1], $"{SimulatedBroker.FirstDirectory}/orders0-0");
+            // Long enough for a checkpoint to name the new partition.
+            run.Machines.RunFor(TimeSpan.FromSeconds(1.5));
+            (kills ? (Action<SimulatedBroker>)run.Machines.Kill : run.Machines.Stop)(run.Machines[1]);
+            run.Damage.RemoveFolder(run.Machines[1], SimulatedBroker.FirstDirectory, "orders0-0");
+            run.Users.Topics[0].OnLastFolderDestroyed();
         },
         destroysRecords: true);
 

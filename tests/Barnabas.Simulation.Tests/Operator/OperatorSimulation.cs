@@ -21,11 +21,13 @@ namespace Barnabas.Simulation.Tests;
 /// offline with that reason; the operator then sets it aside with <c>fsck</c>.
 /// </para>
 /// <para>
-/// <b>What no system can know</b> is left out (<see cref="Incident"/>). A voter that was restored from a snapshot has
+/// <b>What no node can know</b> is left out (<see cref="Incident"/>). A voter that was restored from a snapshot has
 /// forgotten votes and records and cannot notice it; so it is the only damaged voter of its incident, and starts
-/// together with all others, or when they have committed something without it. Voters get new disks only while one that keeps its disk
-/// has all committed metadata: a minority at any time; a majority of static voters if all are down and the best log is
-/// kept. A disk that is not mounted is not formatted, which would make it a new disk.
+/// together with all others, or when they have committed something without it. Voters get new disks only while one that
+/// keeps its disk has all committed metadata: a minority at any time; a majority of static voters if all are down and
+/// the best log is kept. A disk that is not mounted is not formatted, which would make it a new disk. The last folder
+/// of a partition may be replaced by an empty one if it has vanished without a trace: with a rollback, or before a
+/// checkpoint named it, which takes a second. A volume that has lost pages has lost its page cache, too.
 /// </para>
 /// <para>
 /// <b>Checks.</b> All the time: every leader serves every record that is not excused, and gives no offset away twice

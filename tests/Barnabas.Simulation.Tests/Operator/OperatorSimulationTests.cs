@@ -13,6 +13,31 @@ public sealed class OperatorSimulationTests(ITestOutputHelper output)
         Assert.True(results.Sum(static result => result.Records - result.Destroyed) > 0);
     }
 
+    /// <summary>Seeds that once failed, with what must happen in them and what went wrong.</summary>
+    [Theory]
+    [InlineData(62, OperatorActs.NewDisk, "the last leader was elected with a new disk, and the others truncated")]
+    [InlineData(136, OperatorActs.NewDisk, "the same with nodes that are also controllers")]
+    [InlineData(273, OperatorActs.Snapshot, "the boot id counted as proof of a complete log")]
+    [InlineData(220, OperatorActs.NewestPagesLost, "the same without the newest pages")]
+    [InlineData(84, OperatorActs.PowerLoss, "half a batch after a kill, and the last replica in sync lost power")]
+    [InlineData(101, OperatorActs.NotMounted, "the partitions of a disk that was not mounted were served empty")]
+    [InlineData(83, OperatorActs.DirectoryLeftOut, "the same with a directory that was left out of log.dirs")]
+    [InlineData(122, OperatorActs.FolderRemoved, "the same with a folder that was removed")]
+    [InlineData(82, OperatorActs.DirectoriesReordered, "a node started without topics")]
+    [InlineData(21, OperatorActs.MetadataRemoved, "an empty voter and an outdated one lost a topic")]
+    [InlineData(658, OperatorActs.NewDisk, "the same with a new disk")]
+    [InlineData(38, OperatorActs.LongAbsence, "a deleted key returned with a replica that had been away")]
+    [InlineData(212, OperatorActs.NewDisk, "a new disk with the id of the old one was served empty")]
+    [InlineData(225, OperatorActs.NewestPagesLost, "a log with a lost page in its middle was elected as the best")]
+    [InlineData(234, OperatorActs.VotersEdited, "a node that listed only itself as voter contradicted all others")]
+    public void Seeds_that_once_failed_end_well(ulong seed, OperatorActs needed, string finding)
+    {
+        output.WriteLine(finding);
+        OperatorResult result = new OperatorSimulation(seed).Run();
+        Assert.True(result.Findings.Count == 0, result.ToString());
+        Assert.True(result.Done.HasFlag(needed), $"Seed {seed} has other acts now: {result.Done} without {needed}.");
+    }
+
     [Fact]
     public void A_seed_gives_the_same_run_with_an_operator_and_a_trace()
     {
