@@ -15,21 +15,28 @@ namespace Barnabas.Raft;
 internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQuorumLog log)
 {
     private readonly SortedDictionary<BrokerId, LogPosition> _ends = [];
-    private MonotonicTime _graceEnds;
+    private readonly SortedDictionary<BrokerId, MonotonicTime> _contacts = [];
+    private MonotonicTime _started;
     private int _epoch;
 
     public VoterDoubts Doubts { get; private set; } = VoterDoubts.None;
 
     public bool IsOpen { get; private set; }
 
+    /// <summary>
+    /// Every start may follow a rollback, and a majority must be enough to start a cluster, so a silent voter is waited
+    /// for only this long. One that answers gets the time to start and win an election, but not for ever: it may be
+    /// unable to hear the others.
+    /// </summary>
+    private TimeSpan Grace => Doubts.MayBeRolledBack ? options.FetchTimeout * 2 : TimeSpan.Zero;
+
+    private bool HasReason => Doubts.MayLackRecords || Doubts.FormerVoters.Count > 0;
+
     public void Start(VoterDoubts doubts, int epoch, MonotonicTime now)
     {
         Doubts = doubts;
         IsOpen = doubts.MayBeRolledBack || doubts.MayLackRecords || doubts.FormerVoters.Count > 0;
-        _epoch = epoch;
-        // Every start may follow a rollback, and a majority must be enough to start a cluster, so this wait is short.
-        // A running voter is heard within it.
-        _graceEnds = doubts.MayBeRolledBack ? now + (options.FetchTimeout * 2) : now;
+        (_epoch, _started) = (epoch, now);
     }
 
     /// <summary>This replica has everything that is committed.</summary>
@@ -37,6 +44,16 @@ internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQ
     {
         (Doubts, IsOpen) = (VoterDoubts.None, false);
         _ends.Clear();
+        _contacts.Clear();
+    }
+
+    /// <summary>Any request or response has come from a replica.</summary>
+    public void OnContact(BrokerId replica, MonotonicTime now)
+    {
+        if (IsOpen && voters.Current.Find(replica) is not null)
+        {
+            _contacts[replica] = now;
+        }
     }
 
     /// <param name="end">The log of the replica ends here or earlier.</param>
@@ -55,28 +72,29 @@ internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQ
     public bool Allows(LogPosition candidate, int epoch, MonotonicTime now) =>
         candidate.CompareTo(log.Applied) >= 0
         && (!IsBinding(now)
-            || (epoch > _epoch && !Unheard(now).Any() && _ends.Values.All(end => candidate.CompareTo(end) >= 0)));
+            || (epoch > _epoch && !Unheard(now).Any() && !AheadOf(candidate, now).Any()));
 
     /// <summary>The voters that must be heard before this replica votes.</summary>
     public IEnumerable<BrokerId> Unheard(MonotonicTime now)
     {
-        IEnumerable<BrokerId> current = Doubts.MayLackRecords || (IsOpen && now < _graceEnds)
-            ? voters.Current.Voters.Select(static voter => voter.Key.Id)
-            : [];
-        return current
+        return voters.Current.Voters
+            .Select(static voter => voter.Key.Id)
+            .Where(id => Doubts.MayLackRecords || IsInGrace(id, now))
             .Union(HasFormerMajority ? [] : Doubts.FormerVoters)
             .Where(id => id != options.Self.Id && !_ends.ContainsKey(id) && !options.AbsentVoters.Contains(id));
     }
 
-    /// <summary>The voters whose logs were ahead of this one when they were last heard.</summary>
-    public IEnumerable<BrokerId> Ahead(MonotonicTime now) =>
-        IsBinding(now) ? _ends.Where(one => one.Value.CompareTo(log.End) > 0).Select(static one => one.Key) : [];
+    /// <summary>The voters that keep a log from being elected, because theirs were longer when last heard.</summary>
+    public IEnumerable<BrokerId> AheadOf(LogPosition end, MonotonicTime now) =>
+        _ends.Keys.Where(id => _ends[id].CompareTo(end) > 0 && (HasReason || IsInGrace(id, now)));
 
     private bool HasFormerMajority => Doubts.FormerVoters.Count(HasRecords) > Doubts.FormerVoters.Count / 2;
 
     private bool HasRecords(BrokerId voter) =>
         voter == options.Self.Id ? !Doubts.MayLackRecords : _ends.GetValueOrDefault(voter).EndOffset > 0;
 
-    private bool IsBinding(MonotonicTime now) =>
-        IsOpen && (Doubts.MayLackRecords || Doubts.FormerVoters.Count > 0 || now < _graceEnds);
+    private bool IsBinding(MonotonicTime now) => HasReason || now < _started + (Grace * 4);
+
+    private bool IsInGrace(BrokerId voter, MonotonicTime now) =>
+        now < _started + (Grace * 4) && now < _contacts.GetValueOrDefault(voter, _started) + Grace;
 }

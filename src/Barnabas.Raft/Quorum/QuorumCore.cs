@@ -124,7 +124,7 @@ public sealed class QuorumCore
     public IEnumerable<BrokerId> Unheard(MonotonicTime now) => _election.Survey.Unheard(now);
 
     /// <summary>The voters whose records this one lacks, and whose equal it requires as the leader.</summary>
-    public IEnumerable<BrokerId> Ahead(MonotonicTime now) => _election.Survey.Ahead(now);
+    public IEnumerable<BrokerId> Ahead(MonotonicTime now) => _election.Survey.AheadOf(_log.End, now);
 
     /// <summary>To be called at startup, with the state that was saved last on a disk that is beyond doubt.</summary>
     public QuorumStep Start(ElectionState? saved, MonotonicTime now) => Start(saved, VoterDoubts.None, now);
@@ -145,6 +145,11 @@ public sealed class QuorumCore
         Begin(now);
         long highWatermark = HighWatermark;
         _contacts.Note(input, Voters, now);
+        if (PeerContacts.SenderOf(input) is { } sender)
+        {
+            _election.Survey.OnContact(sender, now);
+        }
+
         if (now >= SteppingDownAt())
         {
             // Before the input: after a pause of this process, a voter with a new disk would confirm its old epoch.

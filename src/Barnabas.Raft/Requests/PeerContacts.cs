@@ -19,7 +19,7 @@ internal sealed class PeerContacts
     public IEnumerable<Voter> SilentSince(MonotonicTime from, VoterSet voters) => voters.Voters.Where(voter =>
         !_last.TryGetValue(voter.Key.Id, out MonotonicTime last) || last < from);
 
-    private static BrokerId? SenderOf(QuorumInput input) => input switch
+    public static BrokerId? SenderOf(QuorumInput input) => input switch
     {
         QuorumInput.VoteRequested vote => vote.Candidate.Id,
         QuorumInput.EpochBegun begun => begun.Leader,

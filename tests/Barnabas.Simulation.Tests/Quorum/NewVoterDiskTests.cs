@@ -65,12 +65,16 @@ public sealed class NewVoterDiskTests
         AssertAllKnowTheTopic(nodes);
     }
 
-    [Fact]
-    public void A_rolled_back_disk_does_no_harm_if_the_complete_voter_starts_a_little_later()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1000)]
+    [InlineData(2000)]
+    [InlineData(2500)]
+    public void A_rolled_back_disk_does_no_harm_if_the_complete_voter_starts_a_little_later(int delayMs)
     {
         OperatedNodes nodes = WithTopicOnTheFirstTwo(rollsBack: true);
         nodes.Start(2, 3);
-        nodes.World.RunFor(TimeSpan.FromSeconds(2));
+        nodes.World.RunFor(TimeSpan.FromMilliseconds(delayMs));
 
         AssertAllKnowTheTopic(nodes);
     }
@@ -127,23 +131,33 @@ public sealed class NewVoterDiskTests
     }
 
     [Fact]
-    public void An_outdated_voter_that_is_made_the_only_one_waits_until_the_operator_confirms_it()
+    public void An_outdated_voter_that_is_made_the_only_one_is_refused_until_the_operator_confirms_it()
     {
         OperatedNodes nodes = WithTopicOnTheFirstTwo();
         nodes[3].Quorum = OperatedNodes.VotersLine(3);
 
         // Twice: a start must not hide the edit.
-        AssertNoController(nodes, 3);
-        nodes.Kill(3);
-        AssertNoController(nodes, 3);
-        Assert.True(nodes.HasSaid(3, "barnabas.quorum.absent.voters=1,2"), nodes.ToString());
+        Assert.EndsWith("barnabas.quorum.absent.voters=1,2", nodes.Refusal(3), StringComparison.Ordinal);
+        Assert.EndsWith("barnabas.quorum.absent.voters=1,2", nodes.Refusal(3), StringComparison.Ordinal);
 
-        nodes.Kill(3);
         nodes[3].Quorum += "\nbarnabas.quorum.absent.voters=1,2";
         nodes.Run(3);
         nodes.Kill(3);
         nodes[3].Quorum = OperatedNodes.VotersLine(3);
         nodes.Run(3);
+    }
+
+    [Fact]
+    public void A_voter_that_is_made_the_only_one_beside_a_running_quorum_is_refused_until_that_is_undone()
+    {
+        OperatedNodes nodes = new(3, voters: 3);
+        nodes.Run(1, 2, 3);
+        nodes.Kill(3);
+        nodes[3].Quorum = OperatedNodes.VotersLine(3);
+        Assert.Contains("Undo the edit", nodes.Refusal(3), StringComparison.Ordinal);
+
+        nodes[3].Quorum = OperatedNodes.VotersLine(1, 2, 3);
+        nodes.Run(1, 2, 3);
     }
 
     [Fact]

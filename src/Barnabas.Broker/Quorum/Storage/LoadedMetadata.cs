@@ -87,15 +87,26 @@ internal sealed class LoadedMetadata
             log.AppliedRecord = last;
         }
 
-        loaded.FindDoubts(new ReplicaKey(options.Controller.NodeId, directory.Id), all);
+        loaded.FindDoubts(new ReplicaKey(options.Controller.NodeId, directory.Id), options.AbsentVoters, all);
         return loaded;
     }
 
-    private void FindDoubts(ReplicaKey self, IReadOnlyList<LogDirectory> all)
+    private void FindDoubts(ReplicaKey self, IReadOnlyList<BrokerId> absent, IReadOnlyList<LogDirectory> all)
     {
         VoterSet voters = Voters.Current;
         bool isEdited = Voters.Offset is null
             && !Log.SavedVoters.ToHashSet().SetEquals(voters.Voters.Select(static voter => voter.Key.Id));
+        // Without records it does not matter whose follower this node was.
+        IReadOnlyList<BrokerId> former = isEdited && Log.EndOffset > 0 ? Log.SavedVoters : [];
+        if (voters.Contains(self) && VoterEdit.Rivals(former, voters) is var rivals && rivals.Except(absent).Any())
+        {
+            throw new LogDirectoryException(
+                $"controller.quorum.voters had the voters {string.Join(", ", former)} before, and those could elect a "
+                + "second controller beside that of the new ones. Undo the edit. If the voters that were taken out are "
+                + "gone for good, and all nodes get the same edit, start this node once with "
+                + $"barnabas.quorum.absent.voters={string.Join(',', rivals)}");
+        }
+
         bool hasLost = !Commits.Contains(Log.AppliedRecord) || Log.Applied.CompareTo(Log.End) > 0;
         bool isAlone = voters.IsOnlyVoter(self);
         if (isAlone && (hasLost || (Log.EndOffset == 0 && MetadataLineage.PartitionsIn(all).Any())))
@@ -121,8 +132,7 @@ internal sealed class LoadedMetadata
         {
             MayBeRolledBack = true,
             MayLackRecords = mayLack,
-            // Without records it does not matter whose follower this node was.
-            FormerVoters = isEdited && Log.EndOffset > 0 ? Log.SavedVoters : [],
+            FormerVoters = former,
         };
     }
 

@@ -38,9 +38,10 @@ internal static class MetadataLocation
         }
 
         return HasRecords(disk, metadata)
-            ? $"There are two metadata logs, {metadata}/{Folder} and {other}/{Folder}. 'barnabas dump-log "
-                + "--cluster-metadata-decoder' shows which of them has the topics. Move the other one out of the log "
-                + "directories, and name the directory of the right one in metadata.log.dir"
+            ? $"There are two metadata logs, {metadata}/{Folder} and {other}/{Folder}. Keep one, name its directory "
+                + "in metadata.log.dir, and move the other out of the log directories. If other controllers have the "
+                + "metadata, either will do; otherwise 'barnabas dump-log --cluster-metadata-decoder' shows which one "
+                + "has the topics"
             : $"The metadata log is in {other}, but the configuration expects it in {metadata}: in metadata.log.dir "
                 + $"or, without that, in the first of log.dirs. Set metadata.log.dir={other}";
     }
