@@ -100,10 +100,13 @@ public sealed class LogCompactionTests
         topic.Append(("b", null));
         long now = TestLog.Now;
 
+        // The first compaction removes the aborted record, the second sets the horizon of its marker. The commit marker
+        // at 3 stays anyway, with the last batch of its producer (I-27).
         Compact(replicatedTo: 0);
-        Assert.Equal((3, "1,3,4"), Compact(replicatedTo: 0));
-        Assert.Equal((2, "3,4"), Compact(replicatedTo: 3));
-        Assert.Equal((0, ""), Compact(replicatedTo: 5));
+        Assert.Equal((1, "1,3,4"), Compact(replicatedTo: 0));
+        Assert.Equal((2, "1,3,4"), Compact(replicatedTo: 0));
+        Assert.Equal((1, "3,4"), Compact(replicatedTo: 3));
+        Assert.Equal((0, "3"), Compact(replicatedTo: 5));
 
         (long Held, string Offsets) Compact(long replicatedTo)
         {
