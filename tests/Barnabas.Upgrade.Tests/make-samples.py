@@ -1,0 +1,389 @@
+#!/usr/bin/python3
+"""Has a release write the data directories that the tests of this project open. See README.md."""
+
+import argparse
+import gzip
+import io
+import json
+import os
+import shutil
+import signal
+import socket
+import struct
+import subprocess
+import sys
+import tarfile
+import tempfile
+import time
+from collections.abc import Callable, Iterable
+from pathlib import Path
+from typing import Any
+
+from confluent_kafka import Consumer, Producer, TopicPartition  # type: ignore[import]
+from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic  # type: ignore[import]
+
+HERE = Path(__file__).resolve().parent
+# The metadata contain the addresses of the nodes, so the tests listen on the same ones.
+HOST = "127.26.0.1"
+NEUTRAL_HOST_NAME = "sample"
+CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
+WRITER_PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup><OutputType>Exe</OutputType><GenerateDocumentationFile>false</GenerateDocumentationFile></PropertyGroup>
+  <ItemGroup><ProjectReference Include="../src/Barnabas.Streams.RocksDb/Barnabas.Streams.RocksDb.csproj" /></ItemGroup>
+</Project>"""
+
+Pair = tuple[bytes | None, bytes | None]
+
+
+def wait_for(what: str, condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 120
+    while not condition():
+        if time.monotonic() > deadline:
+            sys.exit(f"timeout: {what}")
+        time.sleep(0.2)
+
+
+def properties(node: int, count: int) -> dict[str, object]:
+    return {
+        "process.roles": "broker,controller",
+        "node.id": node,
+        "listeners": f"PLAINTEXT://{HOST}:{19090 + node},CONTROLLER://{HOST}:{19190 + node}",
+        "controller.listener.names": "CONTROLLER",
+        "controller.quorum.voters": ",".join(f"{one}@{HOST}:{19190 + one}" for one in range(1, count + 1)),
+        "default.replication.factor": count,
+        "offsets.topic.replication.factor": count,
+        "offsets.topic.num.partitions": 2,
+        "transaction.state.log.replication.factor": count,
+        "transaction.state.log.min.isr": min(count, 2),
+        "transaction.state.log.num.partitions": 1,
+        "group.initial.rebalance.delay.ms": 0,
+        "log.cleaner.backoff.ms": 200,
+        "metadata.log.max.record.bytes.between.snapshots": 4096,
+        "auto.create.topics.enable": "false",
+    }
+
+
+class Cluster:
+    """The nodes of a release, and what was asked of them."""
+
+    def __init__(self, binary: str, count: int, work: Path) -> None:
+        self.binary, self.count, self.work = binary, count, work
+        self.servers = ",".join(f"{HOST}:{19090 + node}" for node in range(1, count + 1))
+        self.processes: list[subprocess.Popen[bytes]] = []
+        self.admin = AdminClient(self.client())
+        self.configs: dict[str, dict[str, str]] = {}
+        self.offsets: dict[str, dict[str, int]] = {}
+        self.transactions: dict[str, str] = {}
+        self.sent: dict[tuple[str, int], list[Pair]] = {}
+        for node in range(1, count + 1):
+            settings = {**properties(node, count), "log.dirs": work / "stopped" / str(node)}
+            file = work / f"{node}.properties"
+            file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
+            self.run("storage", "format", "--cluster-id", "U2FtcGxlc09mUmVsZWFzZQ", "--config", str(file))
+
+    def client(self, **more: object) -> dict[str, object]:
+        settings = {key.replace("_", "."): value for key, value in more.items()}
+        return {"bootstrap.servers": self.servers, "log_level": 0, "reconnect.backoff.max.ms": 200, **settings}
+
+    def run(self, *arguments: str) -> None:
+        subprocess.run([self.binary, *arguments], check=True, stdout=subprocess.DEVNULL, timeout=120)
+
+    def tool(self, name: str, *arguments: str) -> None:
+        self.run(name, "--bootstrap-server", self.servers, *arguments)
+
+    def start(self) -> None:
+        with open(self.work / "log", "ab") as log:
+            self.processes = [
+                subprocess.Popen(
+                    [self.binary, "server-start", self.work / f"{node}.properties"], stdout=log, stderr=log
+                )
+                for node in range(1, self.count + 1)
+            ]
+        wait_for("all brokers and replicas", self.is_whole)
+
+    def is_whole(self) -> bool:
+        metadata = AdminClient(self.client()).list_topics(timeout=120)
+        partitions = [one for topic in metadata.topics.values() for one in topic.partitions.values()]
+        return len(metadata.brokers) == self.count and all(len(one.isrs) == self.count for one in partitions)
+
+    def stop(self, how: signal.Signals) -> None:
+        for process in self.processes:
+            process.send_signal(how)
+        for process in self.processes:
+            process.wait(120)
+
+    def create(self, topic: str, partitions: int = 1, config: dict[str, str] | None = None) -> None:
+        self.configs[topic] = config or {}
+        self.admin.create_topics([NewTopic(topic, partitions, self.count, config=config or {})])[topic].result()
+
+    def configure(self, kind: str, name: str, config: dict[str, str]) -> None:
+        resource = ConfigResource(kind, name, set_config=config)
+        self.admin.alter_configs([resource])[resource].result()
+
+    def send(self, producer: Any, topic: str, records: Iterable[Pair], partition: int = 0, **more: object) -> None:
+        errors: list[object] = []
+        for key, value in records:
+            producer.produce(topic, value, key, partition, on_delivery=lambda error, _: errors.append(error), **more)
+            self.sent.setdefault((topic, partition), []).append((key, value))
+        if producer.flush(120) or any(errors):
+            sys.exit(f"{topic} has not taken its records: {errors}")
+
+    def read(self, topic: str, partition: int, isolation: str = "read_uncommitted") -> list[Any]:
+        settings = self.client(group_id="reader", enable_auto_commit=False, enable_partition_eof=True)
+        consumer = Consumer({**settings, "isolation.level": isolation, "fetch.wait.max.ms": 10})
+        consumer.assign([TopicPartition(topic, partition, -2)])
+        messages = []
+        while (message := consumer.poll(120)) is not None and not message.error():
+            messages.append(message)
+        if message is None or message.error().name() != "_PARTITION_EOF":
+            sys.exit(f"{topic}-{partition} cannot be read")
+        consumer.close()
+        return messages
+
+    def pairs(self, topic: str, partition: int = 0, isolation: str = "read_uncommitted") -> list[Pair]:
+        return [(message.key(), message.value()) for message in self.read(topic, partition, isolation)]
+
+
+def numbered(prefix: str, count: int) -> list[Pair]:
+    return [(f"{prefix}{i}".encode(), f"value {i} ".encode() * 6) for i in range(count)]
+
+
+def write_records(cluster: Cluster) -> None:
+    """What every release can store: all codecs, several segments, configurations and the offsets of classic groups."""
+    cluster.create("deleted")
+    cluster.admin.delete_topics(["deleted"])["deleted"].result()
+    del cluster.configs["deleted"]
+    cluster.create("orders", 2, {"segment.bytes": "1048576", "index.interval.bytes": "200"})
+    cluster.create("stamped", 1, {"message.timestamp.type": "LogAppendTime", "segment.ms": "100"})
+    cluster.create("empty")
+    cluster.configs["empty"] = {"retention.ms": "123456789", "max.message.bytes": "2000000"}
+    cluster.configure("topic", "empty", cluster.configs["empty"])
+    cluster.configure("broker", "1", {"log.cleaner.threads": "2"})
+    for codec in CODECS:
+        producer = Producer(cluster.client(compression_type=codec, enable_idempotence=True, linger_ms=50))
+        cluster.send(producer, "orders", numbered(codec, 8), headers=[("codec", codec.encode()), ("null", None)])
+        cluster.send(producer, "stamped", numbered(codec, 3))
+        time.sleep(0.2)
+    cluster.send(producer, "orders", [(None, b"no key"), (b"no value", None), (b"", b""), (b"\xff\x00", b"\x00")], 1)
+
+    member = Consumer(cluster.client(group_id="classic", auto_offset_reset="earliest", enable_auto_commit=False))
+    member.subscribe(["orders"])
+    wait_for("a record for the group", lambda: member.poll(1) is not None)
+    alone = Consumer(cluster.client(group_id="alone"))
+    for group, consumer, offset in (("classic", member, 17), ("alone", alone, 5)):
+        committed = [TopicPartition("orders", 0, offset), TopicPartition("orders", 1, 2)]
+        consumer.commit(offsets=committed, asynchronous=False)
+        consumer.close()
+        cluster.offsets[group] = {"orders-0": offset, "orders-1": 2}
+
+
+def write_transactions(cluster: Cluster) -> None:
+    cluster.create("payments")
+    for name, state in (("committed", "CompleteCommit"), ("aborted", "CompleteAbort"), ("open", "Ongoing")):
+        producer = Producer(cluster.client(transactional_id=name, transaction_timeout_ms=900_000))
+        producer.init_transactions()
+        producer.begin_transaction()
+        cluster.send(producer, "payments", numbered(name, 4))
+        consumer = Consumer(cluster.client(group_id="transactional"))
+        offset = TopicPartition("orders", 0, 10 + len(cluster.transactions))
+        producer.send_offsets_to_transaction([offset], consumer.consumer_group_metadata())
+        consumer.close()
+        if name == "committed":
+            producer.commit_transaction()
+        elif name == "aborted":
+            producer.abort_transaction()
+        cluster.transactions[name] = state
+    cluster.offsets["transactional"] = {"orders-0": 10}
+    assert cluster.pairs("payments", 0, "read_committed") == numbered("committed", 4)
+
+
+def write_removals(cluster: Cluster) -> None:
+    """A compacted log with a tombstone, and a log that starts within a segment."""
+    cluster.create("table", 1, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0.0"})
+    producer = Producer(cluster.client(enable_idempotence=True))
+    newest: list[Pair] = [(b"k0", b"new"), (b"k1", None)]
+    for records in (numbered("k", 6), newest, [(b"last", b"in the active segment")]):
+        cluster.send(producer, "table", records)
+        time.sleep(0.3)
+    del cluster.sent["table", 0][:2]
+    checkpoints = [
+        cluster.work / "stopped" / str(node + 1) / "cleaner-offset-checkpoint" for node in range(cluster.count)
+    ]
+    wait_for("compaction", lambda: all(one.exists() and "table 0 8" in one.read_text() for one in checkpoints))
+
+    request = cluster.work / "delete.json"
+    request.write_text(json.dumps({"version": 1, "partitions": [{"topic": "orders", "partition": 0, "offset": 3}]}))
+    cluster.tool("delete-records", "--offset-json-file", str(request))
+    del cluster.sent["orders", 0][:3]
+
+
+def write_groups_and_quotas(cluster: Cluster) -> dict[str, float]:
+    protocol = ["--consumer-property", "group.protocol=consumer"]
+    cluster.tool(
+        "console-consumer",
+        "--topic",
+        "stamped",
+        "--group",
+        "modern",
+        "--from-beginning",
+        "--max-messages",
+        "15",
+        *protocol,
+    )
+    cluster.offsets["modern"] = {"stamped-0": 15}
+    cluster.tool(
+        "configs",
+        "--alter",
+        "--entity-type",
+        "clients",
+        "--entity-name",
+        "slow",
+        "--add-config",
+        "producer_byte_rate=1000",
+    )
+    return {"producer_byte_rate": 1000}
+
+
+def write_streams(cluster: Cluster, writer: str) -> int:
+    """Three clicks of one key at a price that has changed since. Returns their timestamp."""
+    for topic in ("clicks", "prices", "results"):
+        cluster.create(topic)
+    now = int(time.time()) * 1000
+    producer = Producer(cluster.client())
+    cluster.send(producer, "prices", [(b"tea", struct.pack(">q", 70))], timestamp=now - 1000)
+    cluster.send(producer, "prices", [(b"tea", struct.pack(">q", 80))], timestamp=now + 1000)
+    cluster.send(producer, "clicks", [(b"tea", b"click")] * 3, timestamp=now)
+    numbers = {b"total tea": 3, b"window tea": 3, b"session tea": 3, b"price tea": 70}
+    expected = {key: struct.pack(">q", number) for key, number in numbers.items()}
+    # With a relative path and under another host name, because RocksDB writes both to its files.
+    rename = ["unshare", "--map-root-user", "--uts", "sh", "-c", f'hostname {NEUTRAL_HOST_NAME} && exec "$@"', "-"]
+    with subprocess.Popen([*rename, writer, cluster.servers, "state"], stdin=subprocess.PIPE, cwd=cluster.work) as run:
+        wait_for("the results", lambda: dict(cluster.pairs("results", 0, "read_committed")) == expected)
+    if run.returncode != 0:
+        sys.exit("the streams application has failed")
+    for diagnostics in (cluster.work / "state").rglob("LOG*"):
+        diagnostics.unlink()
+    cluster.offsets["shop"] = {"clicks-0": 3, "prices-0": 2}
+    return now
+
+
+def line_of(message: Any) -> str:
+    def text(value: bytes | None) -> str:
+        return "null" if value is None else value.hex()
+
+    headers = ",".join(f"{key}={text(value)}" for key, value in message.headers() or [])
+    return f"{message.offset()} {message.timestamp()[1]} {text(message.key())} {text(message.value())} {headers}"
+
+
+def describe_partitions(cluster: Cluster) -> list[dict[str, object]]:
+    """What librdkafka reads from the release, which must be what it has sent."""
+    for (topic, partition), records in cluster.sent.items():
+        assert cluster.pairs(topic, partition) == records, topic
+    partitions: list[dict[str, object]] = []
+    for name, topic_metadata in sorted(cluster.admin.list_topics(timeout=120).topics.items()):
+        for number, metadata in sorted(topic_metadata.partitions.items()) if not name.startswith("__") else []:
+            consumer = Consumer(cluster.client(group_id="reader", isolation_level="read_uncommitted"))
+            start, end = consumer.get_watermark_offsets(TopicPartition(name, number), 120)
+            consumer.close()
+            partitions.append(
+                {
+                    "topic": name,
+                    "index": number,
+                    "replicas": metadata.replicas,
+                    "start": start,
+                    "end": end,
+                    "all": [line_of(one) for one in cluster.read(name, number)],
+                    "committed": [line_of(one) for one in cluster.read(name, number, "read_committed")],
+                }
+            )
+    return partitions
+
+
+def pack(work: Path, target: Path) -> None:
+    """Without owners and times; equal names are adjacent, so that replicas take almost no space."""
+    roots = [work / name for name in ("stopped", "killed", "state")]
+    paths = [work / "expected.json", *(path for root in roots for path in root.rglob("*"))]
+    private = [str(work).encode(), str(HERE.parents[1]).encode()]
+    # Shorter names occur by chance.
+    private += [socket.gethostname().encode()] if len(socket.gethostname()) > 3 else []
+    with gzip.GzipFile(target, "wb", mtime=0) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
+        for path in sorted(paths, key=lambda one: (one.relative_to(work).parts[2:], str(one))):
+            entry = tarfile.TarInfo(str(path.relative_to(work)))
+            content = b"" if path.is_dir() else path.read_bytes()
+            if any(text in content for text in private):
+                sys.exit(f"{entry.name} contains a path or the name of this machine")
+            entry.type, entry.mode = (tarfile.DIRTYPE, 0o755) if path.is_dir() else (tarfile.REGTYPE, 0o644)
+            entry.size = len(content)
+            archive.addfile(entry, io.BytesIO(content))
+
+
+def build(source: Path, project: str, program: str) -> str:
+    """Builds a project in the sources of the release, unless it is built."""
+    path = source / project / "bin/Release/net10.0" / program
+    if not path.exists():
+        subprocess.run(["dotnet", "build", source / project, "-c", "Release", "-p:RunAnalyzers=false"], check=True)
+    return str(path)
+
+
+def build_writer(source: Path) -> str:
+    shutil.copytree(HERE / "StreamsWriter", source / "StreamsWriter", dirs_exist_ok=True)
+    (source / "StreamsWriter/StreamsWriter.csproj").write_text(WRITER_PROJECT)
+    return build(source, "StreamsWriter", "StreamsWriter")
+
+
+def make(cluster: Cluster, source: Path) -> None:
+    expected: dict[str, object] = {"quotas": {}}
+    cluster.start()
+    write_records(cluster)
+    if cluster.count > 1:
+        write_transactions(cluster)
+        write_removals(cluster)
+        expected["quotas"] = write_groups_and_quotas(cluster)
+        expected["clickMs"] = write_streams(cluster, build_writer(source))
+    expected |= {
+        "nodes": [
+            {key: str(value) for key, value in properties(node + 1, cluster.count).items()}
+            for node in range(cluster.count)
+        ],
+        "partitions": describe_partitions(cluster),
+        "configs": cluster.configs,
+        "offsets": cluster.offsets,
+        "transactions": cluster.transactions,
+        "bootId": Path("/proc/sys/kernel/random/boot_id").read_text().strip(),
+    }
+    cluster.stop(signal.SIGKILL)
+    shutil.copytree(cluster.work / "stopped", cluster.work / "killed")
+    cluster.start()
+    cluster.stop(signal.SIGTERM)
+    expected["madeMs"] = int(time.time() * 1000)
+    (cluster.work / "expected.json").write_text(json.dumps(expected, indent=1))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("release", help="its commit")
+    parser.add_argument("--source", type=Path, help="a copy of its sources; by default they are taken from git")
+    parser.add_argument("--binary", help="its binary; by default that is built")
+    arguments = parser.parse_args()
+    with tempfile.TemporaryDirectory() as folder:
+        work = Path(folder)
+        source = (arguments.source or work / "source").resolve()
+        if not arguments.source:
+            source.mkdir()
+            archive = subprocess.check_output(["git", "archive", arguments.release], cwd=HERE.parents[1])
+            subprocess.run(["tar", "-x", "-C", source], input=archive, check=True)
+        binary = os.path.abspath(arguments.binary or build(source, "src/Barnabas.Cli", "barnabas"))
+        # The first release is a single node without transactions, compaction and Streams.
+        cluster = Cluster(binary, 3 if (source / "src/Barnabas.Streams").exists() else 1, work)
+        try:
+            make(cluster, source)
+        except BaseException:
+            print((work / "log").read_text()[-4000:], file=sys.stderr)
+            raise
+        finally:
+            cluster.stop(signal.SIGKILL)
+        pack(work, HERE / "Samples" / f"{arguments.release}.tar.gz")
+
+
+if __name__ == "__main__":
+    main()
