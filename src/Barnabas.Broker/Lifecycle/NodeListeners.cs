@@ -93,10 +93,10 @@ internal sealed class NodeListeners
     /// <summary>The pool's buffers must be large enough for the largest request.</summary>
     internal static BufferPoolOptions PartialsFor(ConnectionLimits limits)
     {
-        const uint LargestArray = 1u << 30;
-        BufferPoolOptions options = new() { LimitBytes = limits.PartialBytesMax };
-        uint frame = BitOperations.RoundUpToPowerOf2((uint)limits.RequestBytesMax + sizeof(int));
-        return options with { BufferBytesMax = Math.Max(options.BufferBytesMax, (int)Math.Min(frame, LargestArray)) };
+        uint frame = BitOperations.RoundUpToPowerOf2((uint)Math.Min(limits.RequestBytesMax + 4L, Array.MaxLength));
+        int largest = Math.Max(new BufferPoolOptions().BufferBytesMax, (int)Math.Min(frame, Array.MaxLength));
+        // While a request grows it also has a buffer of half the size, and an eighth is reserved for small ones.
+        return new() { BufferBytesMax = largest, LimitBytes = Math.Max(limits.PartialBytesMax, 2L * largest) };
     }
 
     private static IPAddress AddressOf(ListenerEndpoint endpoint)

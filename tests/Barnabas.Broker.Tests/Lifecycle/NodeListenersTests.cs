@@ -9,6 +9,8 @@ public sealed class NodeListenersTests
     [InlineData(104_857_600)]
     [InlineData(200_000_000)]
     [InlineData((1 << 29) - 4)]
+    [InlineData(600_000_000)]
+    [InlineData(2_000_000_000)]
     public void The_largest_request_that_is_allowed_fits_into_a_buffer(int requestBytesMax)
     {
         ConnectionLimits limits = new() { RequestBytesMax = requestBytesMax };
@@ -16,6 +18,7 @@ public sealed class NodeListenersTests
         BufferPoolOptions options = NodeListeners.PartialsFor(limits);
 
         Assert.True(options.BufferBytesMax >= requestBytesMax + sizeof(int));
-        Assert.True(options.BufferBytesMax <= options.LimitBytes);
+        // Beside the buffer that it has outgrown, and the reserve for small requests.
+        Assert.True(options.BufferBytesMax * 1.5 <= options.LimitBytes * 7 / 8);
     }
 }
