@@ -3,23 +3,23 @@ import os
 import platform
 import statistics
 
-# Scenario, measurement, what it is, its format, and the ratio to the first target that is asked for.
+# Scenario, measurement, what it is, and its format.
 LINES = [
-    *((f"transactions-{n}", key, f"{n} record{'s' if n > 1 else ''} in a transaction: {what}", form, goal)
+    *((f"transactions-{n}", key, f"{n} record{'s' if n > 1 else ''} in a transaction: {what}", form)
       for n in (1, 10, 100)
-      for key, what, form, goal in (("cpu_us", "broker CPU, µs", "{:,.0f}", "≤ 0.33"), ("per_s", "transactions/s", "{:,.0f}", ""))),
-    ("rebalance-classic", "seconds", "100 consumers, classic protocol: rebalance, ms", "{:.1f}", "≤ 0.5"),
-    ("rebalance-classic", "broker_cpu_s", "the same: broker CPU of all rounds, s", "{:.2f}", ""),
-    ("rebalance-consumer", "seconds", "100 consumers, consumer protocol: rebalance, ms", "{:.1f}", "≤ 0.5"),
-    ("rebalance-consumer", "broker_cpu_s", "the same: broker CPU of all rounds, s", "{:.2f}", ""),
-    ("compaction", "mb_per_cpu_s", "compaction: MB per second of broker CPU", "{:,.0f}", "≥ 2"),
-    ("compaction", "wall_s", "compaction: seconds", "{:.1f}", ""),
-    ("compaction", "memory_mb", "compaction: memory that it adds, MB", "{:,.0f}", ""),
-    ("commits", "cpu_us", "offset commit: broker CPU, µs", "{:.1f}", "≤ 0.25"),
-    ("commits", "per_s", "offset commits/s", "{:,.0f}", ""),
-    ("start", "seconds", "start with committed offsets, s", "{:.2f}", "≤ 0.2"),
-    ("start", "broker_cpu_s", "the same: CPU, s", "{:.2f}", ""),
-    ("start", "rss_mb", "the same: memory, MB", "{:,.0f}", ""),
+      for key, what, form in (("cpu_us", "broker CPU, µs", "{:,.0f}"), ("per_s", "transactions/s", "{:,.0f}"))),
+    ("rebalance-classic", "seconds", "100 consumers, classic protocol: rebalance, ms", "{:.1f}"),
+    ("rebalance-classic", "broker_cpu_s", "the same: broker CPU of all rounds, s", "{:.2f}"),
+    ("rebalance-consumer", "seconds", "100 consumers, consumer protocol: rebalance, ms", "{:.1f}"),
+    ("rebalance-consumer", "broker_cpu_s", "the same: broker CPU of all rounds, s", "{:.2f}"),
+    ("compaction", "mb_per_cpu_s", "compaction: MB per second of broker CPU", "{:,.0f}"),
+    ("compaction", "wall_s", "compaction: seconds", "{:.1f}"),
+    ("compaction", "memory_mb", "compaction: memory that it adds, MB", "{:,.0f}"),
+    ("commits", "cpu_us", "offset commit: broker CPU, µs", "{:.1f}"),
+    ("commits", "per_s", "offset commits/s", "{:,.0f}"),
+    ("start", "seconds", "start with committed offsets, s", "{:.2f}"),
+    ("start", "broker_cpu_s", "the same: CPU, s", "{:.2f}"),
+    ("start", "rss_mb", "the same: memory, MB", "{:,.0f}"),
 ]
 SHOWN = ("cpu_us", "per_s", "seconds", "broker_cpu_s", "mb_per_cpu_s", "memory_mb", "neighbours_cores")
 
@@ -31,17 +31,17 @@ def text(results, targets, command):
         f"Single nodes on one machine with {os.cpu_count()} cores ({platform.machine()}), in alternating rounds; median [range]. Ratios are taken within a round.",
         f"Other load on the machine: {statistics.median(others):.1f} cores (median).\n" if others else "",
         f"```\n{command}\n```\n",
-        f"| | {' | '.join([*targets, *(f'{target} : {targets[0]}' for target in targets[1:])])} | asked for |",
-        "|---|" + "---:|" * (2 * len(targets)),
+        f"| | {' | '.join([*targets, *(f'{target} : {targets[0]}' for target in targets[1:])])} |",
+        "|---|" + "---:|" * (2 * len(targets) - 1),
     ]
-    for scenario, key, what, form, goal in LINES:
+    for scenario, key, what, form in LINES:
         if not any(results.get((scenario, target)) for target in targets):
             continue
         scale = 1000 if what.endswith("ms") else 1
         values = [[scale * result[key] for result in results.get((scenario, target), [])] for target in targets]
         ratios = [[mine / base for mine, base in zip(others, values[0]) if base] for others in values[1:]]
         cells = [spread(of, form) for of in values] + [spread(of, "{:.2f}") for of in ratios]
-        lines.append(f"| {what} | {' | '.join(cells)} | {goal} |")
+        lines.append(f"| {what} | {' | '.join(cells)} |")
     return "\n".join(lines) + "\n"
 
 

@@ -10,6 +10,9 @@ from dataclasses import dataclass
 from kit.target import Broker, Failure
 from kit.tools import measured
 
+from side_by_side import say
+from warm_up import describe, warm_up
+
 # For every target: compaction begins at once, and reaches nearly the end of the log, of which nothing else is deleted.
 PROPERTIES = {
     "log.cleaner.backoff.ms": "200",
@@ -22,7 +25,7 @@ ENVIRONMENT = {"KAFKA_HEAP_OPTS": "-Xmx4G -Xms1G"}
 
 @dataclass(frozen=True)
 class Size:
-    warm_up_s: float = 30
+    warm_up_s: float = 100  # at most
     seconds: float = 4
     keys: int = 5_000_011  # a prime number
     value_bytes: int = 100
@@ -92,12 +95,14 @@ class Coordinators(Standing):
     def prepare(self, broker):
         broker.format()
         broker.start()
-        began = time.monotonic()
-        while time.monotonic() - began < self.size.warm_up_s:
-            for records in (1, 100):
+
+        def cycle():
+            for records in (1, 10, 100):
                 self.transactions(broker, records, 2)
             self.rebalance(broker, "classic", 5)
-            self.commits(broker, 2)
+            self.commits(broker, 3)
+
+        say(f"{broker.target.name}: {describe(warm_up(broker.tree, cycle, self.size.warm_up_s))}")
 
     def transactions(self, broker, records, seconds=None):
         return self.per_item(broker, "transactions", seconds, connections=8, partitions=8, records=records, record_bytes=100)

@@ -3,7 +3,6 @@
 
 Stands on the kit of the side-by-side comparison and its load generator (--kit). Loopback only; data in a temporary folder that is deleted at
 the end."""
-import datetime
 import json
 import os
 import shutil
@@ -14,7 +13,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.dirname(HERE))
 from side_by_side import PROJECT, in_order, load_targets, parser, say  # noqa: E402
-WARM_UP_TOPIC = "warm-up"
+from warm_up import describe, warm_up  # noqa: E402
 
 
 def main():
@@ -29,6 +28,7 @@ def main():
     work = tempfile.mkdtemp(prefix="barnabas-bench-")
     os.makedirs(arguments.out, exist_ok=True)
     log = os.path.join(arguments.out, "results.jsonl")
+    open(log, "w").close()
     try:
         tools = Tools(arguments.kit, os.path.join(work, "build"), "")
         tools.compile()
@@ -56,10 +56,10 @@ def parse():
     options = parser(__doc__)
     options.add_argument("--rounds", type=int, default=2)
     options.add_argument("--seconds", type=float, default=1.5, help="of one measurement (default %(default)s)")
-    options.add_argument("--warm-up", type=float, default=60, metavar="SECONDS", help="load before the first measurement (default %(default)s)")
+    options.add_argument("--warm-up", type=float, default=360, metavar="SECONDS", help="the longest warm-up (default %(default)s)")
     options.add_argument("--patience", type=float, default=14, metavar="SECONDS",
                          help="between the failures of scenario 5; longer than the session timeout of 9 s (default %(default)s)")
-    options.add_argument("--out", default=os.path.join(PROJECT, "bench", "results", f"{datetime.date.today()}-cluster"))
+    options.add_argument("--out", default=os.path.join(PROJECT, "out", "bench", "cluster"))
     return options.parse_args()
 
 
@@ -67,24 +67,14 @@ def measure(cluster, arguments):
     """All six scenarios on a running cluster; one result after the other."""
     import scenarios
 
-    warm_up(cluster, arguments.warm_up)
+    shares = warm_up(cluster.tree, lambda: scenarios.rehearse(cluster), arguments.warm_up)
+    say(f"{cluster.target.name}: {describe(shares)}")
     for number, run in enumerate(scenarios.THROUGHPUT):
         result = scenarios.throughput(cluster, run, f"run-{number}", arguments.seconds)
-        say(f"{cluster.target.name} {run.key}: {result['records_per_s']:.0f} records/s")
+        say(f"{cluster.target.name} {run.key}: {result['records_per_s']:.0f} records/s, compiler {result['compiler_share']:.0%}")
         yield {"run": run.key, **result}
     yield {"run": "latency", **scenarios.latency(cluster, "latency", 4 * arguments.seconds)}
     yield {"run": "failures", **scenarios.failures(cluster, "failures", arguments.patience)}
-
-
-def warm_up(cluster, seconds):
-    """A virtual machine compiles what it runs often: the same kind of load until that is done."""
-    cluster.create(WARM_UP_TOPIC, 12, len(cluster.nodes))
-    until = time.monotonic() + seconds
-    while time.monotonic() < until:
-        done = cluster.tools.kload("produce", cluster.address, topic=WARM_UP_TOPIC, partitions=12, record_bytes=1024, records_per_batch=1, acks=-1,
-                                   in_flight=1, connections=len(cluster.nodes), seconds=min(10, seconds))
-    say(f"{cluster.target.name} warm: {done['requests_per_s']:.0f} records/s")
-    cluster.delete(WARM_UP_TOPIC)
 
 
 if __name__ == "__main__":

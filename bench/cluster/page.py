@@ -30,13 +30,15 @@ def write(log, out, targets, command):
         "hand. One producer sends records of 1 KiB one by one and waits for each acknowledgement, on a connection to every leader. Medians of "
         f"{max(map(len, results.values()), default=0)} alternating rounds.\n",
         f"```\n{command}\n```\n",
+        *(f"The just-in-time compiler of {target} took {statistics.median(shares):.0%} of its CPU in the median run, and at most {max(shares):.0%}.\n"
+          for target in targets if any(shares := [result["compiler_share"] for run in THROUGHPUT for result in results.get((run.key, target), [])])),
         "## 1. Replicas, min.insync.replicas and acks\n12 partitions.\n",
         charts.bars("replicas", runs[1], label_of_replicas), charts.table(runs[1]),
         "## 2. One partition: replicas and min.insync.replicas\nacks=all.\n",
         charts.bars("one-partition", runs[2], label_of_replicas), charts.table(runs[2]),
         "## 3. One partition: replicas and acks\n",
         charts.bars("acks", runs[3] + [run for run in runs[2] if run.min_insync == 1], label_of_replicas),
-        charts.table(runs[3] + [run for run in runs[2] if run.min_insync == 1]),
+        charts.table(runs[3]),
         "## 4. The number of partitions\n2 replicas, min.insync.replicas=2, acks=all.\n",
         charts.bars("partitions", runs[4], lambda run: str(run.partitions)), charts.table(runs[4]),
         "## 5. Brokers are killed\n",

@@ -1,5 +1,6 @@
 """What is measured: six questions, each a list of runs. A producer sends records of 1 KiB one by one and waits for each acknowledgement, on a
 connection to every leader."""
+import itertools
 import json
 import os
 import time
@@ -9,6 +10,7 @@ from kit.cluster import Acknowledgements
 from kit.cluster_scenarios import under_load
 
 from nodes import rates, wait_until
+from warm_up import compiler_seconds
 
 ACKS_ALL = -1
 FOLLOWED_PARTITIONS = 12
@@ -44,14 +46,28 @@ THROUGHPUT = [
 ]
 
 
+REHEARSED = [Run(0, 12, 4, 2, ACKS_ALL), Run(0, 12, 1, 1, ACKS_ALL), Run(0, 12, 2, 1, 1), Run(0, 12, 4, 1, 0), Run(0, 1, 4, 2, ACKS_ALL)]
+REHEARSALS = itertools.count()
+
+
+def rehearse(cluster):
+    """One cycle of the warm-up: each kind of load that is measured, on new topics as in the measurements."""
+    for run in REHEARSED:
+        throughput(cluster, run, f"warm-up-{next(REHEARSALS)}", 1.5)
+    latency(cluster, f"warm-up-{next(REHEARSALS)}", 1)
+
+
 def throughput(cluster, run, topic, seconds):
-    """Records per second, and what one costs all nodes together."""
+    """Records per second, and what one costs all nodes together. A discarded run comes first, while the topic is still being set up."""
     cluster.create(topic, run.partitions, run.replicas, run.min_insync)
     try:
-        before = cluster.tree.cpu_seconds()
         produce = to_all_leaders if run.partitions >= len(cluster.nodes) else to_one_leader
+        produce(cluster, run, topic, seconds / 2)
+        compiling, before = compiler_seconds(cluster.tree), cluster.tree.cpu_seconds()
         records, rate, p99_us = produce(cluster, run, topic, seconds)
-        return {"records_per_s": rate, "p99_us": p99_us, "cpu_us": (cluster.tree.cpu_seconds() - before) / records * 1e6}
+        cpu = cluster.tree.cpu_seconds() - before
+        return {"records_per_s": rate, "p99_us": p99_us, "cpu_us": cpu / records * 1e6,
+                "compiler_share": (compiler_seconds(cluster.tree) - compiling) / cpu}
     finally:
         cluster.delete(topic)
 
@@ -112,8 +128,9 @@ def latency(cluster, topic, seconds):
     cluster.create(topic, 12, len(cluster.nodes), 1)
     try:
         options = {"topic": topic, "partitions": 12, "record_bytes": 1024, "acks": ACKS_ALL, "rate": LATENCY_RATE, "in_flight": 50, "seconds": seconds}
-        produced = cluster.tools.kload("produce", cluster.address, records_per_batch=1, **options)
+        cluster.tools.kload("tail", cluster.address, **{**options, "seconds": 1})  # discarded
         consumed = cluster.tools.kload("tail", cluster.address, **options)
+        produced = cluster.tools.kload("produce", cluster.address, records_per_batch=1, **options)
         return {"producer": {name: produced[name] for name in ("p50_us", "p99_us", "max_us")},
                 "consumer": {name: consumed[name] for name in ("p50_us", "p99_us", "max_us")}}
     finally:
