@@ -102,6 +102,7 @@ def all_parts() -> list[Part]:
         script("MainJob", "default", three_nodes, native=False, load=0.5, packages=CLIENTS),
         script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1),
         *project_parts(),
+        script("Manual", "default", "tests/Manual/run", native=False, packages=(*CLIENTS, "curl")),
         script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
 
         script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",

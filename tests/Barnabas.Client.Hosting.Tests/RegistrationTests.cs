@@ -18,7 +18,7 @@ public sealed class RegistrationTests
         builder.Services.AddSingleton(Serdes.Utf8);
         builder.Services.AddKafkaProducer<string, string>(
             ProducerOptions.From(builder.Configuration.GetSection("Kafka").ToProperties()));
-        // The README's example.
+        // The guide's example.
         builder.Services.AddKafkaProducer<string, string>(
             services => ProducerOptions.From(
                 services.GetRequiredService<IConfiguration>().GetSection("Archive").ToProperties()),
@@ -110,7 +110,7 @@ public sealed class RegistrationTests
     [Fact]
     public void A_function_decides_about_failed_records()
     {
-        // The README's example.
+        // The guide's example.
         static FailureResponse OnFailure(FailedRecord failed) =>
             failed.Attempts < 5 ? FailureResponse.Retry : FailureResponse.DeadLetter("orders-failed");
 

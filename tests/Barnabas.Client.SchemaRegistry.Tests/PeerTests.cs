@@ -12,7 +12,7 @@ public sealed class PeerTests(PeerBroker broker) : IClassFixture<PeerBroker>
     {
         using RegistryServer server = new();
         string registryUrl = server.Url;
-        // The README's example.
+        // The guide's example.
         using SchemaRegistryClient registry = new(registryUrl);
         await using KafkaProducer<string, Reading> producer = new(
             new ProducerOptions { BootstrapServers = Address },

@@ -13,7 +13,7 @@ public sealed class StreamsTests : IDisposable
     public async Task Records_stores_and_changelogs_can_have_schemas()
     {
         string registryUrl = _server.Url;
-        // The README's example.
+        // The guide's example.
         using SchemaRegistryClient registry = new(registryUrl);
         StreamsBuilder builder = new();
         builder.SetDefaultSerde(SchemaSerdes.Avro<Reading>(registry));

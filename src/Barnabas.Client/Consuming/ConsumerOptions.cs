@@ -267,7 +267,7 @@ public sealed record ConsumerOptions : ClientOptions
 
     /// <summary>
     /// Options with the defaults of Confluent.Kafka and librdkafka instead of Java's, like the property
-    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The README lists them.
+    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The client's guide lists them.
     /// </summary>
     public static ConsumerOptions WithConfluentDefaults(BrokerList bootstrapServers) =>
         From(ConfluentDefaults.Preset(bootstrapServers)) with { EnableAutoCommit = true };

@@ -202,7 +202,7 @@ public sealed record ProducerOptions : ClientOptions
 
     /// <summary>
     /// Options with the defaults of Confluent.Kafka and librdkafka instead of Java's, like the property
-    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The README lists them.
+    /// <c>barnabas.defaults=confluent</c>. Change them with <c>with</c>. The client's guide lists them.
     /// </summary>
     public static ProducerOptions WithConfluentDefaults(BrokerList bootstrapServers) =>
         From(ConfluentDefaults.Preset(bootstrapServers));

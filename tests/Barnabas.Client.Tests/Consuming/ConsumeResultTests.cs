@@ -8,7 +8,7 @@ public sealed class ConsumeResultTests
     [Fact]
     public void A_record_is_made_of_its_key_and_value()
     {
-        // The README's example.
+        // The guide's example.
         ConsumeResult<string, Order> order = new("orders", "order-1", new Order("tea", 2)) { Offset = new Offset(7) };
         ConsumeResult<string, Order> deleted = new(new Tombstone<string>("orders", "order-1"));
 
