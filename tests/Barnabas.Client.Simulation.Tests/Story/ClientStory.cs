@@ -27,7 +27,7 @@ internal sealed class ClientStory
         _cluster = new SimulatedCluster(_world, plan, _findings);
         _machine = new ClientMachine(_world);
         ClusterClient client = NewClient("operator");
-        ClusterSettings settings = new(client, _cluster, plan, _world.Random.Split());
+        ClusterSettings settings = new(client, _world, _cluster, plan, _findings);
         _operator = new ClusterOperator(
             _machine.Reactor, _cluster, client, settings, plan, _world.Random.Split());
         _faults = new ClusterFaults(_world, _cluster, plan, _operator);
