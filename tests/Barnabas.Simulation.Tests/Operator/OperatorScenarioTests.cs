@@ -17,6 +17,8 @@ public sealed class OperatorScenarioTests(ITestOutputHelper output)
         SimulatedBroker last = StopBrokers(run, kills ? run.Machines.Kill : run.Machines.Stop);
         run.Damage.ReplaceDisks(last, last.Directories);
         run.Mistakes.Format(last);
+        run.Machines.Start(run.Machines[1]);
+        StartFirst(run, run.Machines[2]);
     });
 
     [Fact]
