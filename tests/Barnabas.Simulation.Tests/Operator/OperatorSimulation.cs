@@ -30,6 +30,10 @@ namespace Barnabas.Simulation.Tests;
 /// checkpoint named it, which takes a second. A volume that has lost pages has lost its page cache, too.
 /// </para>
 /// <para>
+/// <b>A known limit of the server</b> is left out, too: a replica that is restored from a snapshot older than
+/// <c>delete.retention.ms</c> may keep a key that was deleted since. Runs with snapshots keep tombstones for a day.
+/// </para>
+/// <para>
 /// <b>Checks.</b> All the time: every leader serves every record that is not excused, and gives no offset away twice
 /// (<see cref="WrittenTopic"/>). After healing: all nodes run, all replicas are in sync, and every acknowledged topic
 /// exists and takes records. At the end: every leader of a compacted topic serves what was committed.

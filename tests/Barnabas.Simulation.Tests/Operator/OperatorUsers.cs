@@ -57,7 +57,9 @@ internal sealed class OperatorUsers
 
         if (plan.LosesNothing)
         {
-            BeginTable(From(0));
+            // See the known limit in the fault model.
+            bool restores = plan.Acts.HasFlag(OperatorActs.Snapshot);
+            BeginTable(From(0), restores ? TableKeeper.LongRetentionMs : TableKeeper.ShortRetentionMs);
         }
 
         _machines.Await(
@@ -171,12 +173,12 @@ internal sealed class OperatorUsers
         }
     }
 
-    private void BeginTable(int[] replicas)
+    private void BeginTable(int[] replicas, int deleteRetentionMs)
     {
         (string, string)[] configs =
         [
             ("cleanup.policy", "compact"),
-            ("delete.retention.ms", $"{TableKeeper.ShortRetentionMs}"),
+            ("delete.retention.ms", $"{deleteRetentionMs}"),
             ("segment.ms", "500"),
             ("min.cleanable.dirty.ratio", "0.01"),
         ];
