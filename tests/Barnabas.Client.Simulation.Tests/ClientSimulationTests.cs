@@ -1,20 +1,29 @@
 using System.Diagnostics;
 using System.Globalization;
+using Barnabas.Simulation.Tests;
 using Xunit.Abstractions;
 
 namespace Barnabas.Client.Simulation.Tests;
 
 /// <summary>
 /// The client in a simulated world. <c>BARNABAS_CLIENT_HOURS</c> and <c>BARNABAS_SIMULATION_FIRST</c> choose the length
-/// in virtual hours and the seed. An hour takes ten to twenty seconds.
+/// in virtual hours and the seed of the second test. An hour takes ten to twenty seconds.
 /// </summary>
 public sealed class ClientSimulationTests(ITestOutputHelper output)
 {
     [Fact]
-    public void A_records_fate_is_what_the_client_said_through_hours_of_faults()
+    public void A_records_fate_is_what_the_client_said_through_hours_of_faults() => Run(seed: 1, hours: 2);
+
+    [Fact]
+    public void The_same_holds_for_a_new_seed()
     {
-        ulong seed = (ulong)Setting("BARNABAS_SIMULATION_FIRST", 1);
-        TimeSpan length = TimeSpan.FromHours(Setting("BARNABAS_CLIENT_HOURS", 2));
+        output.WriteLine($"seed {CommitSeeds.First}");
+        Run((ulong)CommitSeeds.First, Setting("BARNABAS_CLIENT_HOURS", 0.5));
+    }
+
+    private void Run(ulong seed, double hours)
+    {
+        TimeSpan length = TimeSpan.FromHours(hours);
         ClientResult result = null!;
         long began = Stopwatch.GetTimestamp();
         // Not a thread of the pool: that belongs to the client.

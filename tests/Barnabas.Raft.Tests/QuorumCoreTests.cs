@@ -1,9 +1,11 @@
 using Barnabas.Kernel;
-
 using Barnabas.Simulation;
+using Barnabas.Simulation.Tests;
+using Xunit.Abstractions;
+
 namespace Barnabas.Raft.Tests;
 
-public sealed class QuorumCoreTests
+public sealed class QuorumCoreTests(ITestOutputHelper output)
 {
     private static readonly ReplicaKey Self = new(new BrokerId(1), new Uuid(9, 9));
 
@@ -151,15 +153,16 @@ public sealed class QuorumCoreTests
         int voters, int observers, bool isDynamic, int seeds)
     {
         int factor = int.TryParse(Environment.GetEnvironmentVariable("BARNABAS_SEEDS"), out int given) ? given : 1;
-        for (ulong seed = 1; seed <= (ulong)(seeds * factor); seed++)
+        IEnumerable<int> pinned = Enumerable.Range(1, seeds).Select(static number => number * 1000);
+        foreach (ulong seed in CommitSeeds.After(pinned, seeds / 4 * factor, output))
         {
             try
             {
-                Play(voters, observers, isDynamic, seed * 1000);
+                Play(voters, observers, isDynamic, seed);
             }
             catch (Exception failure) when (failure is not OutOfMemoryException)
             {
-                throw new InvalidOperationException($"seed {seed * 1000}: {failure.Message}", failure);
+                throw new InvalidOperationException($"seed {seed}: {failure.Message}", failure);
             }
         }
     }

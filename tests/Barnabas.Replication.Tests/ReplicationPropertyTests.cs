@@ -1,10 +1,14 @@
+using Barnabas.Simulation.Tests;
+using Xunit.Abstractions;
+
 namespace Barnabas.Replication.Tests;
 
 /// <summary>Whatever happens to brokers and messages, what was committed stays, and the logs are equal in the
 /// end.</summary>
-public sealed class ReplicationPropertyTests
+public sealed class ReplicationPropertyTests(ITestOutputHelper output)
 {
-    private const int SeedsPerRun = 30;
+    private const int PinnedSeeds = 30;
+    private const int NewSeeds = 10;
     private const int StepsPerSeed = 1_500;
 
     [Fact]
@@ -12,9 +16,9 @@ public sealed class ReplicationPropertyTests
     {
         int seeds = int.TryParse(Environment.GetEnvironmentVariable("BARNABAS_SEEDS"), out int wanted)
             ? wanted
-            : SeedsPerRun;
+            : NewSeeds;
         int acknowledged = 0;
-        for (ulong seed = 1; seed <= (ulong)seeds; seed++)
+        foreach (ulong seed in CommitSeeds.After(Enumerable.Range(1, PinnedSeeds), seeds, output))
         {
             try
             {
@@ -33,6 +37,6 @@ public sealed class ReplicationPropertyTests
             }
         }
 
-        Assert.True(acknowledged > 10 * seeds, $"Only {acknowledged} appends were acknowledged");
+        Assert.True(acknowledged > 10 * (PinnedSeeds + seeds), $"Only {acknowledged} appends were acknowledged");
     }
 }

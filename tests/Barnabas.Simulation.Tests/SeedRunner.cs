@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Xunit.Abstractions;
 
 namespace Barnabas.Simulation.Tests;
@@ -16,7 +13,7 @@ namespace Barnabas.Simulation.Tests;
 internal static class SeedRunner
 {
     /// <summary>The first seed.</summary>
-    public static long First { get; } = Setting("BARNABAS_SIMULATION_FIRST") ?? FirstOf(Commit());
+    public static long First { get; } = CommitSeeds.First;
 
     /// <summary>The requested number of seeds; null for the default.</summary>
     public static int? Count { get; } = (int?)Setting("BARNABAS_SIMULATION_SEEDS");
@@ -24,10 +21,6 @@ internal static class SeedRunner
     /// <summary>The requested time budget; null for the default number of seeds.</summary>
     public static TimeSpan? Budget { get; } =
         Setting("BARNABAS_SIMULATION_SECONDS") is { } seconds ? TimeSpan.FromSeconds(seconds) : null;
-
-    /// <summary>A multiple of a million, so that the seeds of two commits do not overlap.</summary>
-    public static long FirstOf(string commit) =>
-        BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(commit))) * 1_000_000L;
 
     /// <summary>Fails if a run has findings, and shows how to repeat it.</summary>
     public static TResult[] Run<TResult>(
@@ -73,30 +66,6 @@ internal static class SeedRunner
                 }
             }
         });
-    }
-
-    /// <summary>Empty outside a git checkout.</summary>
-    private static string Commit()
-    {
-        if (Environment.GetEnvironmentVariable("BARNABAS_SIMULATION_COMMIT") is { Length: > 0 } commit)
-        {
-            return commit;
-        }
-
-        try
-        {
-            using Process git = Process.Start(new ProcessStartInfo("git", ["rev-parse", "HEAD"])
-            {
-                WorkingDirectory = AppContext.BaseDirectory,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            })!;
-            return git.StandardOutput.ReadToEnd().Trim();
-        }
-        catch (Win32Exception)
-        {
-            return "";
-        }
     }
 
     private static long? Setting(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } text

@@ -3,11 +3,13 @@ using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 using Barnabas.Simulation;
+using Barnabas.Simulation.Tests;
+using Xunit.Abstractions;
 
 namespace Barnabas.Broker.Tests;
 
 /// <summary>Several controllers, over the simulated network, with everything but the brokers.</summary>
-public sealed class ControllerClusterTests
+public sealed class ControllerClusterTests(ITestOutputHelper output)
 {
     private const string MetadataDirectory = "/data/__cluster_metadata-0";
 
@@ -412,12 +414,11 @@ public sealed class ControllerClusterTests
         Assert.Equal(cluster.Machines.Select(KeyOf), Voters(cluster).Voters.Select(static voter => voter.Key));
     }
 
-    [Theory]
-    [InlineData(100, 12)]
-    public void What_was_answered_survives_all_that_happens_to_the_controllers(ulong first, int seeds)
+    [Fact]
+    public void What_was_answered_survives_all_that_happens_to_the_controllers()
     {
         int factor = int.TryParse(Environment.GetEnvironmentVariable("BARNABAS_SEEDS"), out int given) ? given : 1;
-        for (ulong seed = first; seed < first + (ulong)(seeds * factor); seed++)
+        foreach (ulong seed in CommitSeeds.After(Enumerable.Range(100, 12), 4 * factor, output))
         {
             try
             {
