@@ -104,9 +104,16 @@ internal sealed class DirectoryAssignments
     {
         AssignReplicasToDirsRequest request = new() { BrokerId = _self.Value, BrokerEpoch = _epoch };
         SortedDictionary<(Uuid Directory, Uuid Topic), AssignReplicasToDirsRequest.TopicData> topics = [];
+        Dictionary<TopicIdPartition, Uuid> latest = [];
         while (_inFlight.Count < AssignmentsPerRequestMax && _queue.TryDequeue(out var next))
         {
             _inFlight.Add(next);
+            latest[next.Partition] = next.Directory;
+        }
+
+        // A request is ordered by directory, so of two entries for one partition the earlier could win.
+        foreach (var next in _inFlight.Where(one => latest[one.Partition] == one.Directory))
+        {
             if (!topics.TryGetValue((next.Directory, next.Partition.TopicId), out var topic))
             {
                 topic = new() { TopicId = next.Partition.TopicId };

@@ -29,6 +29,7 @@ public sealed class OperatorSimulationTests(ITestOutputHelper output)
     [InlineData(38, OperatorActs.LongAbsence, "a deleted key returned with a replica that had been away")]
     [InlineData(212, OperatorActs.NewDisk, "a new disk with the id of the old one was served empty")]
     [InlineData(225, OperatorActs.NewestPagesLost, "a log with a lost page in its middle was elected as the best")]
+    [InlineData(1526, OperatorActs.Moves, "the controller kept the old directory of a move that was resumed")]
     [InlineData(234, OperatorActs.VotersEdited, "a node that listed only itself as voter contradicted all others")]
     public void Seeds_that_once_failed_end_well(ulong seed, OperatorActs needed, string finding)
     {
