@@ -312,7 +312,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
     private void EditVoters(SimulatedBroker node)
     {
         List<int> voters = [.. Shuffle(Voters).Select(static voter => voter.Id)];
-        for (int i = random.Next(voters.Count); i > 0; i--)
+        for (int i = random.Next(voters.Count); i > 0 && !_damagedVoters.Contains(node); i--)
         {
             voters.Remove(voters.Find(id => id != node.Id));
         }

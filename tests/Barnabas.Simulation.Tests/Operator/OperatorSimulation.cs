@@ -27,7 +27,8 @@ namespace Barnabas.Simulation.Tests;
 /// keeps its disk has all committed metadata: a minority at any time; a majority of static voters if all are down and
 /// the best log is kept. A disk that is not mounted is not formatted, which would make it a new disk. The last folder
 /// of a partition may be replaced by an empty one if it has vanished without a trace: with a rollback, or before a
-/// checkpoint named it, which takes a second. A volume that has lost pages has lost its page cache, too.
+/// checkpoint named it, which takes a second. A volume that has lost pages has lost its page cache, too. A voter
+/// that has lost its metadata gets no shorter list of voters: it could not tell that from the start of a new cluster.
 /// </para>
 /// <para>
 /// <b>A known limit of the server</b> is left out, too: a replica that is restored from a snapshot older than
