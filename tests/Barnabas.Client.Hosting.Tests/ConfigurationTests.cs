@@ -36,8 +36,8 @@ public sealed class ConfigurationTests
             $"--Kafka:{setting}",
         ]);
         TaskCompletionSource<ClientEvent> first = new();
-        await using KafkaConsumer consumer = new(ConsumerOptions.From(configuration.GetSection("Kafka").ToProperties())
-            with { EventRaised = raised => first.TrySetResult(raised) });
+        ConsumerOptions options = ConsumerOptions.From(configuration.GetSection("Kafka").ToProperties());
+        await using KafkaConsumer consumer = new(options with { EventRaised = raised => first.TrySetResult(raised) });
         // Another event follows in any case.
         consumer.Assign([new Kernel.TopicPartition("absent", 0)]);
         Assert.Matches(

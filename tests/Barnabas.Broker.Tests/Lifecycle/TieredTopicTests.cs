@@ -54,6 +54,10 @@ public sealed class TieredTopicTests : IDisposable
             Configs = [new() { Name = "remote.storage.enable", Value = "false" }],
         });
         using RawConnection connection = _node.Connect();
+        Assert.Contains(
+            "remote.log.delete.on.disable=true",
+            connection.Ask<IncrementalAlterConfigsResponse>(off, 1).Responses[0].ErrorMessage);
+        off.Resources[0].Configs.Add(new() { Name = "remote.log.delete.on.disable", Value = "true" });
         Assert.Equal(0, connection.Ask<IncrementalAlterConfigsResponse>(off, 1).Responses[0].ErrorCode);
         Await(() => _node.Broker.Image.FindPartition(tiered)!.Leader != BrokerId.None);
         (ErrorCode Error, long Offset) produced = default;

@@ -54,6 +54,8 @@ internal static class ConfigChanges
 
     public const string MinInSyncReplicas = "min.insync.replicas";
     private const string CordonedLogDirs = "cordoned.log.dirs";
+    private const string RemoteStorage = "remote.storage.enable";
+    private const string RemoteDeletion = "remote.log.delete.on.disable";
 
     /// <summary>Throws if the resulting configuration is invalid.</summary>
     public static void RequireValid(
@@ -72,6 +74,18 @@ internal static class ConfigChanges
             }
         }
 
+        // As in Apache Kafka. Without remote storage, the log begins with the first local record.
+        if (resource.Type == ConfigResourceType.Topic
+            && IsOn(step.Image.ConfigsOf(resource), RemoteStorage)
+            && !IsOn(proposed, RemoteStorage)
+            && !IsOn(proposed, RemoteDeletion))
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidConfig,
+                $"Turning {RemoteStorage} off gives up the records that are only in remote storage. To confirm that, "
+                + $"also set {RemoteDeletion}=true.");
+        }
+
         if (step.Configs.Validate(resource, proposed) is { } problem)
         {
             // Brokers validate their own configuration, with a different message (KAFKA-13609).
@@ -80,6 +94,9 @@ internal static class ConfigChanges
                 problem);
         }
     }
+
+    private static bool IsOn(IReadOnlyDictionary<string, string> configs, string key) =>
+        string.Equals(configs.GetValueOrDefault(key)?.Trim(), "true", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Throws if the resource does not exist or cannot have a configuration.</summary>
     private static void RequireResource(ControllerStep step, ConfigResource resource)
