@@ -11,7 +11,7 @@ import sys
 import time
 
 import scheduler
-from parts import BUILDS, CORES, JAVA, RESULTS, ROOT, SUITES, Part, all_parts
+from parts import BUILDS, CORES, JAVA, LITTLE_JIT, RESULTS, ROOT, SUITES, Part, all_parts
 from reports import Report, read_report
 
 
@@ -58,7 +58,7 @@ def install_packages(parts: list[Part]) -> None:
 
 def prepare(part: Part, short: bool) -> Part:
     """The default suite must not need Java, so there `java` is a script that fails and says why."""
-    environment = dict(part.environment)
+    environment = {**LITTLE_JIT, **part.environment}
     if part.suite == "default":
         environment["PATH"] = f"{ROOT / 'eng/testing/no-java'}{os.pathsep}{os.environ['PATH']}"
     return dataclasses.replace(part, command=(short and part.short) or part.command, environment=environment)

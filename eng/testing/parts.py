@@ -12,6 +12,10 @@ SUITES = ("default", "interop", "faults", "package", "long")
 MANAGED_BINARY = ROOT / "src/Barnabas.Cli/bin/Release/net10.0/barnabas"
 NATIVE_BINARY = ROOT / "out/barnabas"
 
+# Compilers, tests and the nodes that they start end before most optimization pays off. So the runtime collects no
+# profiles, and optimizes a method after 4,096 calls (the value is hexadecimal) instead of 30.
+LITTLE_JIT = {"DOTNET_TieredPGO": "0", "DOTNET_TC_CallCountThreshold": "1000"}
+
 # Debian packages. Tests that miss one are skipped and say so.
 CLIENTS = ("kcat", "python3-kafka", "python3-confluent-kafka", "python3-snappy", "python3-lz4", "python3-zstandard")
 NAMESPACES = ("iproute2", "nftables")
@@ -39,8 +43,7 @@ class Part:
 
 BUILDS = (
     Part("build", "", ("dotnet", "build", "Barnabas.slnx", "--configuration", "Release", "--nologo", "-v", "quiet"),
-         # Collecting profiles costs the compiler more than it gains from them.
-         report="none", needs=(), load=CORES, environment={"DOTNET_TieredPGO": "0"}),
+         report="none", needs=(), load=CORES, environment=LITTLE_JIT),
     Part("native", "", ("./build",), report="none", needs=(), load=CORES),
 )
 

@@ -8,6 +8,7 @@ namespace Barnabas.Cli.Tests;
 /// <summary>
 /// The commands that operators need while nodes are down. Node 1 is the only controller, and nodes 1 to 3 are brokers.
 /// </summary>
+[Trait("Suite", "Faults")]
 public sealed class DeadNodeTests(OwnNode first) : IClassFixture<OwnNode>, IDisposable
 {
     private readonly List<Process> _brokers = [];

@@ -4,6 +4,7 @@ using Barnabas.Client.Tests;
 namespace Barnabas.Cli.Tests;
 
 /// <summary><c>start --nodes</c> and <c>start</c> in the same place.</summary>
+[Trait("Suite", "Faults")]
 public sealed class LocalClusterTests : IDisposable
 {
     private readonly string _data = Directory.CreateTempSubdirectory("barnabas-local-").FullName;

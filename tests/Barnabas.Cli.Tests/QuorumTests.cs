@@ -5,6 +5,7 @@ using Barnabas.Client.Tests;
 namespace Barnabas.Cli.Tests;
 
 /// <summary>A quorum whose voters change, in the steps of <c>docs/cluster.md</c>.</summary>
+[Trait("Suite", "Faults")]
 public sealed class QuorumTests : IDisposable
 {
     private const string ClusterId = "MkU3OEVBNTcwNTJENDM2Qg";

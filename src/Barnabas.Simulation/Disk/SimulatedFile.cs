@@ -22,6 +22,7 @@ internal sealed class SimulatedFile(SimulatedDisk disk, string path, SimulatedIn
     public int Read(Span<byte> destination, long position)
     {
         CheckUsable();
+        inode.IsCached = true;
         return disk.Read(inode, Path, destination, position);
     }
 

@@ -29,8 +29,8 @@ internal sealed class SimulatedInode : SimulatedEntry
     /// <summary>The number of names and open files that refer to it.</summary>
     public int Users { get; set; }
 
-    /// <summary>False from the loss of the page cache until the file is read.</summary>
-    public bool IsCached { get; private set; } = true;
+    /// <summary>False from the loss of the page cache until a process reads the file.</summary>
+    public bool IsCached { get; set; } = true;
 
     public long Pages => PagesOf(Math.Max(Length, _reserved));
 
@@ -38,7 +38,6 @@ internal sealed class SimulatedInode : SimulatedEntry
 
     public int Read(Span<byte> destination, long position)
     {
-        IsCached = true;
         int count = (int)Math.Clamp(Length - position, 0, destination.Length);
         if (count > 0)
         {

@@ -4,6 +4,7 @@ namespace Barnabas.Streams.Tests;
 
 /// <summary>The examples of the README, each by its command, with the output that it promises.</summary>
 [Trait("Category", "Peer")]
+[Trait("Suite", "Faults")]
 public sealed class ExampleTests(TestCluster cluster) : IClassFixture<TestCluster>, IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
