@@ -361,8 +361,8 @@ public sealed class LogDirectory : IDisposable
         return 0;
     });
 
-    /// <summary>Replaces a small file, unless the disk is full. Blocks.</summary>
-    internal void WriteFile(string name, byte[] content) => _health.Guard(() =>
+    /// <summary>Replaces a small file durably, unless the disk is full. Blocks.</summary>
+    public void WriteFile(string name, byte[] content) => _health.Guard(() =>
     {
         AtomicFile.Write(_disk, Path, name, content);
         return 0;

@@ -13,8 +13,9 @@ namespace Barnabas.Broker;
 /// files. Blocks.
 /// </summary>
 /// <remarks>
-/// Text of a fixed length: <c>1 endOffset epoch timestamp checksum</c>. It is overwritten in place and never synced: an
-/// older record is committed too, and an unreadable file only proves nothing.
+/// Text of a fixed length: <c>1 endOffset epoch timestamp checksum</c>. It is overwritten in place without a sync: an
+/// older record is committed too, and an unreadable file only proves nothing. With several directories the first write
+/// is synced, so that after a power failure each still shows that there is a metadata log, even if that was left out.
 /// </remarks>
 internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory> directories)
 {
@@ -23,6 +24,7 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
     private static readonly int Length = Format(default).Length;
 
     private readonly Lock _lock = new();
+    private readonly HashSet<LogDirectory> _synced = [];
     private AppliedRecord _latest;
     private AppliedRecord _written;
 
@@ -54,6 +56,12 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
         byte[] text = Format(_written);
         foreach (LogDirectory directory in directories.Where(static one => one.OfflineReason is null))
         {
+            if (directories.Count > 1 && _synced.Add(directory))
+            {
+                directory.WriteFile(Name, text);
+                continue;
+            }
+
             try
             {
                 using IDiskFile file = disk.Open($"{directory.Path}/{Name}", FileOpening.CreateOrKeep);
