@@ -23,6 +23,8 @@ internal sealed record NodeServices(
 
     public RefusedPeers Refused { get; } = new(Events.PeerRefused);
 
+    public NodeTls Tls { get; } = new();
+
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>See <see cref="BrokerNode.Telemetry"/>.</summary>

@@ -23,6 +23,9 @@ public interface IConnection
 
     IPEndPoint Remote { get; }
 
+    /// <summary>Null without TLS, and until the handshake has succeeded.</summary>
+    TlsSession? Tls => null;
+
     /// <summary>Reads what has arrived, at most the length of <paramref name="destination"/>.</summary>
     IoResult Receive(Span<byte> destination);
 

@@ -9,6 +9,14 @@ public interface IConnectionHandler
     /// </summary>
     void OnReadable();
 
+    /// <summary>
+    /// The TLS handshake of an accepted connection has succeeded, and <see cref="IConnection.Tls"/> is set. Called
+    /// once, before the first <see cref="OnReadable"/>.
+    /// </summary>
+    void OnSecured()
+    {
+    }
+
     /// <summary>The send buffer has room again; see <see cref="IConnection.NotifyWhenWritable"/>.</summary>
     void OnWritable();
 

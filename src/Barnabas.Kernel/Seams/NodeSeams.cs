@@ -9,4 +9,8 @@ public sealed record NodeSeams(
     IEntropy Entropy,
     IDisk Disk,
     INetwork Network,
-    IScheduler Scheduler);
+    IScheduler Scheduler)
+{
+    /// <summary>Null if there is no TLS, as in simulations.</summary>
+    public ITlsProvider? Tls { get; init; }
+}

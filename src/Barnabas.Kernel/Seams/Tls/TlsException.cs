@@ -1,0 +1,4 @@
+namespace Barnabas.Kernel;
+
+/// <summary>TLS cannot be set up as configured. The message is for the operator and contains no secret.</summary>
+public sealed class TlsException(string message) : Exception(message);
