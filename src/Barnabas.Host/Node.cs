@@ -4,6 +4,7 @@ using Barnabas.Broker;
 using Barnabas.Configuration;
 using Barnabas.Platform;
 using Barnabas.Replication;
+using Barnabas.Security;
 using Barnabas.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -55,6 +56,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             : null;
         _broker = new BrokerNode(configuration, _seams.Seams, NativeCodecs.Create(), new BrokerLog(loggers))
         {
+            Java = JavaSettings.OfProcess(configuration.Written),
             Telemetry = _telemetry,
             Loggers = loggers as IBrokerLoggers,
         };

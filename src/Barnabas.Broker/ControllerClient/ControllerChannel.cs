@@ -60,7 +60,7 @@ internal sealed class ControllerChannel(
             if (!_channels.TryGetValue((leader, isForwarded), out PeerChannel? channel))
             {
                 channel = network.Open(name, () => quorum.AddressOf(leader) is { } endpoint
-                    ? new PeerAddress(endpoint.Host, endpoint.Port)
+                    ? new PeerAddress(endpoint.Host, endpoint.Port, PeerListener.Controller)
                     : null);
                 _channels.Add((leader, isForwarded), channel);
             }

@@ -17,7 +17,7 @@ internal sealed class ProcessProbe(PeerNetwork network, PeerAddress address, IMa
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    private readonly PeerChannel _channel = network.Open("probe", () => address);
+    private readonly PeerChannel _channel = network.Open("probe", () => address with { Listener = PeerListener.Probe });
     private int _tries;
 
     public void Start() => Ask();

@@ -4,6 +4,7 @@ using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Security;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker;
@@ -55,6 +56,13 @@ public sealed class BrokerNode
     {
         get => _node.Loggers;
         init => _node = _node with { Loggers = value };
+    }
+
+    /// <summary>System properties and the JAAS file. By default only those that the configuration names.</summary>
+    public JavaSettings Java
+    {
+        get => _node.Java;
+        init => _node = _node with { Java = value };
     }
 
     /// <summary>Null before <see cref="Open"/>.</summary>

@@ -1,5 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
+using Barnabas.Security;
 
 namespace Barnabas.Broker;
 
@@ -29,6 +30,9 @@ internal sealed record NodeServices(
 
     /// <summary>See <see cref="BrokerNode.Telemetry"/>.</summary>
     public ITelemetryReceiver? Telemetry { get; init; }
+
+    /// <summary>See <see cref="BrokerNode.Java"/>.</summary>
+    public JavaSettings Java { get; init; } = new("", Configuration.Written);
 
     /// <summary>See <see cref="BrokerNode.Loggers"/>.</summary>
     public IBrokerLoggers? Loggers { get; init; }

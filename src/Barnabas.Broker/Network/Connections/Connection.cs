@@ -55,8 +55,8 @@ internal sealed class Connection : IConnectionHandler
 
     public IPEndPoint Remote => _transport.Remote;
 
-    /// <summary>Its principal is anonymous, because there is no authentication.</summary>
-    public RequestContext Context { get; }
+    /// <summary>Replaced by each authentication; its principal is anonymous before the first.</summary>
+    public RequestContext Context { get; private set; }
 
     /// <summary>The quotas of clients; null on listeners that serve none.</summary>
     public ClientQuotas? Quotas => _acceptor.Quotas;
@@ -147,6 +147,10 @@ internal sealed class Connection : IConnectionHandler
     /// <summary>Creates <see cref="HandlerState"/> on first use. From any thread.</summary>
     public T EnsureHandlerState<T>()
         where T : class, new() => (T)LazyInitializer.EnsureInitialized(ref _handlerState, static () => new T());
+
+    /// <summary>Later requests are made on behalf of this principal.</summary>
+    public void Authenticate(KafkaPrincipal principal) =>
+        Context = new RequestContext(principal, _acceptor.ListenerName, Remote.Address);
 
     /// <summary>Handles no more requests for a while: the client has used more than its quota (KIP-219).</summary>
     public void Mute(TimeSpan wait)

@@ -62,7 +62,8 @@ internal sealed class QuorumPeers(
     public void AskVersions(Voter voter)
     {
         VoterEndpoint endpoint = voter.EndpointOf(options.ListenerName)!.Value;
-        PeerChannel channel = network.Open("quorum", () => new PeerAddress(endpoint.Host, endpoint.Port));
+        PeerChannel channel = network.Open(
+            "quorum", () => new PeerAddress(endpoint.Host, endpoint.Port, PeerListener.Controller));
         ApiVersionsRequest request = new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" };
         channel.Send(new PeerCall<ApiVersionsResponse>(request, options.RequestTimeout, mailbox, answer =>
         {
@@ -148,7 +149,9 @@ internal sealed class QuorumPeers(
         {
             channel = network.Open(
                 "quorum",
-                () => addresses.Find(node) is { } endpoint ? new PeerAddress(endpoint.Host, endpoint.Port) : null);
+                () => addresses.Find(node) is { } endpoint
+                    ? new PeerAddress(endpoint.Host, endpoint.Port, PeerListener.Controller)
+                    : null);
             _channels.Add(node, channel);
         }
 

@@ -1,0 +1,16 @@
+namespace Barnabas.Security;
+
+/// <summary>A login module of a JAAS configuration and its options. Immutable.</summary>
+public sealed class JaasEntry(string loginModule, IReadOnlyDictionary<string, string> options)
+{
+    /// <summary>The name of a Java class. It only selects a mechanism; nothing is loaded.</summary>
+    public string LoginModule { get; } = loginModule;
+
+    /// <summary>May contain secrets.</summary>
+    public IReadOnlyDictionary<string, string> Options { get; } = options;
+
+    /// <summary>The value of an option; null if it is not set.</summary>
+    public string? this[string name] => Options.GetValueOrDefault(name);
+
+    public override string ToString() => LoginModule;
+}

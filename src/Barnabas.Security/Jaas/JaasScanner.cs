@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Text;
+
+namespace Barnabas.Security;
+
+/// <summary>Splits JAAS text into words, values and punctuation, and skips comments.</summary>
+internal sealed class JaasScanner(string text)
+{
+    private int _at;
+
+    public bool IsAtEnd
+    {
+        get
+        {
+            SkipBlanks();
+            return _at == text.Length;
+        }
+    }
+
+    public JaasException Expected(string what)
+    {
+        ReadOnlySpan<char> before = text.AsSpan(0, _at);
+        int column = _at - before.LastIndexOf('\n');
+        return new JaasException($"line {before.Count('\n') + 1}, column {column}: expected {what}");
+    }
+
+    public bool TryTake(char punctuation)
+    {
+        bool isNext = !IsAtEnd && text[_at] == punctuation;
+        _at += isNext ? 1 : 0;
+        return isNext;
+    }
+
+    public void SkipCharacter() => _at = Math.Min(_at + 1, text.Length);
+
+    /// <summary>The name of a section, class, flag or option, possibly in quotes; null if none is next.</summary>
+    public string? TakeName() => Take(static next => next is '=' or ';' or '{' or '}' or '/');
+
+    /// <summary>The value of an option. Unlike in Java, numbers and paths need no quotes.</summary>
+    public string? TakeValue() => Take(static next => next is ';');
+
+    private string? Take(Func<char, bool> ends)
+    {
+        if (IsAtEnd)
+        {
+            return null;
+        }
+
+        if (text[_at] is '"' or '\'')
+        {
+            return TakeQuoted();
+        }
+
+        int start = _at;
+        while (_at < text.Length && !char.IsWhiteSpace(text[_at]) && text[_at] != '"' && !ends(text[_at]))
+        {
+            _at++;
+        }
+
+        return _at > start ? text[start.._at] : null;
+    }
+
+    private string TakeQuoted()
+    {
+        int start = _at;
+        char quote = text[_at++];
+        StringBuilder value = new();
+        while (_at < text.Length && text[_at] != quote)
+        {
+            char next = text[_at++];
+            value.Append(next == '\\' && _at < text.Length ? TakeEscaped() : next);
+        }
+
+        if (_at == text.Length)
+        {
+            _at = start;
+            throw Expected("a closing quote for the text that begins here");
+        }
+
+        _at++;
+        return value.ToString();
+    }
+
+    /// <summary>As in Java, a backslash before any other character is dropped.</summary>
+    private char TakeEscaped()
+    {
+        char first = text[_at++];
+        if (first is >= '0' and <= '7')
+        {
+            int code = first - '0';
+            int end = Math.Min(text.Length, _at + (first <= '3' ? 2 : 1));
+            while (_at < end && text[_at] is >= '0' and <= '7')
+            {
+                code = (code * 8) + (text[_at++] - '0');
+            }
+
+            return (char)code;
+        }
+
+        if (first == 'u' && _at + 4 <= text.Length && ushort.TryParse(
+            text.AsSpan(_at, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ushort unit))
+        {
+            _at += 4;
+            return (char)unit;
+        }
+
+        int known = "abfnrtv".IndexOf(first, StringComparison.Ordinal);
+        return known < 0 ? first : "\a\b\f\n\r\t\v"[known];
+    }
+
+    private void SkipBlanks()
+    {
+        while (_at < text.Length)
+        {
+            ReadOnlySpan<char> rest = text.AsSpan(_at);
+            if (char.IsWhiteSpace(rest[0]) || rest[0] == '\uFEFF')
+            {
+                _at++;
+            }
+            else if (rest.StartsWith("//"))
+            {
+                _at += rest.IndexOf('\n') is >= 0 and var end ? end : rest.Length;
+            }
+            else if (rest.StartsWith("/*"))
+            {
+                _at += rest[2..].IndexOf("*/") is >= 0 and var end ? end + 4 : rest.Length;
+            }
+            else
+            {
+                return;
+            }
+        }
+    }
+}

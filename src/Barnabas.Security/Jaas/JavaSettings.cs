@@ -1,0 +1,80 @@
+namespace Barnabas.Security;
+
+/// <summary>
+/// What Apache Kafka takes from its JVM instead of its properties file: system properties, and the JAAS file that one
+/// of them names. Thread-safe.
+/// </summary>
+public sealed class JavaSettings
+{
+    /// <summary>The system property with the path of the JAAS file.</summary>
+    public const string JaasFileProperty = "java.security.auth.login.config";
+
+    private const int FileBytesMax = 16 << 20;
+
+    private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
+    private readonly Lazy<IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>>> _sections;
+
+    /// <param name="options">Options of a JVM, separated by blanks; those like <c>-Dname=value</c> count.</param>
+    /// <param name="properties">
+    /// A properties file. Its keys that begin with <c>java.</c> are system properties, and take precedence.
+    /// </param>
+    public JavaSettings(string options, IEnumerable<KeyValuePair<string, string>> properties)
+    {
+        foreach (string option in options.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (option.StartsWith("-D", StringComparison.Ordinal))
+            {
+                string[] parts = option[2..].Split('=', 2);
+                _properties[parts[0]] = parts.Length == 2 ? parts[1] : "";
+            }
+        }
+
+        foreach ((string name, string value) in properties)
+        {
+            if (name.StartsWith("java.", StringComparison.Ordinal))
+            {
+                _properties[name] = value.Trim();
+            }
+        }
+
+        _sections = new(ReadJaasFile);
+    }
+
+    /// <summary>The path of the JAAS file; null if there is none.</summary>
+    public string? JaasFile => this[JaasFileProperty]?.TrimStart('=') is { Length: > 0 } path
+        ? path.StartsWith("file:", StringComparison.Ordinal) ? path["file:".Length..] : path
+        : null;
+
+    /// <summary>A system property; null if it is not set.</summary>
+    public string? this[string name] => _properties.GetValueOrDefault(name);
+
+    /// <summary>Takes the options from the variables that the scripts of Apache Kafka pass to the JVM.</summary>
+    public static JavaSettings OfProcess(IEnumerable<KeyValuePair<string, string>> properties) => new(
+        $"{Environment.GetEnvironmentVariable("JAVA_TOOL_OPTIONS")} {Environment.GetEnvironmentVariable("KAFKA_OPTS")}",
+        properties);
+
+    /// <summary>
+    /// The login modules of a section of the JAAS file; null if there is no such file or section. The first call reads
+    /// the file, and blocks.
+    /// </summary>
+    /// <exception cref="JaasException">The file cannot be read, or is malformed.</exception>
+    public IReadOnlyList<JaasEntry>? FindSection(string name) =>
+        _sections.Value.GetValueOrDefault(name) is { Count: > 0 } entries ? entries : null;
+
+    private IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> ReadJaasFile()
+    {
+        if (JaasFile is not { } path)
+        {
+            return new Dictionary<string, IReadOnlyList<JaasEntry>>();
+        }
+
+        try
+        {
+            return JaasParser.ParseFile(SmallFile.ReadText(path, FileBytesMax), name => this[name]);
+        }
+        catch (Exception failure) when (failure is IOException or JaasException)
+        {
+            throw new JaasException($"The JAAS file {path} ({JaasFileProperty}) cannot be read: {failure.Message}");
+        }
+    }
+}
