@@ -56,6 +56,7 @@ internal sealed class ConnectionQuotas(
             CreationRateMax = settings.ConnectionCreationRateMax,
             IdleMax = settings.ConnectionIdleMax ?? TimeSpan.Zero,
             InFlightBytesMax = settings.ConnectionInFlightBytesMax,
+            PartialBytesMax = settings.RequestsMemoryMax,
         };
     }
 

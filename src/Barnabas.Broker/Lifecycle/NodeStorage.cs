@@ -90,7 +90,7 @@ internal sealed class NodeStorage
         {
             ProducerIdExpirationMs = (long)node.Configuration.LogUpkeep.ProducerIdExpiration.TotalMilliseconds,
             // The other half is for connections and for files that are open only briefly.
-            OpenSegments = new OpenSegments(disk.OpenFilesMax / 2),
+            OpenSegments = new OpenSegments(disk.OpenFilesMax / 2, node.Configuration.LogUpkeep.IndexMemoryMax),
         };
     }
 }

@@ -23,6 +23,18 @@ public static class BarnabasKeys
             "until answers are out; a single request may be larger, up to socket.request.max.bytes.",
             AtLeast(65536));
 
+    public static readonly ConfigKey<long> RequestsMemoryMaxBytes =
+        Key<long>("barnabas.requests.memory.max.bytes", Long, "1073741824", Low, Fixed,
+            "Memory for the requests of all connections that have arrived in part. At least twice " +
+            "socket.request.max.bytes is used. The default is lower on a node with little memory.",
+            AtLeast(4194304));
+
+    public static readonly ConfigKey<long> IndexMemoryMaxBytes =
+        Key<long>("barnabas.index.memory.max.bytes", Long, "268435456", Low, Fixed,
+            "Memory for the indexes of segments; those that do not fit are read again when they are needed. The " +
+            "default is lower on a node with little memory.",
+            AtLeast(1048576));
+
     public static readonly ConfigKey<bool> DeathDetectionEnable =
         Key<bool>("barnabas.death.detection.enable", Bool, "true", Medium, Fixed,
             "Whether a node whose process has ended is replaced at once, as controller and as broker, instead of " +
@@ -47,6 +59,8 @@ public static class BarnabasKeys
         MetricsListener,
         ReactorThreads,
         ConnectionInFlightMaxBytes,
+        RequestsMemoryMaxBytes,
+        IndexMemoryMaxBytes,
         DeathDetectionEnable,
         AbsentVoters,
         TelemetryReceiver,

@@ -15,6 +15,9 @@ public sealed record LogUpkeepSettings
 
     public required TimeSpan ProducerIdExpirationCheckInterval { get; init; }
 
+    /// <summary>In bytes, for the indexes of all segments.</summary>
+    public required long IndexMemoryMax { get; init; }
+
     public static LogUpkeepSettings From(ConfigValues values) => new()
     {
         RetentionCheckInterval = Durations.OfMilliseconds(LogKeys.LogRetentionCheckIntervalMs.In(values)),
@@ -25,5 +28,6 @@ public sealed record LogUpkeepSettings
         ProducerIdExpiration = Durations.OfMilliseconds(LogKeys.ProducerIdExpirationMs.In(values)),
         ProducerIdExpirationCheckInterval =
             Durations.OfMilliseconds(LogKeys.ProducerIdExpirationCheckIntervalMs.In(values)),
+        IndexMemoryMax = BarnabasKeys.IndexMemoryMaxBytes.In(values),
     };
 }

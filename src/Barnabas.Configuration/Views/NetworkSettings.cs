@@ -25,6 +25,9 @@ public sealed record NetworkSettings
     /// <summary>In bytes. Reading from a connection pauses when its pending requests reach this size.</summary>
     public required int ConnectionInFlightBytesMax { get; init; }
 
+    /// <summary>In bytes, for the partly received requests of all connections.</summary>
+    public required long RequestsMemoryMax { get; init; }
+
     /// <summary>0 means automatic.</summary>
     public required int ReactorThreads { get; init; }
 
@@ -46,6 +49,7 @@ public sealed record NetworkSettings
             ConnectionCreationRateMax = NetworkKeys.MaxConnectionCreationRate.In(values),
             ConnectionIdleMax = Durations.OfMillisecondsOrNone(NetworkKeys.ConnectionsMaxIdleMs.In(values)),
             ConnectionInFlightBytesMax = BarnabasKeys.ConnectionInFlightMaxBytes.In(values),
+            RequestsMemoryMax = BarnabasKeys.RequestsMemoryMaxBytes.In(values),
             ReactorThreads = BarnabasKeys.ReactorThreads.In(values),
             RequestTimeout = Durations.OfMilliseconds(NetworkKeys.RequestTimeoutMs.In(values)),
         };
