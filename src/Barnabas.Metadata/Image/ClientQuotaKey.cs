@@ -59,7 +59,7 @@ public sealed class ClientQuotaKey : IComparable<ClientQuotaKey>, IEquatable<Cli
 
     public override int GetHashCode() => Quota.Length;
 
-    internal MessageAndVersion ToRecord(double value) => Fill(new ClientQuotaRecord { Key = Quota, Value = value });
+    public MessageAndVersion ToRecord(double value) => Fill(new ClientQuotaRecord { Key = Quota, Value = value });
 
     internal MessageAndVersion ToRemoval() => Fill(new ClientQuotaRecord { Key = Quota, Remove = true });
 

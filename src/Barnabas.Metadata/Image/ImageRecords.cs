@@ -67,7 +67,7 @@ public static class ImageRecords
     internal static MessageAndVersion FeatureLevel(string name, short level) =>
         new(new FeatureLevelRecord { Name = name, FeatureLevel = level }, 0);
 
-    internal static MessageAndVersion ConfigChange(ConfigResource resource, string name, string? value) => new(
+    public static MessageAndVersion ConfigChange(ConfigResource resource, string name, string? value) => new(
         new ConfigRecord
         {
             ResourceType = (sbyte)resource.Type,

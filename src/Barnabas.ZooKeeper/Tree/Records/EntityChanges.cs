@@ -1,0 +1,65 @@
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>Compares the entities of a tree with those of an image.</summary>
+public static class EntityChanges
+{
+    /// <summary>
+    /// The records that give an image the configurations, quotas, credentials, ACLs and tokens of the tree. What is
+    /// malformed is added to <paramref name="problems"/> and stays in the image as it is.
+    /// </summary>
+    /// <param name="paths">The entities to look at, which must have been read into the tree; null for all.</param>
+    public static List<IRecordMessage> ToImage(
+        ZnodeTree tree,
+        MetadataImage image,
+        PasswordEncoder passwords,
+        IEnumerable<string>? paths,
+        ICollection<ZnodeProblem> problems) =>
+    [
+        .. Between(tree, image, passwords, paths, problems)
+            .Where(static difference => !difference.IsUnknownInTree)
+            .Select(static difference => difference.InTree?.Record ?? difference.InImage!.Removal),
+    ];
+
+    /// <summary>The paths of the entities that records change, which must be read before they are written.</summary>
+    public static SortedSet<string> PathsOf(IEnumerable<IRecordMessage> records, MetadataImage image) =>
+        new(records.Select(record => EntityItem.Of(record, image)?.Path).OfType<string>(), StringComparer.Ordinal);
+
+    /// <summary>The differences, ordered by path. Items that ZooKeeper has no place for are left out.</summary>
+    internal static List<EntityDifference> Between(
+        ZnodeTree tree,
+        MetadataImage image,
+        PasswordEncoder passwords,
+        IEnumerable<string>? paths,
+        ICollection<ZnodeProblem> problems)
+    {
+        SortedSet<string> wanted = new(paths ?? EntityPaths.In(tree), StringComparer.Ordinal);
+        ILookup<string, EntityItem> inImage = EntityItem.In(image, paths is null ? null : wanted)
+            .Where(static item => item.Path is not null)
+            .ToLookup(static item => item.Path!, StringComparer.Ordinal);
+        wanted.UnionWith(inImage.Select(static group => group.Key));
+        List<EntityDifference> differences = [];
+        foreach (string path in wanted)
+        {
+            var content = new EntityContent(path, tree, passwords);
+            content.Problems.ForEach(problems.Add);
+            foreach (EntityItem item in inImage[path])
+            {
+                EntityItem? stored = content.Items.GetValueOrDefault(item.Key);
+                if (stored?.Value != item.Value)
+                {
+                    differences.Add(new(path, stored, item) { IsUnknownInTree = content.IsUnknown(item.Key) });
+                }
+            }
+
+            HashSet<string> known = new(inImage[path].Select(static item => item.Key), StringComparer.Ordinal);
+            differences.AddRange(content.Items.Values
+                .Where(item => !known.Contains(item.Key))
+                .Select(item => new EntityDifference(path, item, null)));
+        }
+
+        return differences;
+    }
+}

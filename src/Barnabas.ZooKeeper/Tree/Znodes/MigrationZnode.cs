@@ -1,0 +1,34 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// <c>/migration</c>: the KRaft controller that writes to ZooKeeper, and the position in the metadata log up to which
+/// it has written. The position is -1 until the tree has been copied.
+/// </summary>
+public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long MetadataOffset, int MetadataEpoch)
+{
+    public static MigrationZnode NotStarted { get; } = new(-1, -1, -1, -1);
+
+    public bool IsCopied => MetadataOffset >= 0;
+
+    /// <summary>A znode without data, which tools create to set its ACL, means that nothing has happened.</summary>
+    public static Decoded<MigrationZnode> Decode(byte[]? data) => data is null or []
+        ? new(NotStarted, null)
+        : ZnodeJson.Decode(ZnodePaths.Migration, data, static json =>
+        {
+            ZnodeJson.Require(json.Int("version") == 0, "'version' is not 0");
+            return new MigrationZnode(
+                json.Int("kraft_controller_id"),
+                json.Int("kraft_controller_epoch"),
+                json.Long("kraft_metadata_offset"),
+                json.Int("kraft_metadata_epoch"));
+        });
+
+    public byte[] Encode() => ZnodeJson.Encode(json =>
+    {
+        json.WriteNumber("version", 0);
+        json.WriteNumber("kraft_metadata_offset", MetadataOffset);
+        json.WriteNumber("kraft_controller_id", ControllerId);
+        json.WriteNumber("kraft_metadata_epoch", MetadataEpoch);
+        json.WriteNumber("kraft_controller_epoch", ControllerEpoch);
+    });
+}

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary><c>/brokers/topics/T/partitions/P/state</c>. The partition epoch is the version of this znode.</summary>
+public sealed record PartitionStateZnode(
+    BrokerId Leader,
+    LeaderEpoch LeaderEpoch,
+    ImmutableArray<BrokerId> Isr,
+    int ControllerEpoch,
+    LeaderRecoveryState Recovery = LeaderRecoveryState.Recovered)
+{
+    public static Decoded<PartitionStateZnode> Decode(string path, byte[]? data) => ZnodeJson.Decode(
+        path,
+        data,
+        static json =>
+        {
+            int recovery = json.Has("leader_recovery_state") ? json.Int("leader_recovery_state") : 0;
+            ZnodeJson.Require(recovery is 0 or 1, "'leader_recovery_state' is neither 0 nor 1");
+            return new PartitionStateZnode(
+                new BrokerId(Math.Max(-1, json.Int("leader"))),
+                new LeaderEpoch(json.Int("leader_epoch")),
+                json.Brokers("isr"),
+                json.Int("controller_epoch"),
+                (LeaderRecoveryState)recovery);
+        });
+
+    public static PartitionStateZnode Of(PartitionImage partition, int controllerEpoch) =>
+        new(partition.Leader, partition.LeaderEpoch, partition.Isr, controllerEpoch, partition.LeaderRecoveryState);
+
+    /// <summary>True if leader, leader epoch, ISR and recovery state are those of the partition.</summary>
+    public bool Matches(PartitionImage partition) =>
+        Leader == partition.Leader
+        && LeaderEpoch == partition.LeaderEpoch
+        && Recovery == partition.LeaderRecoveryState
+        && Isr.AsSpan().SequenceEqual(partition.Isr.AsSpan());
+
+    public byte[] Encode() => ZnodeJson.Encode(json =>
+    {
+        json.WriteNumber("controller_epoch", ControllerEpoch);
+        json.WriteNumber("leader", Leader.Value);
+        if (Recovery != LeaderRecoveryState.Recovered)
+        {
+            json.WriteNumber("leader_recovery_state", (int)Recovery);
+        }
+
+        json.WriteNumber("version", 1);
+        json.WriteNumber("leader_epoch", LeaderEpoch.Value);
+        json.WriteBrokers("isr", Isr);
+    });
+}

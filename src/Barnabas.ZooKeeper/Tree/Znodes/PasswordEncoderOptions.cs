@@ -1,0 +1,20 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>The <c>password.encoder.*</c> settings. Not a record, so that printing it shows no secret.</summary>
+public sealed class PasswordEncoderOptions
+{
+    public string? Secret { get; init; }
+
+    /// <summary>Tried when <see cref="Secret"/> does not decrypt a password.</summary>
+    public string? OldSecret { get; init; }
+
+    /// <summary>Null is PBKDF2WithHmacSHA512.</summary>
+    public string? KeyFactoryAlgorithm { get; init; }
+
+    public string CipherAlgorithm { get; init; } = "AES/CBC/PKCS5Padding";
+
+    /// <summary>In bits.</summary>
+    public int KeyLength { get; init; } = 128;
+
+    public int Iterations { get; init; } = 4096;
+}

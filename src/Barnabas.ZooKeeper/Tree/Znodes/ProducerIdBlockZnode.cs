@@ -1,0 +1,36 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary><c>/latest_producer_id_block</c>: the block that was allocated last. Both ends are inclusive.</summary>
+public sealed record ProducerIdBlockZnode(BrokerId Broker, long First, long Last)
+{
+    /// <summary>The number of ids in a block.</summary>
+    public const int BlockSize = 1000;
+
+    public long NextProducerId => Last + 1;
+
+    /// <summary>A znode without data is the state before the first block: the next id is 0.</summary>
+    public static Decoded<ProducerIdBlockZnode> Decode(byte[]? data) => data is null or []
+        ? new(new ProducerIdBlockZnode(BrokerId.None, 0, -1), null)
+        : ZnodeJson.Decode(ZnodePaths.ProducerIdBlock, data, static json =>
+        {
+            var block = new ProducerIdBlockZnode(
+                new BrokerId(json.Int("broker")), json.QuotedLong("block_start"), json.QuotedLong("block_end"));
+            ZnodeJson.Require(
+                block.First >= 0 && block.Last >= block.First && block.Last < long.MaxValue,
+                "'block_start' and 'block_end' are not a range of producer ids");
+            return block;
+        });
+
+    public static ProducerIdBlockZnode Before(BrokerId broker, long nextProducerId) =>
+        new(broker, Math.Max(0, nextProducerId - BlockSize), nextProducerId - 1);
+
+    public byte[] Encode() => ZnodeJson.Encode(json =>
+    {
+        json.WriteNumber("version", 1);
+        json.WriteNumber("broker", Broker.Value);
+        json.WriteQuoted("block_start", First);
+        json.WriteQuoted("block_end", Last);
+    });
+}

@@ -1,0 +1,4 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>A znode as it was read. <c>EphemeralOwner</c> is 0 for a persistent one.</summary>
+public sealed record Znode(string Path, byte[]? Data, int Version = 0, long Czxid = 0, long EphemeralOwner = 0);

@@ -1,0 +1,140 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Barnabas.Kernel;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// The JSON of znodes. The accessors throw <see cref="FormatException"/> with the name of the field, which
+/// <see cref="Decode"/> turns into a problem.
+/// </summary>
+internal static class ZnodeJson
+{
+    public static Decoded<T> Decode<T>(string path, byte[]? data, Func<JsonElement, T> read)
+        where T : class
+    {
+        if (data is null or [])
+        {
+            return Malformed<T>(path, "the znode is empty");
+        }
+
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(data);
+            return document.RootElement.ValueKind == JsonValueKind.Object
+                ? new Decoded<T>(read(document.RootElement), null)
+                : Malformed<T>(path, "the data is not a JSON object");
+        }
+        catch (JsonException e)
+        {
+            return Malformed<T>(path, $"the data is not valid JSON at byte {e.BytePositionInLine}");
+        }
+        catch (InvalidOperationException)
+        {
+            return Malformed<T>(path, "the data contains text that is not valid UTF-8");
+        }
+        catch (FormatException e)
+        {
+            return Malformed<T>(path, e.Message);
+        }
+    }
+
+    public static Decoded<T> Malformed<T>(string path, string cause)
+        where T : class => new(null, new ZnodeProblem(path, cause));
+
+    /// <summary>Writes one object.</summary>
+    public static byte[] Encode(Action<Utf8JsonWriter> write)
+    {
+        var bytes = new ArrayBufferWriter<byte>(128);
+        var options = new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        using (var json = new Utf8JsonWriter(bytes, options))
+        {
+            json.WriteStartObject();
+            write(json);
+            json.WriteEndObject();
+        }
+
+        return bytes.WrittenSpan.ToArray();
+    }
+
+    public static void Require(bool condition, string cause)
+    {
+        if (!condition)
+        {
+            throw new FormatException(cause);
+        }
+    }
+
+    public static bool Has(this JsonElement json, string name) =>
+        json.TryGetProperty(name, out JsonElement field) && field.ValueKind != JsonValueKind.Null;
+
+    public static string Text(this JsonElement json, string name) => json.Field(name).AsText(name);
+
+    public static string AsText(this JsonElement json, string name) => json.ValueKind == JsonValueKind.String
+        ? json.GetString()!
+        : throw new FormatException($"'{name}' is not a string");
+
+    public static int Int(this JsonElement json, string name) => json.Field(name).AsInt(name);
+
+    public static long Long(this JsonElement json, string name) =>
+        json.Field(name) is { ValueKind: JsonValueKind.Number } field && field.TryGetInt64(out long value)
+            ? value
+            : throw new FormatException($"'{name}' is not a 64-bit integer");
+
+    /// <summary>A number that is written as a string.</summary>
+    public static long QuotedLong(this JsonElement json, string name) =>
+        long.TryParse(json.Text(name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)
+            ? value
+            : throw new FormatException($"'{name}' is not a 64-bit integer");
+
+    public static JsonElement.ArrayEnumerator Items(this JsonElement json, string name) =>
+        json.Field(name).AsItems(name);
+
+    public static JsonElement.ObjectEnumerator Members(this JsonElement json, string name) =>
+        json.Field(name) is { ValueKind: JsonValueKind.Object } field
+            ? field.EnumerateObject()
+            : throw new FormatException($"'{name}' is not an object");
+
+    public static ImmutableArray<BrokerId> Brokers(this JsonElement json, string name) =>
+        json.Field(name).AsBrokers(name);
+
+    public static ImmutableArray<BrokerId> AsBrokers(this JsonElement json, string name)
+    {
+        ImmutableArray<BrokerId> ids = [.. json.AsItems(name).Select(item => new BrokerId(item.AsInt(name)))];
+        return ids.Length < 2 || ids.Distinct().Count() == ids.Length
+            ? ids
+            : throw new FormatException($"'{name}' contains a broker twice");
+    }
+
+    public static void WriteBrokers(this Utf8JsonWriter json, string name, ImmutableArray<BrokerId> ids)
+    {
+        json.WriteStartArray(name);
+        foreach (BrokerId id in ids)
+        {
+            json.WriteNumberValue(id.Value);
+        }
+
+        json.WriteEndArray();
+    }
+
+    public static void WriteQuoted(this Utf8JsonWriter json, string name, long value) =>
+        json.WriteString(name, value.ToString(CultureInfo.InvariantCulture));
+
+    private static JsonElement Field(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement field)
+            ? field
+            : throw new FormatException($"'{name}' is missing");
+
+    private static int AsInt(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Number && json.TryGetInt32(out int value)
+            ? value
+            : throw new FormatException($"'{name}' contains something other than a 32-bit integer");
+
+    private static JsonElement.ArrayEnumerator AsItems(this JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Array
+            ? json.EnumerateArray()
+            : throw new FormatException($"'{name}' is not an array");
+}
