@@ -106,15 +106,6 @@ public class NodeConfigurationTests
         Assert.Contains(key, problem.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void ZooKeeper_gets_one_clear_answer()
-    {
-        NodeConfigurationResult result = Parse("broker.id=0\nzookeeper.connect=localhost:2181\nlog.dirs=/data");
-        ConfigProblem problem = Assert.Single(result.Problems);
-        Assert.Equal(2, problem.Line);
-        Assert.Contains("ZooKeeper", problem.Message, StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("broker.id=2", "broker.id", "must be the same")]
     [InlineData("listeners=PLAINTEXT://localhost", "listeners", "Expected NAME://host:port")]

@@ -139,7 +139,7 @@ public static class ConfigDescriber
     /// <summary>An unknown key, perhaps of a plug-in. Its value is not shown, because it may be a secret.</summary>
     private static ConfigEntry Unlisted(string name, BrokerConfigs broker)
     {
-        ConfigKey? key = BrokerConfigs.FindBehindPrefix(name);
+        ConfigKey? key = BrokerConfigs.FindBehindPrefix(name) ?? ConfigTables.ZooKeeper.Find(name);
         bool isSensitive = key is null || key.IsSensitive;
         List<ConfigSynonym> synonyms = [];
         AddFrom(synonyms, broker.DynamicOwn, name, isSensitive, ConfigSource.DynamicBrokerConfig);

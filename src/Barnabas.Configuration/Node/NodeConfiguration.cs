@@ -6,11 +6,14 @@ namespace Barnabas.Configuration;
 /// </summary>
 public sealed class NodeConfiguration
 {
+    private readonly NodeListeners _listeners;
+
     internal NodeConfiguration(
         ConfigValues values,
         NodeListeners listeners,
         IReadOnlyDictionary<string, string> written)
     {
+        _listeners = listeners;
         Values = values;
         Written = written;
         Roles = RolesOf(values);
@@ -31,7 +34,14 @@ public sealed class NodeConfiguration
 
     public ProcessRoles Roles { get; }
 
+    /// <summary>-1 for a broker in ZooKeeper mode whose id is not configured; see <see cref="WithNodeId"/>.</summary>
     public int NodeId => NodeKeys.NodeId.In(Values);
+
+    /// <summary>True for a broker that keeps its metadata in ZooKeeper, also while it migrates.</summary>
+    public bool IsZooKeeperMode => NodeKeys.ProcessRoles.In(Values).Count == 0;
+
+    /// <summary>Null unless this is a broker in ZooKeeper mode, or a controller that migrates.</summary>
+    public ZooKeeperSettings? ZooKeeper => Values.IsSet(ZooKeeperKeys.Connect) ? ZooKeeperSettings.From(Values) : null;
 
     public string? Rack => NodeKeys.BrokerRack.In(Values);
 
@@ -106,9 +116,18 @@ public sealed class NodeConfiguration
         IProvidedValues? provided = null) =>
         NodeConfigurationReader.Read(file, overrides ?? new Dictionary<string, string>(), provided);
 
+    /// <summary>A copy with the id that a broker has found in its log directories, or got from ZooKeeper.</summary>
+    public NodeConfiguration WithNodeId(int id)
+    {
+        Dictionary<ConfigKey, object?> values = Values.SetKeys.ToDictionary(static key => key, key => Values[key]);
+        values[NodeKeys.NodeId] = values[NodeKeys.BrokerId] = id;
+        return new NodeConfiguration(new ConfigValues(values), _listeners, Written);
+    }
+
     internal static ProcessRoles RolesOf(ConfigValues values)
     {
-        ProcessRoles roles = ProcessRoles.None;
+        // Without roles, a node is a broker in ZooKeeper mode.
+        ProcessRoles roles = NodeKeys.ProcessRoles.In(values).Count == 0 ? ProcessRoles.Broker : ProcessRoles.None;
         foreach (string role in NodeKeys.ProcessRoles.In(values))
         {
             roles |= role == "broker" ? ProcessRoles.Broker : ProcessRoles.Controller;

@@ -19,19 +19,32 @@ internal static class NodeConfigurationReader
             return Result(null, source);
         }
 
+        bool isZooKeeperMode = ZooKeeperRules.IsBrokerFile(source);
+        bool usesZooKeeper = ZooKeeperRules.UsesZooKeeper(source);
+        if (isZooKeeperMode)
+        {
+            ZooKeeperRules.Translate(source);
+        }
+
         Dictionary<string, string> written =
             source.Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value, StringComparer.Ordinal);
         source.FillFrom(NodeKeys.NodeId, NodeKeys.BrokerId);
         source.FillFrom(NodeKeys.BrokerId, NodeKeys.NodeId);
 
-        NotYetRules.CheckKeys(source);
-        ConfigValues parsed = ParseValues(source);
-        NoteUnknownKeys(source, written);
+        ConfigTable[] tables = usesZooKeeper ? [ConfigTables.Broker, ConfigTables.ZooKeeper] : [ConfigTables.Broker];
+        ConfigValues parsed = ParseValues(source, tables, isZooKeeperMode);
+        NoteUnknownKeys(source, written, tables);
+        if (written.ContainsKey(NodeKeys.BrokerId.Name) && !isZooKeeperMode)
+        {
+            source.Note(
+                NodeKeys.BrokerId.Name,
+                "broker.id is the former name of node.id and will be refused by Kafka 5.0");
+        }
+
         source.BeginRules();
         NodeRules.CheckValues(source, parsed);
         NotYetRules.CheckValues(source, parsed);
-        if (NotYetRules.SpeaksOfZooKeeper(source)
-            || ConfigTables.Broker.Keys.Any(key => key.IsRequired && source.HasProblem(key)))
+        if (ConfigTables.Broker.Keys.Any(key => key.IsRequired && source.HasProblem(key)))
         {
             // The remaining rules depend on the id and the roles of the node.
             return Result(null, source);
@@ -40,6 +53,15 @@ internal static class NodeConfigurationReader
         NodeListeners listeners = NodeListeners.Read(source, parsed);
         source.BeginRules();
         NodeRules.CheckCluster(source, parsed, listeners);
+        if (isZooKeeperMode)
+        {
+            ZooKeeperRules.CheckBroker(source, parsed, listeners);
+        }
+        else if (usesZooKeeper)
+        {
+            ZooKeeperRules.CheckEnsemble(source, parsed);
+        }
+
         NotYetRules.CheckCluster(source, parsed, listeners);
         return Result(source.Problems.Count == 0 ? new NodeConfiguration(parsed, listeners, written) : null, source);
     }
@@ -49,10 +71,10 @@ internal static class NodeConfigurationReader
         [.. source.Problems.OrderBy(problem => problem.Line ?? int.MaxValue)],
         source.Notes);
 
-    private static ConfigValues ParseValues(NodeSource source)
+    private static ConfigValues ParseValues(NodeSource source, ConfigTable[] tables, bool isZooKeeperMode)
     {
         Dictionary<ConfigKey, object?> values = [];
-        foreach (ConfigKey key in ConfigTables.Broker.Keys)
+        foreach (ConfigKey key in tables.SelectMany(static table => table.Keys))
         {
             if (source.Entries.TryGetValue(key.Name, out PropertyEntry entry))
             {
@@ -65,7 +87,12 @@ internal static class NodeConfigurationReader
                     source.Refuse(key, problem);
                 }
             }
-            else if (key.IsRequired && !NotYetRules.SpeaksOfZooKeeper(source))
+            else if (key.IsRequired && isZooKeeperMode)
+            {
+                // The id may be generated later; there are neither roles nor listeners of controllers.
+                values[key] = key == NodeKeys.NodeId ? -1 : Array.Empty<string>();
+            }
+            else if (key.IsRequired)
             {
                 source.Refuse(key, $"Missing required configuration \"{key.Name}\" which has no default value.");
             }
@@ -74,26 +101,20 @@ internal static class NodeConfigurationReader
         return new ConfigValues(values);
     }
 
-    private static void NoteUnknownKeys(NodeSource source, Dictionary<string, string> written)
+    private static void NoteUnknownKeys(NodeSource source, Dictionary<string, string> written, ConfigTable[] tables)
     {
         foreach (string name in written.Keys)
         {
-            if (ConfigTables.Broker.Find(name) is null
+            if (!Array.Exists(tables, table => table.Find(name) is not null)
                 && !Array.Exists(OpenPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             {
-                string? meant = Spelling.Closest(name, ConfigTables.Broker.Keys.Select(static key => key.Name));
+                string? meant = Spelling.Closest(
+                    name, tables.SelectMany(static table => table.Keys).Select(static key => key.Name));
                 source.Note(
                     name,
                     $"'{name}' is not a key of Kafka or of Barnabas and is ignored"
                     + (meant is null ? "" : $". Did you mean '{meant}'?"));
             }
-        }
-
-        if (written.ContainsKey(NodeKeys.BrokerId.Name))
-        {
-            source.Note(
-                NodeKeys.BrokerId.Name,
-                "broker.id is the former name of node.id and will be refused by Kafka 5.0");
         }
     }
 }

@@ -29,7 +29,11 @@ internal static class NodeRules
     public static void CheckCluster(NodeSource source, ConfigValues values, NodeListeners listeners)
     {
         CheckIdentity(source, values);
-        CheckQuorum(source, values, listeners);
+        if (!ZooKeeperRules.IsBrokerFile(source))
+        {
+            CheckQuorum(source, values, listeners);
+        }
+
         CheckAdvertised(source, values, listeners);
     }
 

@@ -85,5 +85,17 @@ internal sealed class NodeSource
         }
     }
 
+    /// <summary>Gives a key that is not set another default than its own.</summary>
+    public void SetDefault(ConfigKey key, string value) => _entries.TryAdd(key.Name, new PropertyEntry(value, null));
+
+    /// <summary>Removes a key whose value means that it is not set.</summary>
+    public void RemoveIf(ConfigKey key, string value)
+    {
+        if (_entries.TryGetValue(key.Name, out PropertyEntry entry) && entry.Value.Trim() == value)
+        {
+            _entries.Remove(key.Name);
+        }
+    }
+
     private int? LineOf(string key) => _entries.TryGetValue(key, out PropertyEntry entry) ? entry.Line : null;
 }

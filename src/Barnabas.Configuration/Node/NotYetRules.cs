@@ -6,8 +6,6 @@ namespace Barnabas.Configuration;
 /// </summary>
 internal static class NotYetRules
 {
-    private const string ZooKeeperConnect = "zookeeper.connect";
-
     /// <summary>Java classes that restrict access: ignoring one would allow what it forbids.</summary>
     private static readonly string[] GuardingPlugIns =
     [
@@ -18,20 +16,6 @@ internal static class NotYetRules
     ];
 
     private static readonly string[] Assignors = ["uniform", "range"];
-
-    public static bool SpeaksOfZooKeeper(NodeSource source) =>
-        source.Entries.ContainsKey(ZooKeeperConnect) && !source.Has(NodeKeys.ProcessRoles);
-
-    public static void CheckKeys(NodeSource source)
-    {
-        if (SpeaksOfZooKeeper(source))
-        {
-            source.Refuse(
-                ZooKeeperConnect,
-                $"{ZooKeeperConnect} is set: Barnabas does not keep its metadata in ZooKeeper yet. Remove the key "
-                + $"and set {NodeKeys.ProcessRoles.Name}=broker,controller for a node with its own quorum.");
-        }
-    }
 
     public static void CheckCluster(NodeSource source, ConfigValues values, NodeListeners listeners)
     {
