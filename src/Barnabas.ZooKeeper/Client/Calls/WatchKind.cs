@@ -1,0 +1,11 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>In the order of the lists of a setWatches request.</summary>
+internal enum WatchKind
+{
+    Data,
+
+    /// <summary>Of a znode that was missing.</summary>
+    Creation,
+    Children,
+}

@@ -1,0 +1,325 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>The state machine of the client: one session and one connection at a time. On the reactor.</summary>
+/// <remarks>
+/// A connection goes through: resolve, connect, open the session, authenticate, sync, set the watches again, create the
+/// chroot, ready. Calls are sent only when it is ready, which is while <c>_heartbeat</c> is set. A session that is to
+/// be given up (<c>_abandoned</c>) gets a connection of its own, on which it is closed.
+/// </remarks>
+internal sealed class SessionMachine
+{
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ZooKeeperOptions _options;
+    private readonly IReactor _reactor;
+    private readonly ServerRotation _servers;
+    private readonly CallQueue _calls;
+    private readonly ActionTimer _retry;
+    private readonly ActionTimer _connectionDeadline;
+    private readonly ActionTimer _callDeadline;
+    private ServerConnection? _connection;
+    private Heartbeat? _heartbeat;
+    private ZooKeeperSessionKey? _session;
+    private ZooKeeperSessionKey? _abandoned;
+    private long _lastZxid;
+    private MonotonicTime? _turnedAwaySince;
+    private bool _hasLostData;
+    private bool _isClosing;
+    private Action? _whenClosed;
+
+    public SessionMachine(ZooKeeperOptions options, NodeSeams seams, IReactor reactor)
+    {
+        _options = options;
+        _reactor = reactor;
+        _servers = new ServerRotation(options, seams, reactor);
+        _calls = new CallQueue(options.InFlightMax);
+        _abandoned = options.PreviousSession;
+        _retry = new ActionTimer(Connect);
+        _connectionDeadline = new ActionTimer(() => _connection?.Fail("it did not answer in time"));
+        _callDeadline = new ActionTimer(FailOverdueCalls);
+    }
+
+    public PublishedState Published { get; } = new();
+
+    public WatchTable Watches { get; } = new();
+
+    /// <summary>
+    /// A server turns away a client that has seen more than it has. If all do so for a whole session timeout, the
+    /// client asks without its zxid, to find out whether the ensemble has lost data (I-72).
+    /// </summary>
+    private bool SuspectsLostData => _reactor.Now - _turnedAwaySince >= _options.SessionTimeout;
+
+    public void Start()
+    {
+        if (_connection is null && !_retry.IsArmed && !_isClosing)
+        {
+            Connect();
+        }
+    }
+
+    public void Submit(ZooKeeperCall call)
+    {
+        if (_isClosing || !call.Caller.Accepts(Published.State.SessionId))
+        {
+            call.Fail(_isClosing ? ZooKeeperError.Closed : ZooKeeperError.SessionExpired);
+        }
+
+        call.Deadline = _reactor.Now + _options.ConnectionTimeout;
+        _calls.Add(call);
+        ArmCallDeadline();
+    }
+
+    public void SendCalls()
+    {
+        QueueCalls();
+        _connection?.Flush();
+    }
+
+    public void Renew()
+    {
+        if (_session is not null && !_isClosing)
+        {
+            _abandoned = _session;
+            Expire("was closed by this node");
+        }
+    }
+
+    public void Close(Action whenClosed)
+    {
+        _whenClosed += whenClosed;
+        if (_heartbeat is null)
+        {
+            FinishClose();
+        }
+        else if (!_isClosing)
+        {
+            QueueCalls();
+            _isClosing = true;
+            Published.ConfirmedUntil = default;
+            _heartbeat.Stop();
+            _reactor.Arm(_connectionDeadline, CloseTimeout);
+            _connection!.Send(ZooKeeperRequests.CloseSession, _ => FinishClose());
+        }
+    }
+
+    private void Connect()
+    {
+        ServerConnection connection = new(_servers.Current, _options, Watches.Fire, OnLost);
+        Handshake handshake = new(connection, _options);
+        bool isProbe = SuspectsLostData;
+        _connection = connection;
+        _reactor.Arm(_connectionDeadline, _options.SessionTimeout / Math.Min(_options.Address.Servers.Count, 3));
+        handshake.Open(
+            _abandoned ?? _session,
+            isProbe ? 0 : _lastZxid,
+            (session, timeout) => OnOpened(handshake, session, timeout, isProbe));
+        _servers.Resolve(() => _connection == connection, address =>
+        {
+            if (address is null)
+            {
+                connection.Fail("the host name has no address");
+            }
+            else
+            {
+                _reactor.Connect(address, connection);
+            }
+        });
+    }
+
+    private void OnOpened(Handshake handshake, ZooKeeperSessionKey? session, TimeSpan timeout, bool isProbe)
+    {
+        if (_abandoned is not null && session is not null)
+        {
+            _connection!.Send(ZooKeeperRequests.CloseSession, _ => OnAbandonedClosed());
+        }
+        else if (_abandoned is not null)
+        {
+            OnAbandonedClosed();
+        }
+        else if (session is null)
+        {
+            Expire("has expired");
+        }
+        else
+        {
+            _session = session;
+            MonotonicTime confirmedUntil = Heartbeat.ConfirmedUntil(_reactor.Now, timeout);
+            handshake.Sync(zxid =>
+            {
+                if (IsUpToDate(zxid, isProbe))
+                {
+                    handshake.SetWatches(
+                        _lastZxid, Watches, () => handshake.CreateChroot(() => OnReady(zxid, timeout, confirmedUntil)));
+                }
+            });
+        }
+    }
+
+    private void OnAbandonedClosed()
+    {
+        _abandoned = null;
+        Disconnect();
+        Connect();
+    }
+
+    private bool IsUpToDate(long zxid, bool isProbe)
+    {
+        if (zxid >= _lastZxid)
+        {
+            return true;
+        }
+
+        if (!isProbe)
+        {
+            _connection!.Fail("it is behind this client");
+            return false;
+        }
+
+        _lastZxid = 0;
+        bool isKnown = Published.State.Session is not null;
+        if (isKnown)
+        {
+            // The session is in the backup, but its watches and ephemeral znodes may not be.
+            _abandoned = _session;
+            Expire("was closed, because the ensemble has lost data");
+        }
+
+        _hasLostData = true;
+        return !isKnown;
+    }
+
+    private void OnReady(long zxid, TimeSpan timeout, MonotonicTime confirmedUntil)
+    {
+        _reactor.Disarm(_connectionDeadline);
+        _reactor.Disarm(_callDeadline);
+        _servers.OnConnected();
+        _lastZxid = zxid;
+        _turnedAwaySince = null;
+        _heartbeat = new Heartbeat(_reactor, _connection!, timeout, OnHeartbeat);
+        Published.ConfirmedUntil = confirmedUntil;
+        Published.Set(new(ZooKeeperStatus.Connected, _session, _connection!.Server.ToString(), null, _hasLostData));
+        QueueCalls();
+    }
+
+    private void OnHeartbeat(MonotonicTime confirmedUntil, ZooKeeperReply reply)
+    {
+        if (reply.Error == ZooKeeperError.Ok && !_isClosing)
+        {
+            Published.ConfirmedUntil = confirmedUntil;
+            _servers.OnStable();
+        }
+
+        OnReply(reply.Zxid, reply.Error);
+    }
+
+    private void QueueCalls()
+    {
+        while (_heartbeat is not null && !_isClosing && _calls.TakeNext(_session!.Id) is { } call)
+        {
+            _connection!.Send(call.Request, reply =>
+            {
+                ZooKeeperResult result = reply.Read(call.Request, _options);
+                Watches.Register(call, result.Error);
+                _calls.OnAnswered(call, result);
+                OnReply(reply.Zxid, result.Error);
+            });
+        }
+    }
+
+    private void OnReply(long zxid, ZooKeeperError error)
+    {
+        _lastZxid = Math.Max(_lastZxid, zxid);
+        if (error == ZooKeeperError.SessionExpired && !_isClosing)
+        {
+            Expire("has expired");
+        }
+
+        QueueCalls();
+    }
+
+    private void OnLost(string reason)
+    {
+        if (_isClosing)
+        {
+            FinishClose();
+            return;
+        }
+
+        ServerConnection connection = _connection!;
+        ZooKeeperState state = Published.State;
+        _turnedAwaySince ??= connection.WasTurnedAway ? _reactor.Now : null;
+        _reactor.Arm(_retry, _servers.OnFailed(reason));
+        if (state.IsConnected)
+        {
+            Published.Set(state with
+            {
+                Status = ZooKeeperStatus.Disconnected,
+                Server = null,
+                Problem = $"The connection to the ZooKeeper server {connection.Server} was lost: {reason}.",
+            });
+        }
+        else if (_servers.Failures is { } failures)
+        {
+            Published.Set(state with { Problem = $"No ZooKeeper server is available. {failures}." });
+        }
+
+        Disconnect();
+    }
+
+    private void Expire(string reason)
+    {
+        Published.ConfirmedUntil = default;
+        if (Published.State.Session is { } known)
+        {
+            string problem = $"The ZooKeeper session {known} {reason}.";
+            Published.Set(new ZooKeeperState(ZooKeeperStatus.Expired, known, Problem: problem));
+            Published.Set(new ZooKeeperState(ZooKeeperStatus.Connecting, Problem: problem));
+            _hasLostData = false;
+        }
+
+        Disconnect();
+        _session = null;
+        Watches.Clear();
+        _calls.FailWhere(static call => !call.Caller.Accepts(0), ZooKeeperError.SessionExpired);
+        _reactor.Arm(_retry, TimeSpan.Zero);
+    }
+
+    private void FinishClose()
+    {
+        _isClosing = true;
+        Disconnect();
+        _calls.FailWhere(static _ => true, ZooKeeperError.Closed);
+        _reactor.Disarm(_retry);
+        _reactor.Disarm(_callDeadline);
+        Published.ConfirmedUntil = default;
+        Published.Set(new ZooKeeperState(ZooKeeperStatus.Closed));
+        _whenClosed?.Invoke();
+        _whenClosed = null;
+    }
+
+    private void Disconnect()
+    {
+        _reactor.Disarm(_connectionDeadline);
+        _connection?.Close();
+        _heartbeat?.Stop();
+        (_connection, _heartbeat) = (null, null);
+        _calls.OnConnectionLost();
+        ArmCallDeadline();
+    }
+
+    private void ArmCallDeadline()
+    {
+        if (_heartbeat is null && !_callDeadline.IsArmed && _calls.FirstDeadline is { } deadline)
+        {
+            _reactor.Arm(_callDeadline, deadline > _reactor.Now ? deadline - _reactor.Now : TimeSpan.Zero);
+        }
+    }
+
+    private void FailOverdueCalls()
+    {
+        _calls.FailWhere(call => call.Deadline <= _reactor.Now, ZooKeeperError.NotConnected);
+        ArmCallDeadline();
+    }
+}
