@@ -150,6 +150,23 @@ public sealed class ManyLogsTests
     }
 
     [Fact]
+    public void The_topic_id_of_a_log_that_was_created_just_before_a_kill_is_synced_after_the_restart()
+    {
+        for (ulong seed = 0; seed < 20; seed++)
+        {
+            var test = new TestLog(disk: new SimulatedDisk(seed));
+            test.Open();
+            TestLog restarted = test.Restart();
+            restarted.Open().Append(TestLog.Batch());
+            restarted.Directory.SyncCreated();
+            TestLog again = restarted.Restart(losePower: true);
+            Assert.Equal(
+                PartitionMetadataFile.Format(TestLog.TopicId),
+                AtomicFile.TryRead(again.Disk, $"/data/orders-0/{PartitionMetadataFile.Name}"));
+        }
+    }
+
+    [Fact]
     public void A_partition_without_records_takes_the_id_that_is_asked_for_where_its_own_was_lost()
     {
         var test = new TestLog();

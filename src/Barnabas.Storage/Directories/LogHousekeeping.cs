@@ -82,6 +82,8 @@ public sealed class LogHousekeeping
     {
         foreach (LogDirectory directory in _used)
         {
+            // A log that a checkpoint names is taken for durable after a kill.
+            directory.SyncCreated();
             directory.CheckpointHighWatermarks();
         }
     }

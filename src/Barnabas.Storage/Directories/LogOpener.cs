@@ -96,8 +96,9 @@ internal sealed class LogOpener(
             log.Flusher.Flush(FlushScope.Everything);
         }
 
-        // The log may have been created just before the process was killed.
-        logs.Add(log, isNew, isPerhapsCreated: !isNew && mayBeUnfinished);
+        // The log may have been created just before the process was killed. That is likely if no checkpoint has it, and
+        // a power failure would then take the topic id from all records that are appended until it is synced.
+        logs.Add(log, isNew || (mayBeUnfinished && !checkpoints.Contain(partition)), isPerhapsCreated: mayBeUnfinished);
         if (health.OfflineReason is { } reason)
         {
             // It failed before the log was in the list.

@@ -32,6 +32,7 @@ public sealed class OperatorSimulationTests(ITestOutputHelper output)
     [InlineData(1526, OperatorActs.Moves, "the controller kept the old directory of a move that was resumed")]
     [InlineData(234, OperatorActs.VotersEdited, "a node that listed only itself as voter contradicted all others")]
     [InlineData(7000231, OperatorActs.DirectoryLeftOut, "after a power failure, the only voter began a second log")]
+    [InlineData(2566151078000061, OperatorActs.NewestPagesLost, "a topic id stayed unsynced for long after a kill")]
     public void Seeds_that_once_failed_end_well(ulong seed, OperatorActs needed, string finding)
     {
         output.WriteLine(finding);
