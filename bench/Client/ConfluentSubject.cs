@@ -26,11 +26,11 @@ internal sealed class ConfluentSubject(string broker, string topic, string codec
             }).Build();
             for (int round = 0; round < ISubject.WarmUpRounds; round++)
             {
-                _consumer.Assign(_beginning);
+                Rewind();
                 await ConsumeAsync(50_000);
             }
 
-            _consumer.Assign(_beginning);
+            Rewind();
             return;
         }
 
@@ -83,6 +83,8 @@ internal sealed class ConfluentSubject(string broker, string topic, string codec
 
         return Task.CompletedTask;
     }
+
+    public void Rewind() => _consumer!.Assign(_beginning);
 
     public async Task RestAsync()
     {

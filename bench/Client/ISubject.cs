@@ -21,6 +21,9 @@ internal interface ISubject : IAsyncDisposable
     /// <summary>Reads so many records from the beginning of the topic.</summary>
     Task ConsumeAsync(int count);
 
+    /// <summary>Goes back to the beginning of the topic.</summary>
+    void Rewind();
+
     /// <summary>Produces a record, reads one, and keeps both clients.</summary>
     Task RestAsync();
 }

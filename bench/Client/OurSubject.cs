@@ -19,11 +19,11 @@ internal sealed class OurSubject(string broker, string topic, string codec) : IS
             _consumer.Assign(info.Partitions.Select(partition => new TopicPartition(topic, partition.Index)));
             for (int round = 0; round < ISubject.WarmUpRounds; round++)
             {
-                RewindAll();
+                Rewind();
                 await ReadAsync(50_000);
             }
 
-            RewindAll();
+            Rewind();
             return;
         }
 
@@ -75,7 +75,7 @@ internal sealed class OurSubject(string broker, string topic, string codec) : IS
         await (_consumer?.DisposeAsync() ?? default);
     }
 
-    private void RewindAll()
+    public void Rewind()
     {
         foreach (TopicPartition partition in _consumer!.Assignment)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime;
 using Barnabas.Client;
 using Barnabas.ClientBench;
 
@@ -8,7 +9,8 @@ using Barnabas.ClientBench;
 // processor time and memory are those of one client. Prints: records per second, processor microseconds per record,
 // allocated bytes per record, peak resident MiB; for latency the median and the 99th percentile in microseconds first.
 // For rest: the resident KiB that a producer and a consumer add, which have handled one record and wait for the next,
-// and those of the whole process.
+// and those of the whole process. With "turns" as the last argument it prints "ready" after its warm-up, and then
+// measures once for each line of its input.
 if (args is ["create", var address, var name, var partitions, var former])
 {
     await using KafkaAdmin admin = new(new AdminOptions { BootstrapServers = address });
@@ -18,9 +20,9 @@ if (args is ["create", var address, var name, var partitions, var former])
     return 0;
 }
 
-if (args.Length != 7)
+if (args is not ([_, _, _, _, _, _, _] or [_, _, _, _, _, _, _, "turns"]))
 {
-    Console.Error.WriteLine("usage: ours|confluent produce|consume|latency|rest BROKER TOPIC SIZE CODEC COUNT");
+    Console.Error.WriteLine("usage: ours|confluent produce|consume|latency|rest BROKER TOPIC SIZE CODEC COUNT [turns]");
     return 2;
 }
 
@@ -54,41 +56,85 @@ if (args[1] == "latency")
     }
 }
 
-TimeSpan processor = Process.GetCurrentProcess().TotalProcessorTime;
-long allocated = GC.GetTotalAllocatedBytes(precise: true);
-long began = Stopwatch.GetTimestamp();
-string prefix = "";
-switch (args[1])
+if (args.Length == 7)
 {
-    case "produce":
-        await subject.ProduceAsync(value, count);
-        break;
-    case "consume":
-        await subject.ConsumeAsync(count);
-        break;
-    default:
-        long[] times = new long[count];
-        for (int i = 0; i < count; i++)
-        {
-            long sent = Stopwatch.GetTimestamp();
-            await subject.ProduceOneAsync(value);
-            times[i] = Stopwatch.GetTimestamp() - sent;
-        }
-
-        Array.Sort(times);
-        prefix = $"{Microseconds(times[count / 2])}\t{Microseconds(times[count * 99 / 100])}\t";
-        break;
+    Console.WriteLine(await MeasureAsync());
+}
+else
+{
+    await WaitForCompilerAsync();
+    Console.WriteLine("ready");
+    while (Console.ReadLine() is not null)
+    {
+        Console.WriteLine(await MeasureAgainAsync());
+    }
 }
 
-double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-using Process self = Process.GetCurrentProcess();
-double perRecord = (self.TotalProcessorTime - processor).TotalMicroseconds / count;
-long bytes = (GC.GetTotalAllocatedBytes(precise: true) - allocated) / count;
-Console.WriteLine(string.Create(
-    CultureInfo.InvariantCulture,
-    $"{prefix}{count / seconds:F0}\t{perRecord:F3}\t{bytes}\t{self.PeakWorkingSet64 / 1048576}"));
 await subject.DisposeAsync();
 return 0;
+
+// The runtime optimizes hot code on a thread of its own for seconds, which would count as time of the client.
+async Task WaitForCompilerAsync()
+{
+    TimeSpan compiled;
+    do
+    {
+        compiled = JitInfo.GetCompilationTime();
+        long began = Stopwatch.GetTimestamp();
+        while (Stopwatch.GetElapsedTime(began) < TimeSpan.FromMilliseconds(400))
+        {
+            await MeasureAgainAsync();
+        }
+    }
+    while (JitInfo.GetCompilationTime() - compiled > TimeSpan.FromMilliseconds(10));
+}
+
+Task<string> MeasureAgainAsync()
+{
+    if (args[1] == "consume")
+    {
+        subject.Rewind();
+    }
+
+    return MeasureAsync();
+}
+
+async Task<string> MeasureAsync()
+{
+    TimeSpan processor = Environment.CpuUsage.TotalTime;
+    long allocated = GC.GetTotalAllocatedBytes(precise: true);
+    long began = Stopwatch.GetTimestamp();
+    string prefix = "";
+    switch (args[1])
+    {
+        case "produce":
+            await subject.ProduceAsync(value, count);
+            break;
+        case "consume":
+            await subject.ConsumeAsync(count);
+            break;
+        default:
+            long[] times = new long[count];
+            for (int i = 0; i < count; i++)
+            {
+                long sent = Stopwatch.GetTimestamp();
+                await subject.ProduceOneAsync(value);
+                times[i] = Stopwatch.GetTimestamp() - sent;
+            }
+
+            Array.Sort(times);
+            prefix = $"{Microseconds(times[count / 2])}\t{Microseconds(times[count * 99 / 100])}\t";
+            break;
+    }
+
+    double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+    double perRecord = (Environment.CpuUsage.TotalTime - processor).TotalMicroseconds / count;
+    long bytes = (GC.GetTotalAllocatedBytes(precise: true) - allocated) / count;
+    using Process self = Process.GetCurrentProcess();
+    return string.Create(
+        CultureInfo.InvariantCulture,
+        $"{prefix}{count / seconds:F0}\t{perRecord:F4}\t{bytes}\t{self.PeakWorkingSet64 / 1048576}");
+}
 
 static long Resident()
 {
