@@ -1,0 +1,46 @@
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using Barnabas.Client.Testing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Barnabas.Aspire;
+
+/// <summary>Adds Barnabas to the model of an Aspire application.</summary>
+public static class BarnabasBuilderExtensions
+{
+    /// <summary>
+    /// Adds a Kafka cluster that runs inside the app host. When the application is published, its connection string is
+    /// the parameter <c>NAME-bootstrap-servers</c> instead.
+    /// </summary>
+    /// <param name="name">The name of the resource and of its connection string.</param>
+    /// <param name="options">Null for one node on a free port, with temporary data.</param>
+    public static IResourceBuilder<BarnabasResource> AddBarnabas(
+        this IDistributedApplicationBuilder builder, [ResourceName] string name, EmbeddedClusterOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (builder.ExecutionContext.IsPublishMode)
+        {
+            return builder.AddResource(
+                new BarnabasResource(name, builder.AddParameter($"{name}-bootstrap-servers").Resource));
+        }
+
+        options ??= new EmbeddedClusterOptions { Nodes = 1 };
+        if (options.DataDirectory is { } directory)
+        {
+            options = options with { DataDirectory = Path.GetFullPath(directory, builder.AppHostDirectory) };
+        }
+
+        BarnabasResource resource = new(name, published: null);
+        // The container disposes it with the application.
+        builder.Services.AddKeyedSingleton(name, (_, _) => new ClusterRunner(resource, options));
+        return builder.AddResource(resource)
+            .WithInitialState(new CustomResourceSnapshot
+            {
+                ResourceType = "Barnabas",
+                State = KnownResourceStates.NotStarted,
+                Properties = [],
+            })
+            .OnInitializeResource((_, started, cancellation) =>
+                started.Services.GetRequiredKeyedService<ClusterRunner>(name).StartAsync(started, cancellation));
+    }
+}

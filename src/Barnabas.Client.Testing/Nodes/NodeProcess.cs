@@ -1,0 +1,94 @@
+using Barnabas.Broker;
+using Barnabas.Configuration;
+using Barnabas.Platform;
+
+namespace Barnabas.Client.Testing;
+
+/// <summary>One run of a node, from its start until it is stopped or killed: what a process would be.</summary>
+internal sealed class NodeProcess
+{
+    private readonly IDisposable _platform;
+    private readonly NodeDisk _disk;
+    private readonly NodeNetwork _network;
+    private readonly PausableScheduler _scheduler;
+    private readonly NodeSeams _seams;
+    private readonly EmbeddedBrokerEvents _events;
+    private readonly NodeConfiguration _configuration;
+    private readonly string _clusterId;
+    private readonly Lazy<Task> _ended;
+
+    public NodeProcess(int id, ClusterLayout layout, NetworkCuts cuts, ClusterLog log)
+    {
+        _configuration = layout.ConfigurationOf(id);
+        _clusterId = layout.ClusterId;
+        _events = new EmbeddedBrokerEvents(id, log);
+        (NodeSeams seams, _platform) =
+            layout.Options.CreatePlatform(new TransportOptions { Reactors = 1, OnFault = _events.OnFault });
+        _disk = new NodeDisk(seams.Disk, syncs: layout.Options.DataDirectory is not null);
+        _network = new NodeNetwork(seams.Network, cuts, id);
+        _scheduler = new PausableScheduler(seams.Scheduler, _network.Reactors);
+        _seams = seams with { Disk = _disk, Network = _network, Scheduler = _scheduler };
+        Broker = new BrokerNode(_configuration, _seams, ManagedCodecs.Create(), _events);
+        _ended = new Lazy<Task>(() => Task.Run(End));
+    }
+
+    public BrokerNode Broker { get; }
+
+    public bool IsPaused => _scheduler.IsPaused;
+
+    /// <summary>Completes when the node accepts clients. Blocks on the disk before it returns.</summary>
+    /// <param name="directory">Formatted if it is not.</param>
+    public Task OpenAsync(int id, string directory)
+    {
+        new StorageFormatter(_disk, _seams.Entropy, _seams.Time).Format(new FormatOptions
+        {
+            ClusterId = _clusterId,
+            NodeId = id,
+            Directories = [directory],
+            MetadataDirectory = directory,
+            IsController = true,
+            HasStaticVoters = true,
+            IgnoreFormatted = true,
+        });
+
+        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Broker.Open(
+            () => ready.TrySetResult(),
+            reason =>
+            {
+                if (!ready.TrySetException(new InvalidOperationException($"The broker did not start: {reason}")))
+                {
+                    _events.OnFailed(reason);
+                }
+            });
+        return ready.Task;
+    }
+
+    public Task PauseAsync() => _scheduler.PauseAsync();
+
+    public void Resume() => _scheduler.Resume();
+
+    /// <summary>Hands over the leaderships and closes the logs. <see cref="KillAsync"/> must follow.</summary>
+    public Task CloseAsync()
+    {
+        TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Resume();
+        Broker.Close(closed.SetResult);
+        return closed.Task;
+    }
+
+    /// <summary>Ends the threads, and releases connections, files and locks without a shutdown.</summary>
+    public Task KillAsync()
+    {
+        _network.Kill();
+        _events.Mute();
+        return _ended.Value;
+    }
+
+    private void End()
+    {
+        Resume();
+        _platform.Dispose();
+        _disk.CloseAll();
+    }
+}

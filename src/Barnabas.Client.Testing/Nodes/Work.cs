@@ -1,0 +1,6 @@
+namespace Barnabas.Client.Testing;
+
+internal sealed class Work(Action action) : WorkItem
+{
+    public override void Run() => action();
+}
