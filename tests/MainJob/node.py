@@ -151,8 +151,11 @@ class Node:
             [*barnabas(), "server-start", self.properties]
         self.served.append(who)
         with open(self.server_log(), "wb") as log:
-            self.process = spawn([*self.enter, *command], stdout=log, stderr=log, env=environment(who),
+            self.process = spawn([*self.enter, *command], stdout=log, stderr=log, env=self.environment(who),
                                  cwd=self.folder)
+
+    def environment(self, who):
+        return environment(who)
 
     def wait_to_serve(self, seconds=180):
         deadline = time.monotonic() + seconds

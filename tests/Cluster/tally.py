@@ -1,0 +1,38 @@
+"""Runs legs, prints one line for each, and counts the results."""
+
+import shutil
+import time
+
+from judge import Wrong
+from node import Failed
+
+
+class Tally:
+    def __init__(self, folder):
+        """`folder` has the files of all legs. It is kept if one fails."""
+        self.folder = folder
+        self.passed = self.failed = self.skipped = 0
+
+    def leg(self, name, work):
+        began = time.monotonic()
+        try:
+            verdict, told = "ok", work()
+            self.passed += 1
+        except (Wrong, Failed, AssertionError) as failure:
+            verdict, told = "WRONG", failure
+            self.failed += 1
+        seconds = time.monotonic() - began
+        print(f"{verdict:5} {name}: {told} ({seconds:.0f} s)", flush=True)
+
+    def skip(self, name, why):
+        print(f"skip  {name}: {why}", flush=True)
+        self.skipped += 1
+
+    def finish(self):
+        """Prints the last line and returns the exit code."""
+        if self.failed:
+            print(f"      kept: {self.folder}")
+        else:
+            shutil.rmtree(self.folder)
+        print(f"{self.passed} passed, {self.failed} failed, {self.skipped} skipped")
+        return 1 if self.failed else 0
