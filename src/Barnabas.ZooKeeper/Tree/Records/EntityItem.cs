@@ -53,7 +53,7 @@ internal sealed record EntityItem(string? Path, string Key, string? Value, IReco
             new(EntityPaths.OfUser(scram.Name), ScramText.KeyOf(scram.Mechanism), null, record),
         AccessControlEntryRecord acl => new(EntityPaths.Of(acl), KeyOf(acl), "", record),
         RemoveAccessControlEntryRecord removed when image.Acls.TryGetValue(removed.Id, out var acl) =>
-            new(EntityPaths.Of(acl), KeyOf(acl), null, record),
+            new(EntityPaths.Of(acl), KeyOf(acl), null, acl),
         DelegationTokenRecord token => new(EntityPaths.OfToken(token.TokenId), "token", Print(token), record),
         RemoveDelegationTokenRecord token => new(EntityPaths.OfToken(token.TokenId), "token", null, record),
         _ => null,

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>Changes items in the znodes of entities, and leaves the other items as they are.</summary>
+internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, WritePlan plan)
+{
+    /// <summary>Whether a malformed znode is replaced. If not, it is kept and reported.</summary>
+    public bool ReplacesMalformed { get; init; }
+
+    /// <summary>The items all have this path; one without a value is removed.</summary>
+    public void Add(string path, IEnumerable<EntityItem> items, bool notifies)
+    {
+        byte[]? stored = tree.Find(path)?.Data;
+        try
+        {
+            byte[]? data = EntityPaths.IsAcl(path) ? WithAcls(path, stored, items)
+                : ZnodePaths.IsBelow(path, ZnodePaths.Tokens) ? WithToken(items.Last())
+                : WithValues(path, stored, items);
+            if (data is null)
+            {
+                plan.Delete(path, notifies);
+            }
+            else if (!data.AsSpan().SequenceEqual(stored))
+            {
+                plan.Put(path, data, notifies);
+            }
+        }
+        catch (FormatException e)
+        {
+            plan.Problems.Add(new ZnodeProblem(path, e.Message));
+        }
+    }
+
+    private static byte[]? WithToken(EntityItem item) =>
+        item is { Value: not null, Record: DelegationTokenRecord token } ? new TokenZnode(token).Encode() : null;
+
+    private byte[]? WithAcls(string path, byte[]? stored, IEnumerable<EntityItem> items)
+    {
+        List<AclZnodeEntry> entries = [.. Stored(AclZnode.Decode(path, stored))?.Entries ?? []];
+        foreach (EntityItem item in items)
+        {
+            var acl = (AccessControlEntryRecord)item.Record;
+            var entry = new AclZnodeEntry(acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
+            if (item.Value is null)
+            {
+                entries.Remove(entry);
+            }
+            else if (!entries.Contains(entry))
+            {
+                entries.Add(entry);
+            }
+        }
+
+        return entries.Count == 0 ? null : new AclZnode([.. entries]).Encode();
+    }
+
+    private byte[] WithValues(string path, byte[]? stored, IEnumerable<EntityItem> items)
+    {
+        ImmutableSortedDictionary<string, string> values =
+            (Stored(ConfigZnode.Decode(path, stored)) ?? ConfigZnode.Empty).Values;
+        foreach (EntityItem item in items)
+        {
+            values = item.Value is null
+                ? values.Remove(item.Key)
+                : values.SetItem(item.Key, item.IsPassword ? Encrypt(item.Key, item.Value) : item.Value);
+        }
+
+        return new ConfigZnode(values).Encode();
+    }
+
+    private string Encrypt(string key, string password)
+    {
+        try
+        {
+            return passwords.Encrypt(password);
+        }
+        catch (FormatException e)
+        {
+            throw new FormatException($"the value of {key} cannot be encrypted: {e.Message}", e);
+        }
+    }
+
+    private T? Stored<T>(Decoded<T> decoded)
+        where T : class => decoded.Problem is { } problem && !ReplacesMalformed
+            ? throw new FormatException($"{problem.Cause}; repair or delete the znode")
+            : decoded.Value;
+}

@@ -1,0 +1,98 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// Operations in the order in which they must run. Each is conditional on the version in the tree, and is applied to
+/// the tree when it is added.
+/// </summary>
+internal sealed class WritePlan(ZnodeTree tree)
+{
+    // Room for the checks and the progress marker that the caller adds to each multi.
+    private const int StepBytesMax = ZnodeOperation.MultiBytesMax - 1024;
+
+    // The operations of one step go into the same multi.
+    private readonly List<ZnodeOperation[]> _steps = [];
+
+    public List<ZnodeProblem> Problems { get; } = [];
+
+    public bool IsEmpty => _steps.Count == 0;
+
+    /// <summary>Sets the data, or creates the znode and its missing parents.</summary>
+    public void Put(string path, byte[]? data, bool notifies = false)
+    {
+        Znode? known = tree.Find(path);
+        if (known is null)
+        {
+            PutIfAbsent(ZnodePaths.ParentOf(path));
+        }
+
+        if (TryAdd(
+            known is null ? ZnodeOperation.Create(path, data) : ZnodeOperation.SetData(path, data, known.Version),
+            notifies))
+        {
+            tree.Put(known is null ? new Znode(path, data) : known with { Data = data, Version = known.Version + 1 });
+        }
+    }
+
+    /// <summary>Deletes the znode after its descendants, if it exists.</summary>
+    public void Delete(string path, bool notifies = false)
+    {
+        foreach (Znode node in tree.Subtree(path).Reverse())
+        {
+            // Without a notice the caller removes something as a whole, whatever was written to it.
+            TryAdd(ZnodeOperation.Delete(node.Path, notifies ? node.Version : ZnodeStat.AnyVersion), notifies);
+        }
+
+        tree.Remove(path);
+    }
+
+    /// <summary>The steps in as few multis as fit, each beginning with the guards.</summary>
+    public List<List<ZnodeOperation>> ToMultis(ReadOnlySpan<ZnodeOperation> guards)
+    {
+        List<List<ZnodeOperation>> multis = [];
+        int bytes = 0;
+        foreach (ZnodeOperation[] step in _steps)
+        {
+            int size = step.Sum(static operation => operation.Size);
+            if (multis.Count == 0 || bytes + size > StepBytesMax)
+            {
+                multis.Add([.. guards]);
+                bytes = 0;
+            }
+
+            multis[^1].AddRange(step);
+            bytes += size;
+        }
+
+        return multis;
+    }
+
+    private void PutIfAbsent(string path)
+    {
+        if (!tree.Contains(path))
+        {
+            Put(path, null);
+        }
+    }
+
+    private bool TryAdd(ZnodeOperation operation, bool notifies)
+    {
+        ZnodeOperation[] step = [operation];
+        if (notifies)
+        {
+            (string path, byte[] data) = ChangeNotices.For(operation.Path);
+            PutIfAbsent(ZnodePaths.ParentOf(path));
+            step = [operation, ZnodeOperation.Create(path, data, ZnodeMode.PersistentSequential)];
+        }
+
+        if (step.Sum(static one => one.Size) > StepBytesMax)
+        {
+            Problems.Add(new ZnodeProblem(
+                operation.Path,
+                $"{operation.Data?.Length} bytes are too many for a znode; the limit is about {StepBytesMax}"));
+            return false;
+        }
+
+        _steps.Add(step);
+        return true;
+    }
+}
