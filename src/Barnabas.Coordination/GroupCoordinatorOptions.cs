@@ -94,6 +94,9 @@ public sealed record GroupCoordinatorOptions
     /// </summary>
     public Func<string, ConsumerGroupConfig> ConsumerConfig { get; init; } = static _ => ConsumerGroupConfig.Default;
 
+    /// <summary>False writes offsets in version 3, without topic ids, which brokers before Kafka 3.5 need.</summary>
+    public bool StoresTopicIds { get; init; } = true;
+
     /// <summary>
     /// For records that other brokers have written, or an earlier <c>offsets.topic.compression.codec</c>.
     /// </summary>

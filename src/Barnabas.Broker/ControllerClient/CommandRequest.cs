@@ -15,7 +15,8 @@ internal sealed class CommandRequest(
 {
     public override TimeSpan Timeout => timeout;
 
-    public override void Write(ReplyBuffer output, short version) => output.Append(message, version);
+    public override void Write(ReplyBuffer output, short version) => output.Append(
+        message is AlterPartitionRequest change && version < 3 ? WithoutBrokerEpochs(change) : message, version);
 
     public override bool OnResponse(Span<byte> body, short version)
     {
@@ -24,6 +25,25 @@ internal sealed class CommandRequest(
     }
 
     public override void OnFailure(PeerFailure failure) => mailbox.Post(new Done(whenDone, failure, default, 0));
+
+    /// <summary>For a controller of Apache Kafka before 3.5 (KIP-903).</summary>
+    private static AlterPartitionRequest WithoutBrokerEpochs(AlterPartitionRequest request) => new()
+    {
+        BrokerId = request.BrokerId,
+        BrokerEpoch = request.BrokerEpoch,
+        Topics = request.Topics.ConvertAll(static topic => new AlterPartitionRequest.TopicData
+        {
+            TopicId = topic.TopicId,
+            Partitions = topic.Partitions.ConvertAll(static partition => new AlterPartitionRequest.PartitionData
+            {
+                PartitionIndex = partition.PartitionIndex,
+                LeaderEpoch = partition.LeaderEpoch,
+                PartitionEpoch = partition.PartitionEpoch,
+                LeaderRecoveryState = partition.LeaderRecoveryState,
+                NewIsr = partition.NewIsrWithEpochs.ConvertAll(static member => member.BrokerId),
+            }),
+        }),
+    };
 
     private sealed class Done(
         Action<PeerFailure?, ReadOnlyMemory<byte>, short> whenDone,

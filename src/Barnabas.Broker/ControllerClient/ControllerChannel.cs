@@ -15,7 +15,7 @@ namespace Barnabas.Broker;
 /// <param name="name">The client id in requests to the controller.</param>
 /// <param name="home">The mailbox on which commands wait for their result or for a retry.</param>
 internal sealed class ControllerChannel(
-    MetadataQuorum quorum,
+    IControllerLocator locator,
     BrokerId self,
     PeerNetwork network,
     string name,
@@ -25,15 +25,22 @@ internal sealed class ControllerChannel(
     private readonly Lock _lock = new();
     private readonly Dictionary<(BrokerId Leader, bool IsForwarded), PeerChannel> _channels = [];
 
+    /// <summary>A channel to the leader of the quorum.</summary>
+    public ControllerChannel(
+        MetadataQuorum quorum, BrokerId self, PeerNetwork network, string name, TimeSpan timeout, IMailbox home)
+        : this(new QuorumLocator(quorum, self), self, network, name, timeout, home)
+    {
+    }
+
     /// <summary>
     /// If the active controller is this node: whether a command is answered only when the broker has applied its
     /// records, too.
     /// </summary>
     public bool AwaitsBroker { get; init; } = true;
 
-    public BrokerId Leader => quorum.Leader;
+    public BrokerId Leader => locator.Leader;
 
-    public string? UnavailableReason => quorum.UnavailableReason;
+    public string? UnavailableReason => locator.UnavailableReason;
 
     public void Submit(ControllerCommand command, WorkItem whenDone, IMailbox mailbox, ForwardedClient? client = null)
     {
@@ -47,9 +54,9 @@ internal sealed class ControllerChannel(
     /// Requests of clients have a connection of their own: the controller handles one request of a connection at a
     /// time, and a slow one must not delay a change of in-sync replicas.
     /// </param>
-    internal PeerChannel? ToLeader(bool isForwarded)
+    internal PeerChannel? ToLeader(bool isForwarded, out BrokerId id)
     {
-        BrokerId leader = quorum.Leader;
+        BrokerId leader = id = locator.Leader;
         if (leader == BrokerId.None || leader == self)
         {
             return null;
@@ -59,9 +66,7 @@ internal sealed class ControllerChannel(
         {
             if (!_channels.TryGetValue((leader, isForwarded), out PeerChannel? channel))
             {
-                channel = network.Open(name, () => quorum.AddressOf(leader) is { } endpoint
-                    ? new PeerAddress(endpoint.Host, endpoint.Port, PeerListener.Controller)
-                    : null);
+                channel = network.Open(name, () => locator.AddressOf(leader));
                 _channels.Add((leader, isForwarded), channel);
             }
 
@@ -69,23 +74,17 @@ internal sealed class ControllerChannel(
         }
     }
 
-    internal bool TrySubmitHere(ControllerCommand command, WorkItem whenDone)
-    {
-        if (quorum.Leader != self)
-        {
-            return false;
-        }
+    internal bool TrySubmitHere(ControllerCommand command, WorkItem whenDone) =>
+        locator.TrySubmitHere(command, whenDone, home);
 
-        quorum.Submit(command, whenDone, home);
-        return true;
-    }
+    internal void OnMissed(BrokerId asked) => locator.OnMissed(asked);
 
     /// <summary>Returns a command that the controller of this node has executed.</summary>
     internal void Return(WorkItem whenDone, IMailbox mailbox)
     {
         if (AwaitsBroker)
         {
-            quorum.WhenApplied(() => mailbox.Post(whenDone));
+            locator.WhenApplied(() => mailbox.Post(whenDone));
         }
         else
         {

@@ -36,6 +36,8 @@ internal sealed class SubmittedCommand(
     /// <summary>The node whose response is awaited. Others come too late and are ignored.</summary>
     private PeerChannel? _asked;
 
+    private BrokerId _askedId = BrokerId.None;
+
     public override void Run()
     {
         MonotonicTime deadline = _deadline ??= home.Now + timeout;
@@ -46,7 +48,7 @@ internal sealed class SubmittedCommand(
             return;
         }
 
-        PeerChannel? leader = channel.ToLeader(isForwarded: client is not null);
+        PeerChannel? leader = channel.ToLeader(isForwarded: client is not null, out BrokerId id);
         if (_asked is not null && (leader is null || leader == _asked))
         {
             RunAfter(LeaderCheckInterval);
@@ -64,7 +66,7 @@ internal sealed class SubmittedCommand(
         }
         else
         {
-            _asked = leader;
+            (_asked, _askedId) = (leader, id);
             RunAfter(LeaderCheckInterval);
             leader.Send(new CommandRequest(
                 client?.Wrap(command.Message) ?? command.Message,
@@ -170,6 +172,7 @@ internal sealed class SubmittedCommand(
     private void TryAgain(string why)
     {
         _lastFailure = why;
+        channel.OnMissed(_askedId);
         RunAfter(Pause);
     }
 

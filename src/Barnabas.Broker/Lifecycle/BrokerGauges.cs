@@ -13,9 +13,10 @@ public sealed class BrokerGauges
     private readonly ClusterView _cluster;
     private readonly LocalTopics _topics;
     private readonly LogDirectories _directories;
-    private readonly MetadataQuorum _quorum;
+    private readonly MetadataQuorum? _quorum;
 
-    internal BrokerGauges(ClusterView cluster, ReplicaServices replicas, MetadataQuorum quorum)
+    /// <param name="quorum">Null with ZooKeeper.</param>
+    internal BrokerGauges(ClusterView cluster, ReplicaServices replicas, MetadataQuorum? quorum)
     {
         _cluster = cluster;
         _topics = replicas.Topics;
@@ -59,6 +60,11 @@ public sealed class BrokerGauges
     public int OfflineDirectories =>
         _directories.Unusable.Count + _directories.All.Count(static directory => directory.OfflineReason is not null);
 
-    /// <summary>Null before the metadata log is loaded.</summary>
-    public QuorumFigures? Quorum => _quorum.Figures;
+    /// <summary>Null before the metadata log is loaded, and with ZooKeeper.</summary>
+    public QuorumFigures? Quorum => _quorum?.Figures;
+
+    public bool IsActiveController => ZooKeeperController?.IsActive ?? Quorum is { IsActiveController: true };
+
+    /// <summary>Null with KRaft.</summary>
+    internal IZooKeeperController? ZooKeeperController { get; init; }
 }

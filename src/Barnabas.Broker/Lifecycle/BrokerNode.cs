@@ -20,7 +20,7 @@ public sealed class BrokerNode
 
     private readonly NodeServices _node;
     private NodeStorage? _storage;
-    private KRaftNode? _opened;
+    private IClusterNode? _opened;
 
     public BrokerNode(
         NodeConfiguration configuration,
@@ -65,28 +65,31 @@ public sealed class BrokerNode
         init => _node = _node with { Java = value };
     }
 
-    /// <summary>Null before <see cref="Open"/>.</summary>
+    /// <summary>Null before <see cref="Open"/>; with ZooKeeper, until the node has found its cluster.</summary>
     public BrokerGauges? Gauges => _opened?.Gauges;
 
     /// <summary>The group coordinator; null until the node is ready.</summary>
-    public GroupCoordinator? Groups => _opened?.Broker?.Groups;
+    public GroupCoordinator? Groups => _opened?.Runtime?.Broker?.Groups;
 
     /// <summary>The transaction coordinator; null until the node is ready.</summary>
-    public TransactionCoordinator? Transactions => _opened?.Broker?.Transactions;
+    public TransactionCoordinator? Transactions => _opened?.Runtime?.Broker?.Transactions;
 
     /// <summary>
     /// Why no controller has been active for a while, and what it takes to have one; null if one is. From any thread.
     /// </summary>
-    public string? QuorumLack => _opened?.Source.Controller.UnavailableReason;
+    public string? QuorumLack => _opened?.Runtime?.Source.Controller.UnavailableReason;
+
+    /// <summary>What else keeps the node from working as it should, one sentence each. From any thread.</summary>
+    public IReadOnlyList<string> Problems => _opened?.Problems ?? [];
 
     /// <summary>The latest metadata that this node has applied.</summary>
     public MetadataImage Image => Gauges?.Image ?? MetadataImage.Empty;
 
     /// <summary>The listeners with their actual ports. Empty until the node is ready.</summary>
-    public IReadOnlyList<(string Listener, IPEndPoint Address)> Endpoints => _opened?.Endpoints ?? [];
+    public IReadOnlyList<(string Listener, IPEndPoint Address)> Endpoints => _opened?.Runtime?.Endpoints ?? [];
 
     /// <summary>Only from the mailbox that applies metadata, after <see cref="Open"/>.</summary>
-    internal CoordinatorLeaderships Coordinators => _opened!.Replicas.Coordinators;
+    internal CoordinatorLeaderships Coordinators => _opened!.Runtime!.Replicas.Coordinators;
 
     /// <summary>
     /// Opens the log directories and begins to join the cluster. Blocks on the disk, but returns before clients are

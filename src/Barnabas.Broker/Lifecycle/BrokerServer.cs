@@ -26,7 +26,10 @@ internal sealed class BrokerServer
         _replicas = replicas;
         IControllerChannel controller = source.Controller;
         _isrChanges = new IsrChanges(
-            controller, replicas.Brokers, replicas.Topics, node.Traffic.Replication, node.Control);
+            controller, replicas.Brokers, replicas.Topics, node.Traffic.Replication, node.Control)
+        {
+            Accepted = source.OnIsrAccepted,
+        };
         _autoCreation = new TopicAutoCreation(shared.Configs, controller, node.Control, node.Events);
         Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender);
         TransactionServices transactions = new(node, shared, controller, replicas.Topics, replicas.Appender, Groups);
@@ -72,7 +75,7 @@ internal sealed class BrokerServer
     /// <summary>The broker was unfenced for the first time.</summary>
     public void OnReady()
     {
-        if (_configuration.Voters.Count < 2)
+        if (_configuration.Voters.Count < 2 && !_configuration.IsZooKeeperMode)
         {
             // If the cluster is just starting, the other brokers may be about to register.
             _autoCreation.CheckReplicas(_source.Image);

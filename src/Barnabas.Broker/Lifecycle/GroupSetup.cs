@@ -28,6 +28,7 @@ internal static class GroupSetup
             Options(settings, partitions, node.Codecs, new ConsumerGroupConfigs(shared.Cluster, shared.Configs)) with
             {
                 ParallelLoads = loaders,
+                StoresTopicIds = !node.Configuration.IsZooKeeperMode,
             },
             new CoordinatorLog(InternalTopics.ConsumerOffsets, topics, appender),
             new CoordinatorTopics(shared.Cluster),

@@ -27,7 +27,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         Quorum = new MetadataQuorum(
             QuorumSetup.From(node.Configuration, _directories.ClusterId, node.Incarnation),
             node.Seams,
-            storage.Metadata,
+            storage.Metadata!,
             new ConfigValidation(node.Configuration),
             node.Peers,
             [.. storage.All])

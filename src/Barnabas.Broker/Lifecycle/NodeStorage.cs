@@ -8,7 +8,7 @@ namespace Barnabas.Broker;
 /// <summary>The log directories of a node, and the one with the metadata log, which may be one of them.</summary>
 internal sealed class NodeStorage
 {
-    private NodeStorage(LogServices services, LogDirectories directories, LogDirectory metadata)
+    private NodeStorage(LogServices services, LogDirectories directories, LogDirectory? metadata)
     {
         Services = services;
         Directories = directories;
@@ -19,10 +19,12 @@ internal sealed class NodeStorage
 
     public LogDirectories Directories { get; }
 
-    public LogDirectory Metadata { get; }
+    /// <summary>Null with ZooKeeper.</summary>
+    public LogDirectory? Metadata { get; }
 
     /// <summary>All directories that are in use, each once.</summary>
-    public IEnumerable<LogDirectory> All => Directories.All.Append(Metadata).Distinct();
+    public IEnumerable<LogDirectory> All =>
+        Metadata is null ? Directories.All : Directories.All.Append(Metadata).Distinct();
 
     /// <summary>Blocks. Throws <see cref="LogDirectoryException"/> if the directories cannot be used.</summary>
     public static NodeStorage Open(NodeServices node)
@@ -48,6 +50,21 @@ internal sealed class NodeStorage
             Close(directories.All, brokerEpoch: -1);
             throw;
         }
+    }
+
+    /// <summary>
+    /// Opens the directories of a broker in ZooKeeper mode, and formats the empty ones. Blocks. Throws
+    /// <see cref="LogDirectoryException"/> if they cannot be used.
+    /// </summary>
+    public static NodeStorage OpenForZooKeeper(NodeServices node, int brokerId, string clusterId)
+    {
+        LogServices services = ServicesFor(node);
+        LogDirectoriesOptions options =
+            new([.. node.Configuration.LogDirectories.Select(Path.GetFullPath)], brokerId, clusterId)
+            {
+                IsZooKeeperMode = true,
+            };
+        return new NodeStorage(services, LogDirectories.Open(options, services), metadata: null);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
 
@@ -17,12 +18,25 @@ internal sealed class ReplicaServices
     /// </summary>
     private const int FlusherThreads = 4;
 
-    public ReplicaServices(NodeServices node, NodeStorage storage, SharedState shared, IMetadataSource source)
+    /// <param name="orderedState">With ZooKeeper, the states that control requests have given.</param>
+    public ReplicaServices(
+        NodeServices node,
+        NodeStorage storage,
+        SharedState shared,
+        IMetadataSource source,
+        Func<TopicIdPartition, PartitionImage?>? orderedState = null)
     {
         (NodeConfiguration configuration, NodeSeams seams) = (node.Configuration, node.Seams);
         Directories = storage.Directories;
-        Brokers = new BrokerStandings(node.Self) { LagMax = configuration.Replication.LagMax };
-        Assignments = new DirectoryAssignments(source.Controller, source.Mailbox, node.Self);
+        Brokers = new BrokerStandings(node.Self)
+        {
+            LagMax = configuration.Replication.LagMax,
+            EpochsMayFall = configuration.ZooKeeper is { IsMigrationEnabled: true },
+        };
+        Assignments = new DirectoryAssignments(source.Controller, source.Mailbox, node.Self)
+        {
+            IsEnabled = !configuration.IsZooKeeperMode,
+        };
         ReplicaFetchers fetchers = new(
             node.Peers,
             Brokers,
@@ -48,7 +62,7 @@ internal sealed class ReplicaServices
         Coordinators = new CoordinatorLeaderships(Topics);
         Configs = new ConfigApplier(
             shared.Configs, Cleaner, fetchers, storage.Services, Quotas, Directories, node.Events);
-        ImageReplicaMetadata metadata = new(Brokers, shared.Configs, node.Incarnation);
+        ImageReplicaMetadata metadata = new(Brokers, shared.Configs, node.Incarnation, orderedState);
         ReplicaLogs logs = new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, seams.Time);
         Local = new LocalReplicas(
             metadata, Topics, logs, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);

@@ -1,4 +1,5 @@
 using Barnabas.Configuration;
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
@@ -6,7 +7,9 @@ namespace Barnabas.Broker;
 /// <summary>The views of the metadata that the handlers of both broker and controller read.</summary>
 internal sealed class SharedState(NodeServices node, string clusterId)
 {
-    public ClusterView Cluster { get; } = new(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
+    public ClusterView Cluster { get; } = node.Configuration.IsZooKeeperMode
+        ? new(clusterId, node.Self, []) { ControllerBroker = BrokerId.None }
+        : new(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
 
     public LiveConfigs Configs { get; } = new(node.Configuration);
 

@@ -12,20 +12,38 @@ internal sealed class ClusterView(
     BrokerId self,
     IReadOnlyList<KeyValuePair<string, VersionRange>> supportedFeatures)
 {
+    private const int EveryBroker = int.MinValue;
+
     private MetadataImage _image = MetadataImage.Empty;
+    private volatile int _controller = EveryBroker;
 
     public string ClusterId { get; } = clusterId;
 
     public BrokerId Self { get; } = self;
+
+    /// <summary>With ZooKeeper, the broker that is the controller; null if every broker forwards requests.</summary>
+    public BrokerId? ControllerBroker
+    {
+        get => _controller is var id and not EveryBroker ? new BrokerId(id) : null;
+        set => _controller = value?.Value ?? EveryBroker;
+    }
 
     /// <summary>
     /// The broker to which clients send requests for the controller. With KRaft every broker forwards them, so this is
     /// the one that was asked: without a majority of controllers, others may be dead and not fenced. -1 if it is fenced
     /// like all others.
     /// </summary>
-    public int ForwarderIn(MetadataImage image) => image.TryGetBroker(Self, out BrokerRegistration? own) && !own.Fenced
-        ? Self.Value
-        : image.Brokers.Values.FirstOrDefault(static broker => !broker.Fenced)?.Id.Value ?? -1;
+    public int ForwarderIn(MetadataImage image)
+    {
+        if (ControllerBroker is { } controller)
+        {
+            return IsAlive(image, controller) ? controller.Value : -1;
+        }
+
+        return IsAlive(image, Self)
+            ? Self.Value
+            : image.Brokers.Values.FirstOrDefault(static broker => !broker.Fenced)?.Id.Value ?? -1;
+    }
 
     /// <summary>The supported features and their supported levels, by name.</summary>
     public IReadOnlyList<KeyValuePair<string, VersionRange>> SupportedFeatures { get; } = supportedFeatures;

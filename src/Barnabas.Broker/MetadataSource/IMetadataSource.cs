@@ -2,6 +2,7 @@ using System.Net;
 
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
@@ -48,6 +49,14 @@ internal interface IMetadataSource
     /// <param name="endpoints">The open listeners with their actual ports.</param>
     IBrokerRegistration CreateRegistration(
         IReadOnlyList<(string Name, IPEndPoint Local)> endpoints, IRegistrationListener listener);
+
+    /// <summary>
+    /// The controller has changed the in-sync replicas as this leader proposed. A source whose metadata will show that
+    /// anyway does nothing. From any thread.
+    /// </summary>
+    void OnIsrAccepted(TopicPartition partition, AlterPartitionResponse.PartitionData state)
+    {
+    }
 
     /// <summary>
     /// Commands fail from now on. <paramref name="whenStopped"/> runs on the mailbox when the disk is not accessed any

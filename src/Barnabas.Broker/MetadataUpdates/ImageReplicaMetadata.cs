@@ -8,8 +8,12 @@ namespace Barnabas.Broker;
 
 /// <summary>The image that is being applied, or was applied last, as the replicas see it.</summary>
 /// <param name="incarnation">The incarnation id of this start of the broker.</param>
-internal sealed class ImageReplicaMetadata(BrokerStandings brokers, LiveConfigs configs, Uuid incarnation)
-    : IReplicaMetadata
+/// <param name="orderedState">With ZooKeeper, the states that control requests have given; otherwise null.</param>
+internal sealed class ImageReplicaMetadata(
+    BrokerStandings brokers,
+    LiveConfigs configs,
+    Uuid incarnation,
+    Func<TopicIdPartition, PartitionImage?>? orderedState) : IReplicaMetadata
 {
     private TopicInForce? _lastTopic;
     private LogConfig _lastConfig = LogConfig.Default;
@@ -21,7 +25,9 @@ internal sealed class ImageReplicaMetadata(BrokerStandings brokers, LiveConfigs 
     /// <summary>With the registration of this start the controller revokes the earlier leaderships.</summary>
     public bool MayLead { get; private set; }
 
-    public bool HasDirectoryAssignment => Image.Version is { HasDirectoryAssignment: true };
+    public bool IsImageAuthoritative => orderedState is null;
+
+    public bool HasDirectoryAssignment => IsImageAuthoritative && Image.Version is { HasDirectoryAssignment: true };
 
     /// <summary>The first step for each image, because partitions use it to judge their followers.</summary>
     public void Set(MetadataImage image)
@@ -32,7 +38,8 @@ internal sealed class ImageReplicaMetadata(BrokerStandings brokers, LiveConfigs 
         _lastTopic = null;
     }
 
-    public PartitionImage? StateOf(TopicIdPartition partition) => Image.FindPartition(partition);
+    public PartitionImage? StateOf(TopicIdPartition partition) =>
+        orderedState is null ? Image.FindPartition(partition) : orderedState(partition);
 
     /// <summary>The partitions of a topic are processed one after the other and share one configuration.</summary>
     public TopicInForce ConfigOf(string topic)

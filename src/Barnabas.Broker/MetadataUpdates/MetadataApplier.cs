@@ -9,6 +9,10 @@ namespace Barnabas.Broker;
 /// Turns metadata images into orders for <see cref="LocalReplicas"/>, applies configurations, publishes the image, and
 /// finally informs the coordinators. Only from the blocking metadata mailbox.
 /// </summary>
+/// <remarks>
+/// With ZooKeeper, control requests give the orders, and an image is only a cache: nothing is deleted because it is
+/// missing there.
+/// </remarks>
 internal sealed class MetadataApplier(
     ClusterView cluster,
     ImageReplicaMetadata metadata,
@@ -36,18 +40,9 @@ internal sealed class MetadataApplier(
         }
 
         ApplyConfigs(image, delta);
-        ApplyDeletions(delta);
-        foreach (TopicDelta topic in delta.ChangedTopics.Values)
+        if (metadata.IsImageAuthoritative)
         {
-            foreach ((int number, PartitionImage partition) in topic.ChangedPartitions)
-            {
-                ApplyPartition(topic.Name, topic.Id, number, partition);
-            }
-        }
-
-        if (delta.Before.Version is not { HasDirectoryAssignment: true })
-        {
-            AssignDirectories(image);
+            GiveOrders(image, delta);
         }
 
         // Last, so that whoever finds a topic in the image also finds its partitions here.
@@ -62,6 +57,12 @@ internal sealed class MetadataApplier(
     /// </summary>
     public void Open()
     {
+        _isOpened = true;
+        if (!metadata.IsImageAuthoritative)
+        {
+            return;
+        }
+
         foreach (TopicImage topic in metadata.Image.Topics.SortedByName())
         {
             for (int number = 0; number < topic.PartitionLimit; number++)
@@ -73,7 +74,6 @@ internal sealed class MetadataApplier(
             }
         }
 
-        _isOpened = true;
         replicas.FinishStartup(IsAssigned);
     }
 
@@ -88,6 +88,23 @@ internal sealed class MetadataApplier(
         metadata.Image.Topics.TryGet(id.Topic, out TopicImage? topic)
         && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
         && partition.Replicas.Contains(cluster.Self);
+
+    private void GiveOrders(MetadataImage image, MetadataDelta delta)
+    {
+        ApplyDeletions(delta);
+        foreach (TopicDelta topic in delta.ChangedTopics.Values)
+        {
+            foreach ((int number, PartitionImage partition) in topic.ChangedPartitions)
+            {
+                ApplyPartition(topic.Name, topic.Id, number, partition);
+            }
+        }
+
+        if (delta.Before.Version is not { HasDirectoryAssignment: true })
+        {
+            AssignDirectories(image);
+        }
+    }
 
     private void ApplyPartition(string topic, Uuid topicId, int number, PartitionImage state)
     {
@@ -142,7 +159,7 @@ internal sealed class MetadataApplier(
 
     private void InformCoordinators(MetadataDelta delta)
     {
-        if (delta.DeletedTopics.Count > 0)
+        if (delta.DeletedTopics.Count > 0 && metadata.IsImageAuthoritative)
         {
             // Not earlier, because until then offsets can be committed for them.
             Groups?.OnTopicsDeleted(

@@ -16,6 +16,9 @@ internal interface IReplicaMetadata
     /// </summary>
     bool MayLead { get; }
 
+    /// <summary>False with ZooKeeper, where the image is only a cache, and control requests give the orders.</summary>
+    bool IsImageAuthoritative { get; }
+
     /// <summary>True if the controller keeps the log directory of each replica (KIP-858).</summary>
     bool HasDirectoryAssignment { get; }
 

@@ -32,6 +32,9 @@ internal sealed class LocalReplicas(
     public void LeadOrFollow(TopicPartition id, Uuid topicId, PartitionImage state) =>
         Apply(id, topicId, state, isRetry: false);
 
+    /// <summary>True if the broker had the replica before its start, and has not replaced it (I-51).</summary>
+    public bool IsLost(TopicIdPartition id) => logs.IsLost(id);
+
     /// <summary>Stops serving and fetching a replica, and keeps its files.</summary>
     public void Stop(Partition partition)
     {
@@ -47,6 +50,14 @@ internal sealed class LocalReplicas(
             Stop(partition);
             logs.Delete([partition]);
         }
+    }
+
+    /// <summary>Stops replicas and deletes their files, also of those that are not open.</summary>
+    public void Delete(List<TopicPartition> ids)
+    {
+        List<Partition> open = [.. ids.Select(topics.Find).OfType<Partition>()];
+        open.ForEach(Stop);
+        logs.Delete(open, ids);
     }
 
     /// <summary>Stops all replicas of some topics and deletes their files.</summary>

@@ -21,6 +21,9 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
 {
     private readonly Dictionary<TopicIdPartition, LostReplica> _lost = [];
 
+    /// <summary>False with ZooKeeper: any directory that is new or absent may have been that of a replica.</summary>
+    public bool KnowsDirectories { get; init; } = true;
+
     /// <summary>Null if the replica is not lost.</summary>
     public LostReplica? Find(TopicIdPartition id) => _lost.GetValueOrDefault(id);
 
@@ -53,13 +56,17 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         {
             _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"the folder is gone from {last.Path}");
         }
-        else if (home?.WasUnused ?? (assigned == DirectoryId.Migrating && directories.All.All(static d => d.WasUnused)))
+        else if (FindUnused(home, assigned) is { } unused)
         {
-            LogDirectory unused = home ?? directories.All[0];
-            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"{unused.Path} was formatted again")
+            string how = KnowsDirectories ? "was formatted again" : "was empty";
+            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"{unused.Path} {how}")
             {
                 UnusedDirectory = unused,
             };
+        }
+        else if (!KnowsDirectories && directories.Absent.Count > 0)
+        {
+            _lost[id] = InAbsentDirectory(partition, directories.Absent.Keys.Min());
         }
     }
 
@@ -137,6 +144,19 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     /// <summary>A move to the directory counts, too: the controller is told of it shortly before it ends.</summary>
     private static bool Had(LogDirectory directory, TopicPartition partition) =>
         directory.Remembers(partition) || directory.HasUnopenedFuture(partition);
+
+    /// <summary>The directory in which a replica should be, if no broker has used it.</summary>
+    private LogDirectory? FindUnused(LogDirectory? home, Uuid assigned)
+    {
+        if (home is not null || assigned != DirectoryId.Migrating)
+        {
+            return home is { WasUnused: true } ? home : null;
+        }
+
+        return !KnowsDirectories || directories.All.All(static directory => directory.WasUnused)
+            ? directories.All.FirstOrDefault(static directory => directory.WasUnused)
+            : null;
+    }
 
     private bool IsElectedEmpty(PartitionImage state, bool leads) =>
         leads && state.DirectoryOf(self) == DirectoryId.Unassigned;

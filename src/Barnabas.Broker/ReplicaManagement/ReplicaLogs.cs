@@ -19,7 +19,10 @@ internal sealed class ReplicaLogs(
     IBrokerEvents events,
     TimeProvider time)
 {
-    private readonly LostReplicas _lost = new(directories, metadata.Self);
+    private readonly LostReplicas _lost = new(directories, metadata.Self)
+    {
+        KnowsDirectories = metadata.IsImageAuthoritative,
+    };
 
     /// <summary>False while the replicas are opened that the broker had before its start.</summary>
     private bool _isOpened;
@@ -90,6 +93,8 @@ internal sealed class ReplicaLogs(
         return opened;
     }
 
+    public bool IsLost(TopicIdPartition id) => _lost.Find(id) is not null;
+
     /// <summary>True if a replica is offline because it is lost, and may get an empty log now.</summary>
     public bool MayReplace(Partition partition, PartitionImage state) =>
         !partition.IsOnline
@@ -110,7 +115,8 @@ internal sealed class ReplicaLogs(
     }
 
     /// <summary>Deletes the logs of partitions that are not served any more.</summary>
-    public void Delete(List<Partition> partitions)
+    /// <param name="ids">The partitions whose files are deleted, if there are more than those.</param>
+    public void Delete(List<Partition> partitions, List<TopicPartition>? ids = null)
     {
         foreach (Partition partition in partitions)
         {
@@ -119,7 +125,7 @@ internal sealed class ReplicaLogs(
             reports.Remove(id);
         }
 
-        List<TopicPartition> ids = partitions.ConvertAll(static partition => partition.Id);
+        ids ??= partitions.ConvertAll(static partition => partition.Id);
         foreach (LogDirectory directory in directories.All)
         {
             directory.Delete(ids, time.UnixMilliseconds);

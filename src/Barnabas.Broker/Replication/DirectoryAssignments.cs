@@ -38,6 +38,9 @@ internal sealed class DirectoryAssignments
         _timer = new SendTimer(this);
     }
 
+    /// <summary>False with ZooKeeper, which does not keep the directories of replicas.</summary>
+    public bool IsEnabled { get; init; } = true;
+
     /// <summary>The broker is registered with this epoch and its current directories. Nothing is sent before.</summary>
     public void OnRegistered(long epoch)
     {
@@ -48,8 +51,15 @@ internal sealed class DirectoryAssignments
     /// <param name="whenTold">Runs once the controller has answered, on the same mailbox.</param>
     public void Add(TopicIdPartition partition, Uuid directory, Action? whenTold = null)
     {
-        _queue.Enqueue((partition, directory, whenTold));
-        SendSoon(Gathering);
+        if (IsEnabled)
+        {
+            _queue.Enqueue((partition, directory, whenTold));
+            SendSoon(Gathering);
+        }
+        else if (whenTold is not null)
+        {
+            _mailbox.Post(new Told(whenTold));
+        }
     }
 
     /// <summary>Runs an action when the controller knows everything that was added so far.</summary>
@@ -164,6 +174,11 @@ internal sealed class DirectoryAssignments
     private sealed class SendTimer(DirectoryAssignments owner) : TimerItem
     {
         public override void Fire() => owner.Send();
+    }
+
+    private sealed class Told(Action action) : WorkItem
+    {
+        public override void Run() => action();
     }
 
     private sealed class Answered(DirectoryAssignments owner, AssignReplicasToDirsCommand command) : WorkItem

@@ -45,6 +45,9 @@ internal sealed class IsrChanges
         _lag = new LagTimer(this);
     }
 
+    /// <summary>Called with the new state of a partition after the controller has accepted a proposal.</summary>
+    public Action<TopicPartition, AlterPartitionResponse.PartitionData>? Accepted { get; init; }
+
     public void Start() => _mailbox.Post(new FirstCheck(this));
 
     public void Add(Partition partition, IsrProposal proposal) =>
@@ -167,6 +170,7 @@ internal sealed class IsrChanges
         else if (!isUnchanged)
         {
             (proposal.IsExpansion ? _counters.IsrExpansions : _counters.IsrShrinks).Increment();
+            Accepted?.Invoke(partition.Id, answer);
         }
 
         if (isUnchanged || IsRefused(error))

@@ -4,6 +4,7 @@ namespace Barnabas.Configuration;
 internal static class ZooKeeperRules
 {
     private static readonly Version OldestForMigration = new(3, 6);
+    private static readonly Version FirstWithVerification = new(3, 6);
 
     /// <summary>True for the file of a broker in ZooKeeper mode.</summary>
     public static bool IsBrokerFile(NodeSource source) =>
@@ -29,6 +30,12 @@ internal static class ZooKeeperRules
             ConfigTables.Broker.Find("delegation.token.secret.key")!, ZooKeeperKeys.DelegationTokenMasterKey);
         // Kafka 4 refuses records from the future by default, Kafka 3.9 does not.
         source.SetDefault(LogKeys.LogMessageTimestampAfterMaxMs, "9223372036854775807");
+        if (source.Entries.TryGetValue(ZooKeeperKeys.InterBrokerProtocolVersion.Name, out PropertyEntry version)
+            && ProtocolVersions.ReleaseOf(version.Value.Trim()) < FirstWithVerification)
+        {
+            // Older transaction coordinators cannot be asked (KIP-890).
+            source.SetDefault(TransactionKeys.PartitionVerificationEnable, "false");
+        }
     }
 
     public static void CheckBroker(NodeSource source, ConfigValues values, NodeListeners listeners)

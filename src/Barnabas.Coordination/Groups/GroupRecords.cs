@@ -16,6 +16,7 @@ internal static class GroupRecords
 
     private const short GroupMetadataVersion = 3;
     private const short OffsetCommitVersion = 4;
+    private const short OffsetCommitVersionWithoutTopicId = 3;
     private const short OffsetCommitVersionWithExpiry = 1;
 
     public static IReadOnlyDictionary<string, byte[]> NoAssignment { get; } = FrozenDictionary<string, byte[]>.Empty;
@@ -84,25 +85,31 @@ internal static class GroupRecords
         return assignment;
     }
 
-    public static CoordinatorRecord Offset(string groupId, string topic, int partition, in CommittedOffset committed)
+    public static CoordinatorRecord Offset(
+        string groupId, string topic, int partition, in CommittedOffset committed, bool hasTopicId = true)
     {
         var key = new OffsetCommitKey();
         var value = new OffsetCommitValue();
-        Fill(key, value, groupId, topic, partition, committed);
-        return new CoordinatorRecord(key, new MessageAndVersion(value, VersionFor(committed)));
+        Fill(key, value, groupId, topic, partition, committed, hasTopicId);
+        return new CoordinatorRecord(key, new MessageAndVersion(value, VersionFor(committed, hasTopicId)));
     }
 
     /// <summary>Reuses a record for another offset. Returns false if it has another version.</summary>
     public static bool TryRewrite(
-        CoordinatorRecord record, string groupId, string topic, int partition, in CommittedOffset committed)
+        CoordinatorRecord record,
+        string groupId,
+        string topic,
+        int partition,
+        in CommittedOffset committed,
+        bool hasTopicId)
     {
         if (record is not { Key: OffsetCommitKey key, Value: { Message: OffsetCommitValue value } written }
-            || written.Version != VersionFor(committed))
+            || written.Version != VersionFor(committed, hasTopicId))
         {
             return false;
         }
 
-        Fill(key, value, groupId, topic, partition, committed);
+        Fill(key, value, groupId, topic, partition, committed, hasTopicId);
         return true;
     }
 
@@ -115,8 +122,10 @@ internal static class GroupRecords
     public static CoordinatorRecord Metadata(string groupId, GroupMetadataValue value) =>
         new(new GroupMetadataKey { Group = groupId }, new MessageAndVersion(value, GroupMetadataVersion));
 
-    private static short VersionFor(in CommittedOffset committed) =>
-        committed.ExpireTimestampMs is null ? OffsetCommitVersion : OffsetCommitVersionWithExpiry;
+    private static short VersionFor(in CommittedOffset committed, bool hasTopicId) =>
+        committed.ExpireTimestampMs is not null ? OffsetCommitVersionWithExpiry
+        : hasTopicId ? OffsetCommitVersion
+        : OffsetCommitVersionWithoutTopicId;
 
     private static void Fill(
         OffsetCommitKey key,
@@ -124,7 +133,8 @@ internal static class GroupRecords
         string groupId,
         string topic,
         int partition,
-        in CommittedOffset committed)
+        in CommittedOffset committed,
+        bool hasTopicId)
     {
         key.Group = groupId;
         key.Topic = topic;
@@ -134,6 +144,6 @@ internal static class GroupRecords
         value.Metadata = committed.Metadata;
         value.CommitTimestamp = committed.CommitTimestampMs;
         value.ExpireTimestamp = committed.ExpireTimestampMs ?? -1;
-        value.TopicId = committed.TopicId;
+        value.TopicId = hasTopicId ? committed.TopicId : Uuid.Zero;
     }
 }

@@ -19,7 +19,7 @@ internal sealed class OffsetCommits(
     private const short FirstVersionWithTopicIds = 10;
     private const long DefaultRetention = -1;
 
-    private readonly OffsetRecords _records = new();
+    private readonly OffsetRecords _records = new(options.StoresTopicIds);
     private readonly ReusedText _metadata = new();
 
     /// <summary>The error of the current topic in the request; without one, its name and id.</summary>

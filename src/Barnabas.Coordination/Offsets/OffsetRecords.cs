@@ -6,7 +6,7 @@ namespace Barnabas.Coordination;
 /// The records of one commit. They are appended and replayed before the next commit is handled, so the records and
 /// their keys and values are reused.
 /// </summary>
-internal sealed class OffsetRecords : IReadOnlyList<CoordinatorRecord>
+internal sealed class OffsetRecords(bool hasTopicIds) : IReadOnlyList<CoordinatorRecord>
 {
     /// <summary>Limits the memory that is kept after a very large commit.</summary>
     private const int KeptMax = 1024;
@@ -30,11 +30,11 @@ internal sealed class OffsetRecords : IReadOnlyList<CoordinatorRecord>
     {
         if (Count == _records.Count)
         {
-            _records.Add(GroupRecords.Offset(groupId, topic, partition, committed));
+            _records.Add(GroupRecords.Offset(groupId, topic, partition, committed, hasTopicIds));
         }
-        else if (!GroupRecords.TryRewrite(_records[Count], groupId, topic, partition, committed))
+        else if (!GroupRecords.TryRewrite(_records[Count], groupId, topic, partition, committed, hasTopicIds))
         {
-            _records[Count] = GroupRecords.Offset(groupId, topic, partition, committed);
+            _records[Count] = GroupRecords.Offset(groupId, topic, partition, committed, hasTopicIds);
         }
 
         Count++;

@@ -62,7 +62,11 @@ internal sealed class TransactionalCommits(
                 if (outcome == ErrorCode.None)
                 {
                     records.Add(GroupRecords.Offset(
-                        request.GroupId, name, partition.PartitionIndex, Committed(partition, id, now)));
+                        request.GroupId,
+                        name,
+                        partition.PartitionIndex,
+                        Committed(partition, id, now),
+                        options.StoresTopicIds));
                 }
             }
         }

@@ -125,6 +125,13 @@ public sealed class MetadataDelta
         }
     }
 
+    /// <summary>Adds or replaces a partition with a state that does not come from records.</summary>
+    public void SetPartition(Uuid topicId, int partition, PartitionImage state)
+    {
+        Fault.If(partition is < 0 or > PartitionsPerTopicMax, $"Partition {partition} is out of range.");
+        ChangedTopic(topicId).Put(partition, state);
+    }
+
     /// <summary>Creates the next image. Afterwards the delta must not be used for replay.</summary>
     public MetadataImage Apply(long offset, int epoch, long timestampMs)
     {

@@ -100,7 +100,7 @@ public sealed class TopicDelta
     internal TopicImage Apply() => Before.With(_changed);
 
     // With few brokers, thousands of partitions have equal states, so neighbours share one object.
-    private void Put(int partition, PartitionImage image) =>
+    internal void Put(int partition, PartitionImage image) =>
         _changed[partition] = TryGetPartition(partition - 1, out PartitionImage? neighbour) && neighbour.Equals(image)
             ? neighbour
             : image;

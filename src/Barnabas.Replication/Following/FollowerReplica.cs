@@ -10,8 +10,12 @@ namespace Barnabas.Replication;
 public sealed class FollowerReplica
 {
     private readonly Replica _replica;
+    private volatile bool _hasCaughtUp;
 
     internal FollowerReplica(Replica replica) => _replica = replica;
+
+    /// <summary>True once the log has had everything that a leader had committed.</summary>
+    public bool HasCaughtUp => _hasCaughtUp;
 
     /// <summary>
     /// Appends records from the leader, and updates the high watermark and log start offset. The records are refused if
@@ -45,6 +49,10 @@ public sealed class FollowerReplica
             }
 
             log.AdvanceLogStartOffset(Offset.Min(answer.LogStartOffset, log.HighWatermark));
+            if (!_hasCaughtUp && log.LogEndOffset >= answer.HighWatermark)
+            {
+                _hasCaughtUp = true;
+            }
         }
 
         _replica.NotifyWaiters();

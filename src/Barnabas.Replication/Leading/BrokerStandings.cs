@@ -10,7 +10,10 @@ namespace Barnabas.Replication;
 /// </summary>
 public sealed class BrokerStandings(BrokerId self)
 {
-    /// <summary>The follower's request does not contain its broker epoch (Fetch before version 15).</summary>
+    /// <summary>
+    /// The follower's request does not contain its broker epoch (Fetch before version 15); or the metadata do not, on a
+    /// broker in ZooKeeper mode under a KRaft controller.
+    /// </summary>
     public const long UnknownEpoch = -1;
 
     private MetadataImage _image = MetadataImage.Empty;
@@ -23,6 +26,9 @@ public sealed class BrokerStandings(BrokerId self)
     /// <c>replica.lag.time.max.ms</c>: a follower that has not caught up for this time is out of sync.
     /// </summary>
     public TimeSpan LagMax { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>True on a broker that takes part in a migration, where epochs come from two sources.</summary>
+    public bool EpochsMayFall { get; init; }
 
     public MetadataImage Image
     {
@@ -60,5 +66,5 @@ public sealed class BrokerStandings(BrokerId self)
     public bool MayBeInSync(BrokerId broker, long brokerEpoch) =>
         Image.TryGetBroker(broker, out BrokerRegistration? registration)
         && registration.IsActive
-        && (brokerEpoch == UnknownEpoch || registration.Epoch == brokerEpoch);
+        && (brokerEpoch == UnknownEpoch || registration.Epoch == brokerEpoch || registration.Epoch == UnknownEpoch);
 }

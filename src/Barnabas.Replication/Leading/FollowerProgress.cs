@@ -29,9 +29,12 @@ internal sealed class FollowerProgress
     public MonotonicTime? LastCaughtUp { get; private set; }
 
     /// <summary>False if the fetch comes from an earlier process of this broker.</summary>
-    public bool TryAdvance(in FollowerFetch fetch, Offset leaderEnd)
+    public bool TryAdvance(in FollowerFetch fetch, Offset leaderEnd, BrokerStandings brokers)
     {
-        if (fetch.BrokerEpoch != BrokerStandings.UnknownEpoch && fetch.BrokerEpoch < BrokerEpoch)
+        // In a migration a broker changes between its epoch in ZooKeeper and the one in the quorum.
+        if (fetch.BrokerEpoch != BrokerStandings.UnknownEpoch
+            && fetch.BrokerEpoch < BrokerEpoch
+            && !(brokers.EpochsMayFall && brokers.MayBeInSync(Id, fetch.BrokerEpoch)))
         {
             return false;
         }

@@ -64,7 +64,7 @@ internal sealed class LeaderState
 
         _now = fetch.At;
         Offset start = follower.LogStartOffset;
-        bool isTaken = follower.TryAdvance(fetch, leaderEnd);
+        bool isTaken = follower.TryAdvance(fetch, leaderEnd, _brokers);
         hasDeleted = follower.LogStartOffset > start;
         return isTaken ? ErrorCode.None : ErrorCode.NotLeaderOrFollower;
     }

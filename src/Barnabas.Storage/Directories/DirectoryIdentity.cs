@@ -18,11 +18,18 @@ internal static class DirectoryIdentity
                 continue;
             }
 
+            if (options.IsZooKeeperMode && meta.Version != 0)
+            {
+                throw new LogDirectoryException(
+                    $"{path} was formatted for KRaft, but this node is configured for ZooKeeper: it has "
+                    + "zookeeper.connect and no process.roles. A broker in ZooKeeper mode needs no 'storage format'");
+            }
+
             if (meta.NodeId is { } nodeId && nodeId != options.NodeId)
             {
                 throw new LogDirectoryException(
                     $"{path} belongs to node {nodeId}, but this node's id is {options.NodeId}: "
-                    + "check node.id and log.dirs");
+                    + $"check {(options.IsZooKeeperMode ? "broker.id" : "node.id")} and log.dirs");
             }
 
             clusterId ??= meta.ClusterId;
@@ -40,7 +47,7 @@ internal static class DirectoryIdentity
         }
 
         bool formatted = directories.Any(static directory => directory.Meta is not null);
-        return formatted && clusterId is not null
+        return (formatted || options.IsZooKeeperMode) && clusterId is not null
             ? clusterId
             : throw new LogDirectoryException(
                 $"No log directory of {string.Join(", ", options.Paths)} is formatted: "

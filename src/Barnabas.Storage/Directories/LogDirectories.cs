@@ -50,14 +50,15 @@ public sealed class LogDirectories
                 throw NoneUsable(unusable);
             }
 
-            if (taken.TrueForAll(static directory => directory.Meta is null))
+            if (options.IsZooKeeperMode || taken.TrueForAll(static directory => directory.Meta is null))
             {
-                taken.ForEach(directory => RequireEmpty(services.Disk, directory.Path));
+                taken.FindAll(static d => d.Meta is null).ForEach(d => RequireEmpty(services.Disk, d.Path));
             }
 
             string clusterId = DirectoryIdentity.Check(options, taken.ConvertAll(static d => (d.Path, d.Meta)));
             DirectoryHistory history = DirectoryHistory.Read(services.Disk, taken.Select(static d => d.Path));
-            if (taken.Find(d => d.Meta is null && !history.IsNewPath(d.Path)).Path is { } unformatted)
+            if (!options.IsZooKeeperMode
+                && taken.Find(d => d.Meta is null && !history.IsNewPath(d.Path)).Path is { } unformatted)
             {
                 RequireEmpty(services.Disk, unformatted);
                 throw new LogDirectoryException(
@@ -124,7 +125,8 @@ public sealed class LogDirectories
             {
                 throw new LogDirectoryException(
                     $"{path} contains partitions, but no {MetaProperties.Name}. Restore this file; it contains "
-                    + "version=1, cluster.id, node.id and directory.id, which are in the log of an earlier start");
+                    + "version=1, cluster.id, node.id and directory.id (with ZooKeeper: version=0 and broker.id), "
+                    + "which are in the log of an earlier start");
             }
         }
     }
@@ -255,11 +257,13 @@ public sealed class LogDirectories
                 return null;
             }
 
-            if (meta is null || meta.DirectoryId.IsZero || meta.Version == 0)
+            if (meta is null || meta.DirectoryId.IsZero || meta is { Version: 0, ClusterId: null })
             {
                 // A directory added to a node that is formatted already, or one from before directories had ids.
-                Format(services.Disk, path, clusterId, options.NodeId, Uuid.Random(services.Entropy));
-                meta = ReadMeta(services.Disk, path)!;
+                // Version 0 stays, so that a broker can return to ZooKeeper mode during a migration.
+                int version = meta?.Version ?? (options.IsZooKeeperMode ? 0 : 1);
+                meta = new MetaProperties(version, clusterId, options.NodeId, Uuid.Random(services.Entropy));
+                AtomicFile.Write(services.Disk, path, MetaProperties.Name, meta.Format());
             }
 
             DirectoryState state = DirectoryState.Read(services.Disk, path, meta);

@@ -368,6 +368,36 @@ public sealed class LogDirectory : IDisposable
         return 0;
     });
 
+    /// <summary>Reads a file that <see cref="WriteFile"/> wrote; null if it is absent or unreadable. Blocks.</summary>
+    public byte[]? ReadFile(string name)
+    {
+        try
+        {
+            return AtomicFile.TryRead(_disk, $"{Path}/{name}");
+        }
+        catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The topic id in the folder of a partition; zero if there is none that can be read. Blocks.</summary>
+    public Uuid StoredTopicId(TopicPartition partition)
+    {
+        string name = $"{PartitionDirectoryName.Of(partition)}/{PartitionMetadataFile.Name}";
+        try
+        {
+            return Contains(partition) && ReadFile(name) is { } content
+                ? PartitionMetadataFile.Parse(content, name)
+                : Uuid.Zero;
+        }
+        catch (CheckpointFormatException)
+        {
+            // It is reported when the log is opened.
+            return Uuid.Zero;
+        }
+    }
+
     /// <summary>Writes Kafka's <c>replication-offset-checkpoint</c>. Blocks.</summary>
     public void CheckpointHighWatermarks() => _health.Guard(_checkpoints.WriteHighWatermarks);
 
