@@ -17,7 +17,7 @@ public sealed class LeakTests
         {
             await CycleAsync(round % 10 == 0 ? 3 : 1, round);
             Assert.All(directories, static directory => Assert.False(Directory.Exists(directory)));
-            Assert.Empty(OpenFiles().Where(file => directories.Any(file.StartsWith)));
+            Assert.DoesNotContain(OpenFiles(), file => directories.Any(file.StartsWith));
         }
 
         (int threadsAfter, int handlesAfter) = Count();
