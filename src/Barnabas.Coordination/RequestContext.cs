@@ -13,4 +13,10 @@ public readonly record struct RequestContext(short ApiVersion, string ClientId, 
     /// <c>offsets.commit.timeout.ms</c>; null if it is not. For requests that are submitted in several parts.
     /// </summary>
     public MonotonicTime? CommitDeadline { get; init; }
+
+    /// <summary>
+    /// Whether the client may know of a topic; null if it may know of all. Regular expressions that are matched because
+    /// of this request match only those. Called from any thread.
+    /// </summary>
+    public Func<string, bool>? SeesTopic { get; init; }
 }

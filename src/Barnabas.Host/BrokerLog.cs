@@ -13,6 +13,13 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     private readonly ILogger _groups = loggers.CreateLogger("groups");
     private readonly ILogger _cluster = loggers.CreateLogger("cluster");
     private readonly ILogger _network = loggers.CreateLogger("network");
+    private readonly ILogger _authorizer = loggers.CreateLogger("authorizer");
+
+    public bool WantsAudit => _authorizer.IsEnabled(LogLevel.Debug);
+
+    public void AccessDecided(string line) => AuthorizerLog.AccessDecided(_authorizer, line);
+
+    public void AuthorizerWarning(string what) => AuthorizerLog.Warning(_authorizer, what);
 
     public void PartitionOffline(TopicPartition partition, string reason) =>
         Log.PartitionOffline(_storage, partition.ToString(), reason);

@@ -56,6 +56,8 @@ public class KeyTableConformanceTests
             .Order(StringComparer.Ordinal)];
         string[] ours = [.. table.Keys
             .Where(key => !key.Name.StartsWith(ownPrefix, StringComparison.Ordinal))
+            // In Apache Kafka these two belong to the authorizer.
+            .Where(static key => key != AuthorizerKeys.SuperUsers && key != AuthorizerKeys.AllowEveryoneIfNoAclFound)
             .Select(Row)
             .Order(StringComparer.Ordinal)];
         Assert.Equal(theirs, ours);

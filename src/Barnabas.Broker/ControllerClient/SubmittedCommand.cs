@@ -117,6 +117,14 @@ internal sealed class SubmittedCommand(
         {
             OnNotController();
         }
+        else if ((ErrorCode)envelope.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
+        {
+            // Not the client's fault, so it must not get an error that says so.
+            Fail(
+                ErrorCode.UnknownServerError,
+                "The broker may not forward requests: its principal needs ClusterAction on the cluster, or a place in "
+                + "super.users of the controllers.");
+        }
         else
         {
             Fail((ErrorCode)envelope.ErrorCode, "The controller refused the request.");

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -14,6 +15,17 @@ internal abstract class MessageHandler<TRequest> : RequestHandler
     /// Larger requests are long. One of this size can name a thousand items, which takes a reactor about a millisecond.
     /// </summary>
     private const int ShortBytesMax = 16 * 1024;
+
+    public sealed override AccessRule Access => Rule;
+
+    /// <summary>What <see cref="Requires"/> declares, made once.</summary>
+    public AccessRule<TRequest> Rule => field ??= Requires;
+
+    /// <summary>Applied to each request before <see cref="Handle(Request, TRequest)"/>.</summary>
+    protected abstract AccessRule<TRequest> Requires { get; }
+
+    /// <summary>Everybody who can connect may send the request.</summary>
+    protected static AccessRule<TRequest> Nothing => InHandler();
 
     public sealed override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
@@ -33,13 +45,13 @@ internal abstract class MessageHandler<TRequest> : RequestHandler
         {
             request.HandleLong(() =>
             {
-                Handle(request, message);
+                HandleIfAllowed(request, message);
                 return true;
             });
         }
         else
         {
-            Handle(request, message);
+            HandleIfAllowed(request, message);
         }
 
         return true;
@@ -51,12 +63,58 @@ internal abstract class MessageHandler<TRequest> : RequestHandler
     /// <summary>Called on the reactor of the connection or on the mailbox for long requests. Must not block.</summary>
     protected abstract void Handle(Request request, TRequest message);
 
+    /// <summary>The handler makes these checks itself, with the methods of <see cref="RequestAccess"/>.</summary>
+    protected static AccessRule<TRequest> InHandler(params Permission[] permissions) =>
+        new(static (_, _) => null, permissions);
+
+    /// <param name="refuse">Makes the response with the given error code.</param>
+    protected static AccessRule<TRequest> OnCluster(
+        AccessOperation operation, Func<TRequest, short, IApiMessage> refuse) => new(
+        (request, message) =>
+            request.AllowsOnCluster(operation) ? null : refuse(message, (short)ErrorCode.ClusterAuthorizationFailed),
+        Permission.Cluster(operation));
+
+    /// <summary>An operation on the cluster, refused with the response of the request's failed command.</summary>
+    protected static AccessRule<TRequest> ForCommand(
+        AccessOperation operation, Func<TRequest, ControllerCommand> commandOf) => OnCluster(
+        operation,
+        (message, error) =>
+        {
+            ControllerCommand refused = commandOf(message);
+            refused.Fail((ErrorCode)error, Needs(operation));
+            return refused.Answer;
+        });
+
+    /// <param name="refuse">Makes the response with the given error code.</param>
+    protected static AccessRule<TRequest> OnGroup(
+        AccessOperation operation, Func<TRequest, string> groupOf, Func<Request, short, IApiMessage> refuse) => new(
+        (request, message) => request.Allows(Permission.Group(operation), groupOf(message))
+            ? null
+            : refuse(request, (short)ErrorCode.GroupAuthorizationFailed),
+        Permission.Group(operation));
+
+    /// <summary>The error message for a denied operation on the cluster.</summary>
+    protected static string Needs(AccessOperation operation) =>
+        $"Cluster authorization failed: the request needs the operation {operation} on the cluster.";
+
     private static TRequest? Decode(ReadOnlySpan<byte> body, short version)
     {
         KafkaReader reader = new(body);
         TRequest message = new();
         message.Read(ref reader, version);
         return reader.Failed ? null : message;
+    }
+
+    private void HandleIfAllowed(Request request, TRequest message)
+    {
+        if (Rule.Screen(request, message) is { } refusal)
+        {
+            request.Reply(refusal);
+        }
+        else
+        {
+            Handle(request, message);
+        }
     }
 
     private void HandleLarge(Request request, int frameBytes, int bodyStart)
@@ -83,7 +141,7 @@ internal abstract class MessageHandler<TRequest> : RequestHandler
                 return false;
             }
 
-            Handle(request, message);
+            HandleIfAllowed(request, message);
             return true;
         });
     }

@@ -35,7 +35,8 @@ public sealed class TrafficCounters
                 Add(topic, TopicCount.BytesRejected, records.Length);
                 break;
             case ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.NotLeaderOrFollower
-                or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.InvalidTopicException:
+                or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError or ErrorCode.InvalidTopicException
+                or ErrorCode.TopicAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed:
                 // As in Kafka, errors caused by clients or by disks do not count here.
                 break;
             default:
@@ -88,7 +89,7 @@ public sealed class TrafficCounters
     private static bool IsExpected(ErrorCode error) => error is ErrorCode.None
         or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId or ErrorCode.InconsistentTopicId
         or ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch or ErrorCode.UnknownLeaderEpoch
-        or ErrorCode.OffsetOutOfRange or ErrorCode.KafkaStorageError;
+        or ErrorCode.OffsetOutOfRange or ErrorCode.KafkaStorageError or ErrorCode.TopicAuthorizationFailed;
 
     private void Add(TopicCounters? topic, TopicCount what, long amount)
     {

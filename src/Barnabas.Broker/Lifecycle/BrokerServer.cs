@@ -24,6 +24,7 @@ internal sealed class BrokerServer
         _configuration = node.Configuration;
         _source = source;
         _replicas = replicas;
+        Handlers = new RequestDispatcher(shared.Authorizer);
         IControllerChannel controller = source.Controller;
         _isrChanges = new IsrChanges(
             controller, replicas.Brokers, replicas.Topics, node.Traffic.Replication, node.Control)
@@ -45,7 +46,7 @@ internal sealed class BrokerServer
         HandlerTable.AddTelemetry(Handlers, node, shared.Cluster, coldReads);
     }
 
-    public RequestDispatcher Handlers { get; } = new();
+    public RequestDispatcher Handlers { get; }
 
     public GroupCoordinator Groups { get; }
 

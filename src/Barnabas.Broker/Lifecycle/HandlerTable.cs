@@ -19,7 +19,7 @@ internal static class HandlerTable
     public static RequestDispatcher ForController(
         NodeServices node, SharedState shared, MetadataQuorum quorum, BrokerFailureDetector detector)
     {
-        RequestDispatcher table = new();
+        RequestDispatcher table = new(shared.Authorizer);
         table.Add(new DescribeControllersHandler(shared.Cluster, quorum));
         AddAdministration(table, node, shared, quorum, brokers: null);
         AddBrokers(table, quorum, detector, node.Refused);
@@ -192,6 +192,9 @@ internal static class HandlerTable
         table.Add(new UnregisterBrokerHandler(controller));
         table.Add(new UnregisterControllerHandler(controller));
         table.Add(new AlterClientQuotasHandler(controller));
+        table.Add(new DescribeAclsHandler());
+        table.Add(new CreateAclsHandler(controller));
+        table.Add(new DeleteAclsHandler(controller));
     }
 
     /// <summary>Requests that brokers send to the controller.</summary>
@@ -232,26 +235,6 @@ internal static class HandlerTable
             {
                 ErrorCode = (short)error,
                 ErrorMessage = "This listener has no authentication.",
-            }));
-        table.Add(new NoAuthorizerHandler<DescribeAclsRequest>(
-            ApiKey.DescribeAcls,
-            static (_, error, text) => new DescribeAclsResponse { ErrorCode = (short)error, ErrorMessage = text }));
-        table.Add(new NoAuthorizerHandler<CreateAclsRequest>(
-            ApiKey.CreateAcls,
-            static (asked, error, text) => new CreateAclsResponse
-            {
-                Results = asked.Creations.ConvertAll(
-                    _ => new CreateAclsResponse.AclCreationResult { ErrorCode = (short)error, ErrorMessage = text }),
-            }));
-        table.Add(new NoAuthorizerHandler<DeleteAclsRequest>(
-            ApiKey.DeleteAcls,
-            static (asked, error, text) => new DeleteAclsResponse
-            {
-                FilterResults = asked.Filters.ConvertAll(_ => new DeleteAclsResponse.DeleteAclsFilterResult
-                {
-                    ErrorCode = (short)error,
-                    ErrorMessage = text,
-                }),
             }));
     }
 }

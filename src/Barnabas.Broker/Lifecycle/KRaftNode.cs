@@ -60,6 +60,7 @@ internal sealed class KRaftNode : IClusterNode
             return;
         }
 
+        _shared.Authorizer?.OnLoaded();
         if (_node.Configuration.Roles.HasFlag(ProcessRoles.Broker))
         {
             StartBroker();

@@ -5,13 +5,26 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker;
 
 /// <summary>The views of the metadata that the handlers of both broker and controller read.</summary>
-internal sealed class SharedState(NodeServices node, string clusterId)
+internal sealed class SharedState
 {
-    public ClusterView Cluster { get; } = node.Configuration.IsZooKeeperMode
-        ? new(clusterId, node.Self, []) { ControllerBroker = BrokerId.None }
-        : new(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
+    public SharedState(NodeServices node, string clusterId)
+    {
+        Cluster = node.Configuration.IsZooKeeperMode
+            ? new ClusterView(clusterId, node.Self, []) { ControllerBroker = BrokerId.None }
+            : new ClusterView(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
+        Configs = new LiveConfigs(node.Configuration);
+        Quotas = new ClientQuotas(QuotaSettings.From(node.Configuration.Values));
+        Authorizer = AuthorizerSettings.From(node.Configuration) is { } settings
+            ? new Authorizer(settings, Cluster, node.Events, node.Seams.Time)
+            : null;
+    }
 
-    public LiveConfigs Configs { get; } = new(node.Configuration);
+    public ClusterView Cluster { get; }
 
-    public ClientQuotas Quotas { get; } = new(QuotaSettings.From(node.Configuration.Values));
+    public LiveConfigs Configs { get; }
+
+    public ClientQuotas Quotas { get; }
+
+    /// <summary>Null if none is configured.</summary>
+    public Authorizer? Authorizer { get; }
 }

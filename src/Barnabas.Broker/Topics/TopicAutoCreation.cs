@@ -27,10 +27,17 @@ internal sealed class TopicAutoCreation(
     private readonly Dictionary<string, ErrorCode> _told = new(StringComparer.Ordinal);
     private readonly HashSet<string> _inFlight = new(StringComparer.Ordinal);
 
+    /// <summary>True if <c>auto.create.topics.enable</c> is set.</summary>
+    public bool IsEnabled => TopicCreationSettings.From(configs.Broker.Values).AutoCreate;
+
     /// <summary>
     /// Starts the creation of a topic. Returns the error that makes the client retry, as Apache Kafka does.
     /// </summary>
-    public ErrorCode TryCreate(string name)
+    /// <param name="cause">
+    /// The request whose principal the controller is to authorize; null for that of this broker, which internal topics
+    /// always have.
+    /// </param>
+    public ErrorCode TryCreate(string name, Request? cause = null)
     {
         ConfigValues values = configs.Broker.Values;
         TopicCreationSettings settings = TopicCreationSettings.From(values);
@@ -45,14 +52,16 @@ internal sealed class TopicAutoCreation(
         else if (settings.AutoCreate && name != InternalTopics.ClusterMetadata && !InternalTopics.Contains(name))
         {
             // What this broker does not set is left to the controller, which may be a process of its own.
-            Create(new CreateTopicsRequest.CreatableTopic
+            CreateTopicsRequest.CreatableTopic topic = new()
             {
                 Name = name,
                 NumPartitions = values.IsSet(LogKeys.NumPartitions) ? settings.PartitionCountDefault : -1,
                 ReplicationFactor = values.IsSet(LogKeys.DefaultReplicationFactor)
                     ? (short)settings.ReplicationFactorDefault
                     : (short)-1,
-            });
+            };
+            short version = ApiKeys.Get(ApiKey.CreateTopics).HighestStableVersion;
+            Create(topic, cause is null ? null : new ForwardedClient(version, cause.ClientId, cause.Context));
         }
 
         return ErrorCode.UnknownTopicOrPartition;
@@ -128,7 +137,7 @@ internal sealed class TopicAutoCreation(
         Create(topic);
     }
 
-    private void Create(CreateTopicsRequest.CreatableTopic topic)
+    private void Create(CreateTopicsRequest.CreatableTopic topic, ForwardedClient? client = null)
     {
         lock (_lock)
         {
@@ -141,7 +150,7 @@ internal sealed class TopicAutoCreation(
         CreateTopicsRequest request = new() { TimeoutMs = (int)configs.Node.Network.RequestTimeout.TotalMilliseconds };
         request.Topics.Add(topic);
         CreateTopicsCommand command = new(request);
-        controller.Submit(command, new Completion(this, command, topic.Name), mailbox);
+        controller.Submit(command, new Completion(this, command, topic.Name), mailbox, client);
     }
 
     private void OnDone(CreateTopicsCommand command, string name)

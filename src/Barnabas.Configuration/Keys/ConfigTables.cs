@@ -25,6 +25,7 @@ public static class ConfigTables
         TransactionKeys.WithoutEffect,
         QuotaKeys.WithEffect,
         QuotaKeys.WithoutEffect,
+        AuthorizerKeys.WithEffect,
         SecurityKeys.WithoutEffect,
         SaslKeys.WithoutEffect,
         TieringKeys.WithoutEffect,

@@ -123,9 +123,6 @@ public static class NodeKeys
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>
     internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
     [
-        Row("early.start.listeners", Names, null, High, Fixed,
-            "Listeners that open before authorization is ready.",
-            Set(emptyAllowed: true)),
         Row("server.max.startup.time.ms", Long, "9223372036854775807", Medium, Fixed,
             "How long starting may take before it counts as failed.",
             AtLeast(0),

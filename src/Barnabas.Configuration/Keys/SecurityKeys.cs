@@ -2,15 +2,12 @@ using static Barnabas.Configuration.ConfigKeyRow;
 
 namespace Barnabas.Configuration;
 
-/// <summary>Authorization, encryption and delegation tokens. Not in Barnabas yet.</summary>
+/// <summary>Encryption and delegation tokens. Not in Barnabas yet.</summary>
 public static class SecurityKeys
 {
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>
     internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
     [
-        Row("authorizer.class.name", Text, "", Low, Fixed,
-            "Who decides what a client may do. Empty: everybody may do everything.",
-            NotNull),
         Row(
             "principal.builder.class",
             Class,

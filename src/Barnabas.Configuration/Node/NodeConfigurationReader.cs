@@ -44,6 +44,7 @@ internal static class NodeConfigurationReader
         source.BeginRules();
         NodeRules.CheckValues(source, parsed);
         NotYetRules.CheckValues(source, parsed);
+        AuthorizerRules.CheckValues(source, parsed);
         if (ConfigTables.Broker.Keys.Any(key => key.IsRequired && source.HasProblem(key)))
         {
             // The remaining rules depend on the id and the roles of the node.
@@ -53,6 +54,7 @@ internal static class NodeConfigurationReader
         NodeListeners listeners = NodeListeners.Read(source, parsed);
         source.BeginRules();
         NodeRules.CheckCluster(source, parsed, listeners);
+        AuthorizerRules.CheckListeners(source, parsed, listeners);
         if (isZooKeeperMode)
         {
             ZooKeeperRules.CheckBroker(source, parsed, listeners);

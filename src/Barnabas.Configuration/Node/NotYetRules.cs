@@ -24,11 +24,6 @@ internal static class NotYetRules
 
     public static void CheckValues(NodeSource source, ConfigValues values)
     {
-        RefuseUnlessDefault(
-            source,
-            values,
-            "authorizer.class.name",
-            "there is no authorization yet, so every client could do everything");
         RefuseUnlessDefault(source, values, "remote.log.storage.system.enable", "there is no remote storage yet");
         foreach (string name in GuardingPlugIns)
         {

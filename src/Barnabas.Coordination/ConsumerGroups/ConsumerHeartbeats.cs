@@ -48,7 +48,10 @@ internal sealed class ConsumerHeartbeats(
 
         refusal = FindMember(group, request, records, out string formerId, out ConsumerMember member);
         var change = new MemberChange(
-            group, formerId, member, Told(member, request, context), Owned(request.TopicPartitions));
+            group, formerId, member, Told(member, request, context), Owned(request.TopicPartitions))
+        {
+            SeesTopic = context.SeesTopic,
+        };
         refusal ??= change.Exceeds(options.GroupMetadataBytesMax)
             ? new GroupRefusal(
                 ErrorCode.GroupMaxSizeReached,

@@ -39,7 +39,7 @@ internal sealed class ConsumerUpdates(
                 : epoch;
         }
 
-        patterns.Refresh(group, used, now);
+        patterns.Refresh(group, used, change.SeesTopic, now);
 
         (int targetEpoch, AssignedPartitions target) = targets.Update(change, epoch, records, now);
         var reconciliation = new Reconciliation(

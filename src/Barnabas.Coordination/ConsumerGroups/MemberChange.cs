@@ -10,6 +10,9 @@ namespace Barnabas.Coordination;
 internal sealed record MemberChange(
     ConsumerGroup Group, string FormerId, ConsumerMember Before, ConsumerMember After, AssignedPartitions? Owned)
 {
+    /// <summary>See <see cref="RequestContext.SeesTopic"/>.</summary>
+    public Func<string, bool>? SeesTopic { get; init; }
+
     public bool HasNewSubscription => After.Pattern != Before.Pattern || !After.HasSameTopics(Before);
 
     public bool IsNew => !Group.Members.ContainsKey(FormerId);

@@ -7,6 +7,9 @@ internal sealed class TopicPatternJob(
 {
     public string GroupId { get; } = groupId;
 
+    /// <summary>See <see cref="RequestContext.SeesTopic"/>.</summary>
+    public Func<string, bool>? SeesTopic { get; init; }
+
     public Dictionary<string, ResolvedPattern> Result { get; } = new(StringComparer.Ordinal);
 
     public override void Compute()
@@ -15,7 +18,9 @@ internal sealed class TopicPatternJob(
         foreach (string pattern in patterns)
         {
             var compiled = new TopicPattern(pattern);
-            Result.Add(pattern, new ResolvedPattern([.. names.Where(compiled.Matches)], version, nowMs));
+            IEnumerable<string> matches =
+                names.Where(name => compiled.Matches(name) && SeesTopic?.Invoke(name) != false);
+            Result.Add(pattern, new ResolvedPattern([.. matches], version, nowMs));
         }
     }
 

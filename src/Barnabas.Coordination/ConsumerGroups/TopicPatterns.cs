@@ -82,7 +82,9 @@ internal sealed class TopicPatterns(
 
     /// <summary>Starts matching if any of the patterns are due.</summary>
     /// <param name="patterns">The patterns of the group's members.</param>
-    public void Refresh(ConsumerGroup group, IReadOnlyCollection<string> patterns, CoordinatorTime now)
+    /// <param name="seesTopic">See <see cref="RequestContext.SeesTopic"/>.</param>
+    public void Refresh(
+        ConsumerGroup group, IReadOnlyCollection<string> patterns, Func<string, bool>? seesTopic, CoordinatorTime now)
     {
         if (patterns.Count == 0 || IsResolving(group))
         {
@@ -93,7 +95,7 @@ internal sealed class TopicPatterns(
         if (due.Count > 0)
         {
             _resolving.Add(group.Id);
-            start(new TopicPatternJob(this, group.Id, due, topics, now.UnixMilliseconds));
+            start(new TopicPatternJob(this, group.Id, due, topics, now.UnixMilliseconds) { SeesTopic = seesTopic });
         }
     }
 

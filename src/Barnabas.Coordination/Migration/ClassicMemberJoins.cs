@@ -75,7 +75,10 @@ internal sealed class ClassicMemberJoins(
             told = told with { Epoch = before.Epoch, PreviousEpoch = before.PreviousEpoch };
         }
 
-        var change = new MemberChange(group, former?.Id ?? memberId, before, told, protocol.Owned(subscription));
+        var change = new MemberChange(group, former?.Id ?? memberId, before, told, protocol.Owned(subscription))
+        {
+            SeesTopic = context.SeesTopic,
+        };
         if (change.Exceeds(options.GroupMetadataBytesMax))
         {
             reply.Answer(GroupReplies.JoinError(memberId, ErrorCode.GroupMaxSizeReached));

@@ -69,6 +69,9 @@ public readonly record struct MetadataVersion : IComparable<MetadataVersion>
     /// <summary>Brokers report log directories that take no new replicas (KIP-1066).</summary>
     public bool HasCordonedLogDirs => Level >= 30;
 
+    /// <summary>The host of an ACL may be a range in CIDR notation.</summary>
+    public bool HasAclHostRanges => Level >= 32;
+
     /// <summary>Controllers can be unregistered.</summary>
     public bool HasControllerUnregistration => Level >= 33;
 

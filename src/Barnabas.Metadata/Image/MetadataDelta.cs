@@ -157,6 +157,7 @@ public sealed class MetadataDelta
             Configs = _configs.ToImmutable(),
             ClientQuotas = _security.Quotas.ToImmutable(),
             Acls = _security.Acls.ToImmutable(),
+            AclIndex = _security.IndexAcls(),
             ScramCredentials = _security.Credentials.ToImmutable(),
             DelegationTokens = _security.Tokens.ToImmutable(),
             NextProducerId = _nextProducerId,

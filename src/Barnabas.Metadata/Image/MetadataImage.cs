@@ -62,6 +62,9 @@ public sealed class MetadataImage
     public ImmutableSortedDictionary<Uuid, AccessControlEntryRecord> Acls { get; init; } =
         ImmutableSortedDictionary<Uuid, AccessControlEntryRecord>.Empty;
 
+    /// <summary>The same entries as <see cref="Acls"/>, by resource.</summary>
+    public AclIndex AclIndex { get; init; } = AclIndex.Empty;
+
     public ImmutableSortedDictionary<ScramCredentialKey, UserScramCredentialRecord> ScramCredentials { get; init; } =
         ImmutableSortedDictionary<ScramCredentialKey, UserScramCredentialRecord>.Empty;
 

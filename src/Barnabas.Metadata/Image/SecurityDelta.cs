@@ -10,8 +10,12 @@ namespace Barnabas.Metadata;
 /// </summary>
 internal sealed class SecurityDelta
 {
+    private readonly AclIndex _aclsBefore;
+    private AclChanges? _aclChanges;
+
     public SecurityDelta(MetadataImage before)
     {
+        _aclsBefore = before.AclIndex;
         Quotas = before.ClientQuotas.ToBuilder();
         Acls = before.Acls.ToBuilder();
         Credentials = before.ScramCredentials.ToBuilder();
@@ -36,6 +40,9 @@ internal sealed class SecurityDelta
     /// <summary>Marks everything as changed.</summary>
     public void MarkChanged() => (QuotasChanged, AclsChanged, CredentialsChanged) = (true, true, true);
 
+    /// <summary>The same object as before if no ACL has changed.</summary>
+    public AclIndex IndexAcls() => _aclChanges?.ApplyTo(_aclsBefore) ?? _aclsBefore;
+
     /// <summary>False if the record is of another kind.</summary>
     public bool TryReplay(IRecordMessage record)
     {
@@ -43,12 +50,14 @@ internal sealed class SecurityDelta
         {
             case ClientQuotaRecord quota: Replay(quota); return true;
             case AccessControlEntryRecord acl:
-                Acls[acl.Id] = acl;
+                TryRemoveAcl(acl.Id);
+                Acls.Add(acl.Id, acl);
+                (_aclChanges ??= new AclChanges()).Add(acl);
                 AclsChanged = true;
                 return true;
             case RemoveAccessControlEntryRecord removed:
                 Fault.If(
-                    !Acls.Remove(removed.Id),
+                    !TryRemoveAcl(removed.Id),
                     $"Access control entry {removed.Id} cannot be removed, because it does not exist.");
                 AclsChanged = true;
                 return true;
@@ -71,6 +80,17 @@ internal sealed class SecurityDelta
             default:
                 return false;
         }
+    }
+
+    private bool TryRemoveAcl(Uuid id)
+    {
+        if (!Acls.TryGetValue(id, out AccessControlEntryRecord? acl))
+        {
+            return false;
+        }
+
+        (_aclChanges ??= new AclChanges()).Remove(acl);
+        return Acls.Remove(id);
     }
 
     private void Replay(ClientQuotaRecord record)

@@ -11,7 +11,7 @@ public sealed class ApiVersionsHandlerTests
 
     public ApiVersionsHandlerTests() => _handler = new ApiVersionsHandler(
         new ClusterView("cluster", new BrokerId(1), [.. Feature.SupportedByThisSoftware()]),
-        new RequestDispatcher(),
+        new RequestDispatcher(authorizer: null),
         () => _kraftVersion);
 
     [Theory]

@@ -71,7 +71,7 @@ internal sealed class SteadyNode : IDisposable
     /// <summary>Accepts the connection.</summary>
     public void Serve(params RequestHandler[] handlers)
     {
-        RequestDispatcher table = new();
+        RequestDispatcher table = new(authorizer: null);
         Array.ForEach(handlers, table.Add);
         ConnectionLimits limits = new();
         Acceptor acceptor = new(

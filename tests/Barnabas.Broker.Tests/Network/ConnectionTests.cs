@@ -15,7 +15,7 @@ public sealed class ConnectionTests : IDisposable
     private readonly PartialRequests _requests;
     private readonly ConnectionCounters _counters = new(TimeProvider.System);
     private readonly ReactorWorkspaces _workspaces;
-    private readonly RequestDispatcher _dispatcher = new();
+    private readonly RequestDispatcher _dispatcher = new(authorizer: null);
     private ScriptedTransport _transport = null!;
     private Connection _connection = null!;
 

@@ -46,7 +46,7 @@ public sealed class GrowingBufferTests
     public void A_request_whose_last_bytes_arrive_during_the_copy_is_handled_without_further_ones()
     {
         TestReactor reactor = new();
-        RequestDispatcher dispatcher = new();
+        RequestDispatcher dispatcher = new(authorizer: null);
         dispatcher.Add(new ScriptedHandler());
         ConnectionLimits limits = new();
         Acceptor acceptor = new(

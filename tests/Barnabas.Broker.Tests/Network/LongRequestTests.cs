@@ -17,7 +17,7 @@ public sealed class LongRequestTests : IDisposable
 
     public LongRequestTests()
     {
-        RequestDispatcher dispatcher = new();
+        RequestDispatcher dispatcher = new(authorizer: null);
         dispatcher.Add(_handler);
         dispatcher.Add(new BrokenBulkHandler());
         ConnectionLimits limits = new();
@@ -196,6 +196,8 @@ public sealed class LongRequestTests : IDisposable
 
         public override ApiKey Api => ApiKey.ListGroups;
 
+        protected override AccessRule<ListGroupsRequest> Requires => Nothing;
+
         protected override bool IsLong(short version, ListGroupsRequest message) =>
             message.StatesFilter[0].Split(':')[0] is "long" or "pieces" or "throw";
 
@@ -227,6 +229,8 @@ public sealed class LongRequestTests : IDisposable
     private sealed class BrokenBulkHandler : RequestHandler, IParkedRequest
     {
         public override ApiKey Api => ApiKey.DescribeGroups;
+
+        public override AccessRule Access => AccessRule.Open;
 
         public override bool Handle(Request request, Span<byte> frame, int bodyStart)
         {

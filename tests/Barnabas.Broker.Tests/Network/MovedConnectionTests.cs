@@ -19,7 +19,7 @@ public sealed class MovedConnectionTests : IDisposable
 
     public MovedConnectionTests()
     {
-        RequestDispatcher dispatcher = new();
+        RequestDispatcher dispatcher = new(authorizer: null);
         dispatcher.Add(_handler);
         ConnectionLimits limits = new() { IdleMax = IdleMax };
         _acceptor = new Acceptor(

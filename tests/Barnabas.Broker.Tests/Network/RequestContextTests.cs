@@ -15,7 +15,7 @@ public sealed class RequestContextTests : IDisposable
 
     public RequestContextTests()
     {
-        RequestDispatcher forwarded = new();
+        RequestDispatcher forwarded = new(authorizer: null);
         forwarded.Add(_recorder);
         ActiveHere controller = new();
         _node.Serve(_recorder, new EnvelopeHandler(controller, controller.Leader, forwarded));
@@ -61,6 +61,8 @@ public sealed class RequestContextTests : IDisposable
         public Queue<RequestContext> Seen { get; } = new();
 
         public override ApiKey Api => ApiKey.DeleteTopics;
+
+        protected override AccessRule<DeleteTopicsRequest> Requires => Nothing;
 
         protected override void Handle(Request request, DeleteTopicsRequest message)
         {

@@ -17,6 +17,8 @@ internal sealed class ScriptedHandler(ApiKey api = ApiKey.ListGroups) : RequestH
 
     public override ApiKey Api => api;
 
+    public override AccessRule Access => AccessRule.Open;
+
     public static byte[] Ask(string what, int correlationId = 7, int padding = 0, ApiKey api = ApiKey.ListGroups)
     {
         ListGroupsRequest request = new() { StatesFilter = [what] };

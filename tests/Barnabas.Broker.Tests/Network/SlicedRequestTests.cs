@@ -14,7 +14,7 @@ public sealed class SlicedRequestTests
 
     public SlicedRequestTests()
     {
-        RequestDispatcher dispatcher = new();
+        RequestDispatcher dispatcher = new(authorizer: null);
         dispatcher.Add(_handler);
         ConnectionLimits limits = new();
         Acceptor acceptor = new(
@@ -96,6 +96,8 @@ public sealed class SlicedRequestTests
         public Slices? Slices { get; private set; }
 
         public override ApiKey Api => ApiKey.ListGroups;
+
+        protected override AccessRule<ListGroupsRequest> Requires => Nothing;
 
         protected override bool IsLong(short version, ListGroupsRequest message) => true;
 

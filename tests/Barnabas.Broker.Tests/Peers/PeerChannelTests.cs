@@ -157,7 +157,7 @@ public sealed class PeerChannelTests
     private void StartOther()
     {
         NodeSeams seams = _other.Start();
-        RequestDispatcher table = new();
+        RequestDispatcher table = new(authorizer: null);
         table.Add(_handler);
         table.Add(new ApiVersionsHandler(new ClusterView("cluster", new BrokerId(2), []), table, static () => 0));
         ConnectionLimits limits = new();

@@ -131,7 +131,7 @@ internal sealed class ControllerMachine(SimulatedWorld world, SimulatedNode mach
 
     private RequestDispatcher Handlers(MetadataQuorum quorum, TimeProvider time)
     {
-        var table = new RequestDispatcher();
+        var table = new RequestDispatcher(authorizer: null);
         var cluster = new ClusterView(
             QuorumNode.ClusterId, BrokerId.None, [.. Feature.SupportedByThisSoftware()]);
         table.Add(new VoteHandler(quorum));

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Replication;
 using Barnabas.Storage;
@@ -16,10 +17,16 @@ internal sealed class AlterReplicaLogDirsHandler(
 {
     public override ApiKey Api => ApiKey.AlterReplicaLogDirs;
 
+    protected override AccessRule<AlterReplicaLogDirsRequest> Requires => OnCluster(AccessOperation.Alter, Refuse);
+
     protected override void Handle(Request request, AlterReplicaLogDirsRequest message) =>
         mailbox.Post(new Alteration(this, request, message));
 
-    private AlterReplicaLogDirsResponse Answer(AlterReplicaLogDirsRequest message)
+    private static AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest message, short error) =>
+        Answer(message, (_, _) => (ErrorCode)error);
+
+    private static AlterReplicaLogDirsResponse Answer(
+        AlterReplicaLogDirsRequest message, Func<TopicPartition, string, ErrorCode> move)
     {
         SortedDictionary<string, AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult> answers =
             new(StringComparer.Ordinal);
@@ -38,7 +45,7 @@ internal sealed class AlterReplicaLogDirsHandler(
                     answer.Partitions.Add(new()
                     {
                         PartitionIndex = partition,
-                        ErrorCode = (short)Move(new TopicPartition(topic.Name, partition), asked.Path),
+                        ErrorCode = (short)move(new TopicPartition(topic.Name, partition), asked.Path),
                     });
                 }
             }
@@ -84,6 +91,6 @@ internal sealed class AlterReplicaLogDirsHandler(
     private sealed class Alteration(
         AlterReplicaLogDirsHandler handler, Request request, AlterReplicaLogDirsRequest message) : WorkItem
     {
-        public override void Run() => request.Reply(handler.Answer(message));
+        public override void Run() => request.Reply(Answer(message, handler.Move));
     }
 }

@@ -29,6 +29,8 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
 
     public override ApiKey Api => ApiKey.ApiVersions;
 
+    public override AccessRule Access => AccessRule.Open;
+
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
         if (request.Version < LowestVersion || request.Version > HighestVersion)

@@ -1,3 +1,6 @@
+using System.Numerics;
+using Barnabas.Metadata;
+
 namespace Barnabas.Broker;
 
 /// <summary>
@@ -6,17 +9,6 @@ namespace Barnabas.Broker;
 /// </summary>
 internal static class AuthorizedOperations
 {
-    private const int Read = 1 << 3;
-    private const int Write = 1 << 4;
-    private const int Create = 1 << 5;
-    private const int Delete = 1 << 6;
-    private const int Alter = 1 << 7;
-    private const int Describe = 1 << 8;
-    private const int ClusterAction = 1 << 9;
-    private const int DescribeConfigs = 1 << 10;
-    private const int AlterConfigs = 1 << 11;
-    private const int IdempotentWrite = 1 << 12;
-
     /// <summary>The client did not ask.</summary>
     public const int Unasked = int.MinValue;
 
@@ -26,4 +18,39 @@ internal static class AuthorizedOperations
 
     public const int Cluster =
         Create | Alter | Describe | ClusterAction | DescribeConfigs | AlterConfigs | IdempotentWrite;
+
+    private const int Read = 1 << (int)AccessOperation.Read;
+    private const int Write = 1 << (int)AccessOperation.Write;
+    private const int Create = 1 << (int)AccessOperation.Create;
+    private const int Delete = 1 << (int)AccessOperation.Delete;
+    private const int Alter = 1 << (int)AccessOperation.Alter;
+    private const int Describe = 1 << (int)AccessOperation.Describe;
+    private const int ClusterAction = 1 << (int)AccessOperation.ClusterAction;
+    private const int DescribeConfigs = 1 << (int)AccessOperation.DescribeConfigs;
+    private const int AlterConfigs = 1 << (int)AccessOperation.AlterConfigs;
+    private const int IdempotentWrite = 1 << (int)AccessOperation.IdempotentWrite;
+
+    public static int OnTopic(Request request, string name) => On(request, ResourceType.Topic, name, Topic);
+
+    public static int OnGroup(Request request, string name) => On(request, ResourceType.Group, name, Group);
+
+    /// <summary>None for a client that may not describe the cluster.</summary>
+    public static int OnCluster(Request request) => request.AllowsOnCluster(AccessOperation.Describe)
+        ? On(request, ResourceType.Cluster, Permission.ClusterName, Cluster)
+        : 0;
+
+    private static int On(Request request, ResourceType type, string name, int supported)
+    {
+        int allowed = supported;
+        for (int left = supported; left != 0 && request.Authorizer is not null; left &= left - 1)
+        {
+            int operation = BitOperations.TrailingZeroCount(left);
+            if (!request.Sees(new Permission(type, (AccessOperation)operation), name))
+            {
+                allowed &= ~(1 << operation);
+            }
+        }
+
+        return allowed;
+    }
 }

@@ -11,6 +11,9 @@ internal sealed class DescribeClusterHandler(ClusterView cluster) : MessageHandl
 {
     public override ApiKey Api => ApiKey.DescribeCluster;
 
+    protected override AccessRule<DescribeClusterRequest> Requires =>
+        InHandler(Permission.Cluster(AccessOperation.Describe));
+
     protected override void Handle(Request request, DescribeClusterRequest message)
     {
         if (EndpointTypes.Refuse(EndpointTypes.Brokers, message.EndpointType, request.Version) is { } refusal)
@@ -48,7 +51,7 @@ internal sealed class DescribeClusterHandler(ClusterView cluster) : MessageHandl
 
         if (message.IncludeClusterAuthorizedOperations)
         {
-            response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+            response.ClusterAuthorizedOperations = AuthorizedOperations.OnCluster(request);
         }
 
         request.Reply(response);

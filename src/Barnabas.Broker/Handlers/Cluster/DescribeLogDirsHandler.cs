@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Storage;
 
@@ -12,6 +13,9 @@ internal sealed class DescribeLogDirsHandler(LogDirectories directories, IDisk d
     : MessageHandler<DescribeLogDirsRequest>
 {
     public override ApiKey Api => ApiKey.DescribeLogDirs;
+
+    protected override AccessRule<DescribeLogDirsRequest> Requires => OnCluster(
+        AccessOperation.Describe, static (_, error) => new DescribeLogDirsResponse { ErrorCode = error });
 
     protected override bool IsLong(short version, DescribeLogDirsRequest message) => true;
 

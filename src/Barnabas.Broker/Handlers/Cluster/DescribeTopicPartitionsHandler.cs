@@ -11,7 +11,11 @@ namespace Barnabas.Broker;
 internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int partitionLimitMax)
     : MessageHandler<DescribeTopicPartitionsRequest>
 {
+    private static readonly Permission DescribeTopic = Permission.Topic(AccessOperation.Describe);
+
     public override ApiKey Api => ApiKey.DescribeTopicPartitions;
+
+    protected override AccessRule<DescribeTopicPartitionsRequest> Requires => InHandler(DescribeTopic);
 
     protected override bool IsLong(short version, DescribeTopicPartitionsRequest message) => true;
 
@@ -26,12 +30,25 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
 
         DescribeTopicPartitionsResponse response = new();
         int left = Math.Max(1, Math.Min(partitionLimitMax, message.ResponsePartitionLimit));
-        foreach (string name in NamesFromCursor(image, message))
+        IEnumerable<string> names = NamesFromCursor(image, message);
+        List<(string Name, short Error)> denied = [];
+        if (message.Topics.Count == 0)
+        {
+            names = names.Where(name => request.Sees(DescribeTopic, name));
+        }
+        else
+        {
+            List<string> allowed = [.. names];
+            denied = DeniedItems.Take(allowed, name => request.ErrorOf(DescribeTopic, name));
+            names = allowed;
+        }
+
+        foreach (string name in names)
         {
             int from = message.Cursor is { } cursor && cursor.TopicName == name ? cursor.PartitionIndex : 0;
             if (!image.Topics.TryGet(name, out TopicImage? topic))
             {
-                response.Topics.Add(Unknown(name));
+                response.Topics.Add(Unknown(request, name));
                 continue;
             }
 
@@ -49,6 +66,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
             }
         }
 
+        denied.ForEach(one => response.Topics.Add(new() { Name = one.Name, ErrorCode = one.Error }));
         request.Reply(response);
     }
 
@@ -80,7 +98,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = InternalTopics.Contains(topic.Name),
-            TopicAuthorizedOperations = AuthorizedOperations.Topic,
+            TopicAuthorizedOperations = AuthorizedOperations.OnTopic(request, topic.Name),
         };
         response.Topics.Add(described);
         int number = from;
@@ -132,15 +150,16 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
         request.Reply(response);
     }
 
-    private static DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic Unknown(string name) => new()
-    {
-        ErrorCode = (short)(TopicName.Problem(name) is null
-            ? ErrorCode.UnknownTopicOrPartition
-            : ErrorCode.InvalidTopicException),
-        Name = name,
-        IsInternal = InternalTopics.Contains(name),
-        TopicAuthorizedOperations = AuthorizedOperations.Topic,
-    };
+    private static DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic Unknown(
+        Request request, string name) => new()
+        {
+            ErrorCode = (short)(TopicName.Problem(name) is null
+                ? ErrorCode.UnknownTopicOrPartition
+                : ErrorCode.InvalidTopicException),
+            Name = name,
+            IsInternal = InternalTopics.Contains(name),
+            TopicAuthorizedOperations = AuthorizedOperations.OnTopic(request, name),
+        };
 
     private static DescribeTopicPartitionsResponse.Cursor At(string topic, int partition) => new()
     {

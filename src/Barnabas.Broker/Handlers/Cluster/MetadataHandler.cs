@@ -15,7 +15,15 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
     /// <summary>Describing this many partitions takes a reactor about a millisecond.</summary>
     private const int ShortPartitionsMax = 1000;
 
+    private static readonly Permission DescribeTopic = Permission.Topic(AccessOperation.Describe);
+
     public override ApiKey Api => ApiKey.Metadata;
+
+    protected override AccessRule<MetadataRequest> Requires => InHandler(
+        DescribeTopic,
+        Permission.Topic(AccessOperation.Create),
+        Permission.Cluster(AccessOperation.Create),
+        Permission.Cluster(AccessOperation.Describe));
 
     protected override bool IsLong(short version, MetadataRequest message)
     {
@@ -48,18 +56,19 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
         AddBrokers(image, request.Context.ListenerName, response);
         if (message.IncludeClusterAuthorizedOperations)
         {
-            response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+            response.ClusterAuthorizedOperations = AuthorizedOperations.OnCluster(request);
         }
 
-        TopicDescriber describer = new(image, message, request.Version, request.Context.ListenerName);
+        TopicDescriber describer = new(image, message, request);
         if (IsForAllTopics(request.Version, message))
         {
             IReadOnlyList<TopicImage> all = image.Topics.SortedByName();
+            all = request.Authorizer is null ? all : Visible(request, all);
             Reply(request, response, all.Count, index => describer.Describe(all[index]));
         }
         else
         {
-            List<NamedTopic> named = Find(request.Version, message, image);
+            List<NamedTopic> named = Find(request, message, image);
             Reply(request, response, named.Count, index => describer.Describe(named[index]));
         }
     }
@@ -90,10 +99,11 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
     /// <summary>
     /// Each topic once; or all refused if the request combines names and ids in a way its version does not allow.
     /// </summary>
-    private List<NamedTopic> Find(short version, MetadataRequest message, MetadataImage image)
+    private List<NamedTopic> Find(Request request, MetadataRequest message, MetadataImage image)
     {
         // Ids exist since version 10, but brokers support them only since version 12 (KAFKA-12701).
-        if (version < 12 && message.Topics!.Exists(static asked => asked.Name is null || !asked.TopicId.IsZero))
+        if (request.Version < 12
+            && message.Topics!.Exists(static asked => asked.Name is null || !asked.TopicId.IsZero))
         {
             return message.Topics.ConvertAll(static asked => new NamedTopic(
                 null, asked.Name ?? string.Empty, asked.TopicId, ErrorCode.InvalidRequest));
@@ -109,20 +119,32 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
             {
                 if (!asked.TopicId.IsZero && ids.Add(asked.TopicId))
                 {
-                    image.Topics.TryGet(asked.TopicId, out TopicImage? topic);
-                    found.Add(new NamedTopic(topic, null, asked.TopicId, ErrorCode.UnknownTopicId));
+                    found.Add(FindById(request, image, asked.TopicId));
                 }
             }
             else if (asked.Name is { } name && names.Add(name))
             {
-                found.Add(image.Topics.TryGet(name, out TopicImage? topic)
-                    ? new NamedTopic(topic, name, topic.Id, ErrorCode.None)
-                    : new NamedTopic(null, name, default, ErrorOfUnknown(message, name)));
+                found.Add(FindByName(request, message, image, name));
             }
         }
 
         return found;
     }
+
+    private static List<TopicImage> Visible(Request request, IReadOnlyList<TopicImage> topics) =>
+        [.. topics.Where(topic => request.Sees(DescribeTopic, topic.Name))];
+
+    /// <summary>A client that may not describe the topic does not learn its name.</summary>
+    private static NamedTopic FindById(Request request, MetadataImage image, Uuid id) =>
+        !image.Topics.TryGet(id, out TopicImage? topic) ? new NamedTopic(null, null, id, ErrorCode.UnknownTopicId)
+        : request.Allows(DescribeTopic, topic.Name) ? new NamedTopic(topic, null, id, ErrorCode.None)
+        : new NamedTopic(null, null, id, DescribeTopic.Error);
+
+    /// <summary>A client that may not describe the topic learns neither its id nor whether it exists.</summary>
+    private NamedTopic FindByName(Request request, MetadataRequest message, MetadataImage image, string name) =>
+        !request.Allows(DescribeTopic, name) ? new NamedTopic(null, name, default, DescribeTopic.Error)
+        : image.Topics.TryGet(name, out TopicImage? topic) ? new NamedTopic(topic, name, topic.Id, ErrorCode.None)
+        : new NamedTopic(null, name, default, ErrorOfUnknown(request, message, name));
 
     private static void AddBrokers(MetadataImage image, string listenerName, MetadataResponse response)
     {
@@ -141,21 +163,32 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
         }
     }
 
-    private ErrorCode ErrorOfUnknown(MetadataRequest message, string name) =>
-        TopicName.Problem(name) is not null
-            ? ErrorCode.InvalidTopicException
-            : message.AllowAutoTopicCreation
-                ? autoCreation.TryCreate(name)
-                : ErrorCode.UnknownTopicOrPartition;
+    private ErrorCode ErrorOfUnknown(Request request, MetadataRequest message, string name)
+    {
+        if (request.Authorizer is not null
+            && message.AllowAutoTopicCreation
+            && autoCreation.IsEnabled
+            && !request.HoldsOnCluster(AccessOperation.Create)
+            && !request.Allows(Permission.Topic(AccessOperation.Create), name))
+        {
+            return ErrorCode.TopicAuthorizationFailed;
+        }
+
+        return TopicName.Problem(name) is not null ? ErrorCode.InvalidTopicException
+            : !message.AllowAutoTopicCreation ? ErrorCode.UnknownTopicOrPartition
+            : autoCreation.TryCreate(name, request.Authorizer is null ? null : request);
+    }
 
     /// <summary>A topic that was asked for.</summary>
     /// <param name="Topic">Null if it cannot be described, which <paramref name="Error"/> explains.</param>
     private readonly record struct NamedTopic(TopicImage? Topic, string? Name, Uuid Id, ErrorCode Error);
 
-    /// <summary>Describes topics as one request asks for it. Pure.</summary>
-    private sealed class TopicDescriber(
-        MetadataImage image, MetadataRequest message, short version, string listenerName)
+    /// <summary>Describes topics as one request asks for it.</summary>
+    private sealed class TopicDescriber(MetadataImage image, MetadataRequest message, Request request)
     {
+        private readonly short _version = request.Version;
+        private readonly string _listenerName = request.Context.ListenerName;
+
         public MetadataResponse.MetadataResponseTopic Describe(NamedTopic named)
         {
             if (named.Topic is { } topic)
@@ -163,16 +196,17 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
                 return Describe(topic);
             }
 
+            bool isDenied = named.Error == ErrorCode.TopicAuthorizationFailed;
             MetadataResponse.MetadataResponseTopic refused = new()
             {
                 ErrorCode = (short)named.Error,
                 Name = named.Name,
                 TopicId = named.Id,
-                IsInternal = named.Name is not null && InternalTopics.Contains(named.Name),
+                IsInternal = !isDenied && named.Name is not null && InternalTopics.Contains(named.Name),
             };
-            if (message.IncludeTopicAuthorizedOperations && named.Id.IsZero)
+            if (message.IncludeTopicAuthorizedOperations && named.Id.IsZero && !isDenied)
             {
-                refused.TopicAuthorizedOperations = AuthorizedOperations.Topic;
+                refused.TopicAuthorizedOperations = AuthorizedOperations.OnTopic(request, named.Name ?? string.Empty);
             }
 
             return refused;
@@ -192,13 +226,13 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
                 if (topic.TryGetPartition(number, out PartitionImage? partition))
                 {
                     described.Partitions.Add(
-                        TopicDescriptions.ForMetadata(image, number, partition, listenerName, version));
+                        TopicDescriptions.ForMetadata(image, number, partition, _listenerName, _version));
                 }
             }
 
             if (message.IncludeTopicAuthorizedOperations)
             {
-                described.TopicAuthorizedOperations = AuthorizedOperations.Topic;
+                described.TopicAuthorizedOperations = AuthorizedOperations.OnTopic(request, topic.Name);
             }
 
             return described;

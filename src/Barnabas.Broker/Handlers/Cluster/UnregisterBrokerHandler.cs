@@ -10,6 +10,9 @@ internal sealed class UnregisterBrokerHandler(IControllerChannel controller) : M
 {
     public override ApiKey Api => ApiKey.UnregisterBroker;
 
+    protected override AccessRule<UnregisterBrokerRequest> Requires =>
+        ForCommand(AccessOperation.Alter, static asked => new UnregisterBrokerCommand(asked));
+
     protected override void Handle(Request request, UnregisterBrokerRequest message) =>
         ControllerRequests.Submit(
             controller, request, new UnregisterBrokerCommand(message), static done => done.Response);

@@ -12,6 +12,9 @@ internal sealed class UnregisterControllerHandler(IControllerChannel controller)
 {
     public override ApiKey Api => ApiKey.UnregisterController;
 
+    protected override AccessRule<UnregisterControllerRequest> Requires =>
+        ForCommand(AccessOperation.Alter, static asked => new UnregisterControllerCommand(asked));
+
     protected override void Handle(Request request, UnregisterControllerRequest message) =>
         ControllerRequests.Submit(
             controller, request, new UnregisterControllerCommand(message), static done => done.Response);

@@ -11,6 +11,9 @@ internal sealed class UpdateFeaturesHandler(IControllerChannel controller) : Mes
 {
     public override ApiKey Api => ApiKey.UpdateFeatures;
 
+    protected override AccessRule<UpdateFeaturesRequest> Requires =>
+        ForCommand(AccessOperation.Alter, static asked => new UpdateFeaturesCommand(asked));
+
     protected override void Handle(Request request, UpdateFeaturesRequest message) =>
         ControllerRequests.Submit(
             controller,

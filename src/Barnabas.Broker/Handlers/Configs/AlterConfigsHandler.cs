@@ -15,6 +15,8 @@ internal sealed class AlterConfigsHandler(IControllerChannel controller, BrokerC
 {
     public override ApiKey Api => ApiKey.AlterConfigs;
 
+    protected override AccessRule<AlterConfigsRequest> Requires => ConfigAccess.Replace;
+
     protected override void Handle(Request request, AlterConfigsRequest message)
     {
         List<(Asked Change, string Problem)> refused = brokers?.TakeRefused(

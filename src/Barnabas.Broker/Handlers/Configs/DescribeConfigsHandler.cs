@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -11,6 +13,9 @@ internal sealed class DescribeConfigsHandler(ClusterView cluster, LiveConfigs co
 {
     public override ApiKey Api => ApiKey.DescribeConfigs;
 
+    protected override AccessRule<DescribeConfigsRequest> Requires =>
+        InHandler(ConfigAccess.PermissionsFor(AccessOperation.DescribeConfigs));
+
     protected override bool IsLong(short version, DescribeConfigsRequest message) => true;
 
     protected override void Handle(Request request, DescribeConfigsRequest message)
@@ -18,6 +23,9 @@ internal sealed class DescribeConfigsHandler(ClusterView cluster, LiveConfigs co
         // Each resource once: otherwise a small request could ask for the same configuration a hundred thousand times.
         HashSet<(sbyte Type, string Name)> described = [];
         message.Resources.RemoveAll(resource => !described.Add((resource.ResourceType, resource.ResourceName)));
-        new DescribeConfigsReply(request, message, cluster.Self, cluster.Image, configs.Broker, loggers).Start();
+        List<ErrorCode> denials = message.Resources.ConvertAll(resource => ConfigAccess.ErrorOf(
+            request, AccessOperation.DescribeConfigs, resource.ResourceType, resource.ResourceName));
+        new DescribeConfigsReply(request, message, denials, cluster.Self, cluster.Image, configs.Broker, loggers)
+            .Start();
     }
 }

@@ -8,9 +8,11 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker;
 
 /// <summary>Describes one resource after the other, all from the same metadata image.</summary>
+/// <param name="denials">For each resource, None if the client may see its configuration.</param>
 internal sealed class DescribeConfigsReply(
     Request request,
     DescribeConfigsRequest message,
+    List<ErrorCode> denials,
     BrokerId self,
     MetadataImage image,
     BrokerConfigs broker,
@@ -52,7 +54,7 @@ internal sealed class DescribeConfigsReply(
     {
         if (_madeOf != index)
         {
-            _made = Describe(message.Resources[index]);
+            _made = Describe(message.Resources[index], denials[index]);
             _madeOf = index;
         }
 
@@ -60,14 +62,16 @@ internal sealed class DescribeConfigsReply(
     }
 
     private DescribeConfigsResponse.DescribeConfigsResult Describe(
-        DescribeConfigsRequest.DescribeConfigsResource resource)
+        DescribeConfigsRequest.DescribeConfigsResource resource, ErrorCode denial)
     {
         DescribeConfigsResponse.DescribeConfigsResult result = new()
         {
             ResourceType = resource.ResourceType,
             ResourceName = resource.ResourceName,
         };
-        (ErrorCode error, string? text) = Find(resource, out IReadOnlyList<ConfigEntry> entries);
+        IReadOnlyList<ConfigEntry> entries = [];
+        (ErrorCode error, string? text) =
+            denial == ErrorCode.None ? Find(resource, out entries) : (denial, DeniedItems.MessageOf((short)denial));
         result.ErrorCode = (short)error;
         result.ErrorMessage = text ?? string.Empty;
         foreach (ConfigEntry entry in entries)

@@ -20,6 +20,9 @@ internal sealed class IncrementalAlterConfigsHandler(
 {
     public override ApiKey Api => ApiKey.IncrementalAlterConfigs;
 
+    protected override AccessRule<IncrementalAlterConfigsRequest> Requires =>
+        ConfigAccess.Change(onLoggers: brokers is null ? AccessOperation.ClusterAction : AccessOperation.AlterConfigs);
+
     protected override void Handle(Request request, IncrementalAlterConfigsRequest message)
     {
         List<Result> own = loggers.TakeChanges(message);

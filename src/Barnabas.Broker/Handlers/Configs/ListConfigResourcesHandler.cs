@@ -22,6 +22,9 @@ internal sealed class ListConfigResourcesHandler(ClusterView cluster) : MessageH
 
     public override ApiKey Api => ApiKey.ListConfigResources;
 
+    protected override AccessRule<ListConfigResourcesRequest> Requires => OnCluster(
+        AccessOperation.DescribeConfigs, static (_, error) => new ListConfigResourcesResponse { ErrorCode = error });
+
     protected override bool IsLong(short version, ListConfigResourcesRequest message) => true;
 
     protected override void Handle(Request request, ListConfigResourcesRequest message) =>

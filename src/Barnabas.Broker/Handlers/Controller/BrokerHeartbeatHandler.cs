@@ -12,6 +12,9 @@ internal sealed class BrokerHeartbeatHandler(IControllerChannel controller, Brok
 {
     public override ApiKey Api => ApiKey.BrokerHeartbeat;
 
+    protected override AccessRule<BrokerHeartbeatRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new BrokerHeartbeatResponse { ErrorCode = error });
+
     protected override void Handle(Request request, BrokerHeartbeatRequest message)
     {
         detector?.OnHeartbeat(request.Connection, message);

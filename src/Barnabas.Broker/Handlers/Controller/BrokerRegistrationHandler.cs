@@ -12,6 +12,9 @@ internal sealed class BrokerRegistrationHandler(IControllerChannel controller, R
 {
     public override ApiKey Api => ApiKey.BrokerRegistration;
 
+    protected override AccessRule<BrokerRegistrationRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new BrokerRegistrationResponse { ErrorCode = error });
+
     protected override void Handle(Request request, BrokerRegistrationRequest message)
     {
         string from = request.Context.Address.ToString();

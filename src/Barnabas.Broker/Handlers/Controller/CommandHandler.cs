@@ -12,6 +12,8 @@ internal sealed class CommandHandler<TRequest>(
 {
     public override ApiKey Api => api;
 
+    protected override AccessRule<TRequest> Requires => ForCommand(AccessOperation.ClusterAction, command);
+
     protected override void Handle(Request request, TRequest message) =>
         ControllerRequests.Submit(controller, request, command(message), static done => done.Answer);
 }

@@ -13,12 +13,20 @@ internal sealed class DescribeControllersHandler(ClusterView cluster, IControlle
 {
     public override ApiKey Api => ApiKey.DescribeCluster;
 
+    protected override AccessRule<DescribeClusterRequest> Requires => OnCluster(
+        AccessOperation.Alter,
+        static (_, error) => new DescribeClusterResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Alter),
+        });
+
     protected override void Handle(Request request, DescribeClusterRequest message) =>
         request.Reply(
             EndpointTypes.Refuse(EndpointTypes.Controllers, message.EndpointType, request.Version)
-            ?? Describe(request.Context.ListenerName, message));
+            ?? Describe(request, message));
 
-    private DescribeClusterResponse Describe(string listenerName, DescribeClusterRequest message)
+    private DescribeClusterResponse Describe(Request request, DescribeClusterRequest message)
     {
         MetadataImage image = cluster.Image;
         if (image.Version is not { HasControllerRegistration: true })
@@ -38,7 +46,7 @@ internal sealed class DescribeControllersHandler(ClusterView cluster, IControlle
         BrokerId leader = controller.Leader;
         foreach (ControllerRegistration registered in image.Controllers.Values)
         {
-            if (registered.FindEndpoint(listenerName) is not { } endpoint)
+            if (registered.FindEndpoint(request.Context.ListenerName) is not { } endpoint)
             {
                 continue;
             }
@@ -57,7 +65,7 @@ internal sealed class DescribeControllersHandler(ClusterView cluster, IControlle
 
         if (message.IncludeClusterAuthorizedOperations)
         {
-            response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+            response.ClusterAuthorizedOperations = AuthorizedOperations.OnCluster(request);
         }
 
         return response;

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -11,6 +12,9 @@ internal sealed class EnvelopeHandler(IControllerChannel controller, BrokerId se
     : MessageHandler<EnvelopeRequest>
 {
     public override ApiKey Api => ApiKey.Envelope;
+
+    protected override AccessRule<EnvelopeRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new EnvelopeResponse { ErrorCode = error });
 
     protected override void Handle(Request request, EnvelopeRequest message)
     {
@@ -26,6 +30,19 @@ internal sealed class EnvelopeHandler(IControllerChannel controller, BrokerId se
         if (!RequestFrame.TryRead(ref reader, out RequestFrame header)
             || !header.Api.Forwardable
             || !table.Serves(header.Api.Key, header.Version))
+        {
+            Refuse(request, ErrorCode.InvalidRequest);
+            return;
+        }
+
+        // Otherwise it would count as anonymous, who may be a super user on a listener without authentication.
+        if (request.Authorizer is not null && KafkaPrincipal.Deserialize(message.RequestPrincipal) is null)
+        {
+            Refuse(request, ErrorCode.PrincipalDeserializationFailure);
+            return;
+        }
+
+        if (request.Authorizer is not null && message.ClientHostAddress.Length is not (4 or 16))
         {
             Refuse(request, ErrorCode.InvalidRequest);
             return;

@@ -33,6 +33,8 @@ internal sealed class FetchHandler(
 
     public override ApiKey Api => ApiKey.Fetch;
 
+    public override AccessRule Access => FetchAccess.Rule;
+
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
         if (frame.Length > BytesOfTurnMax && !request.IsLong)
@@ -127,7 +129,7 @@ internal sealed class FetchHandler(
     /// <summary>Followers and consumers differ in how far they can read, and from which replicas.</summary>
     private FetchReader Identify(Request request, scoped in FetchRequestReader reader)
     {
-        if (reader.ReplicaId >= 0)
+        if (reader.ReplicaId >= 0 && FetchAccess.MayFollow(request))
         {
             return new FetchReader
             {
@@ -187,6 +189,8 @@ internal sealed class FetchHandler(
             }
         }
 
+        // Before repetitions are removed: that only happens to partitions that exist, and would reveal them.
+        job.Authorize();
         if (job.Count > 1)
         {
             job.KeepLastOfEach(request.Scratch<NamedPartitions>());

@@ -83,6 +83,9 @@ internal struct FetchItem : INamesPartition
 
     readonly Partition? INamesPartition.NamedPartition => Partition;
 
+    public readonly bool IsOfSameTopic(in FetchItem other) =>
+        Key.TopicId == other.Key.TopicId && Key.Topic == other.Key.Topic;
+
     public void ReleaseRegion()
     {
         if (Region.Count > 0)

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Barnabas.Metadata;
 
 using Barnabas.Kernel;
 using Barnabas.Replication;
@@ -47,6 +48,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private bool _isOverdue;
     private bool _isHurried;
     private long _found;
+    private AclIndex? _authorizedBy;
     private Request _request = null!;
     private IMailbox _mailbox = null!;
     private TrafficCounters _traffic = null!;
@@ -116,6 +118,19 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// <summary>Of a partition that is named more than once, only the last entry counts.</summary>
     public void KeepLastOfEach(NamedPartitions named) => _count = named.KeepLastOfEach(Items);
 
+    /// <summary>
+    /// Checks the items, unless that was done with the present ACLs. A waiting fetch is checked again before each read,
+    /// so that it does not get records that were appended after its permission was withdrawn.
+    /// </summary>
+    public void Authorize()
+    {
+        if (_request.Authorizer?.Image.AclIndex is { } acls && acls != _authorizedBy)
+        {
+            _authorizedBy = acls;
+            FetchAccess.Check(_request, Items);
+        }
+    }
+
     public void Start()
     {
         _isOverdue = MaxWaitMs <= 0 || _count == 0;
@@ -180,6 +195,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             return;
         }
 
+        Authorize();
         bool isAnswer = Read(mayWait, out bool isCold) || _isOverdue;
         if (isCold || (isAnswer && !mayWait && ColdRead.IsNeeded(Items)))
         {
@@ -415,6 +431,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         }
 
         Session = null;
+        _authorizedBy = null;
         _request = null!;
         _pool.Return(this);
     }

@@ -78,6 +78,7 @@ internal static class FetchReply
             // Null means "not requested", an empty list "none". Apache Kafka returns a list even if there is no log.
             AbortedTransactions =
                 item.Error is ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
+                    or ErrorCode.TopicAuthorizationFailed
                 || (isolation == FetchIsolation.Committed && item.Error == ErrorCode.None)
                     ? List(item.Aborted)
                     : null,
@@ -155,7 +156,7 @@ internal static class FetchReply
     {
         shown = 0;
         int at = start;
-        while (at < items.Length && IsSameTopic(in items[start], in items[at]))
+        while (at < items.Length && items[start].IsOfSameTopic(in items[at]))
         {
             shown += items[at].IsOmitted ? 0 : 1;
             at++;
@@ -163,7 +164,4 @@ internal static class FetchReply
 
         return at;
     }
-
-    private static bool IsSameTopic(in FetchItem left, in FetchItem right) =>
-        left.Key.TopicId == right.Key.TopicId && left.Key.Topic == right.Key.Topic;
 }

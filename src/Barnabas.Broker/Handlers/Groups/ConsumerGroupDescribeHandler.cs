@@ -13,6 +13,8 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, Cons
 {
     public override ApiKey Api => ApiKey.ConsumerGroupDescribe;
 
+    protected override AccessRule<ConsumerGroupDescribeRequest> Requires => GroupAccess.ConsumerGroupDescribe;
+
     protected override bool IsLong(short version, ConsumerGroupDescribeRequest message) => true;
 
     protected override void Handle(Request request, ConsumerGroupDescribeRequest message)
@@ -35,8 +37,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, Cons
         request.Reply(response);
     }
 
-    private sealed class WithOperations(IReplyTo<ConsumerGroupDescribeResponse> request)
-        : IReplyTo<ConsumerGroupDescribeResponse>
+    private sealed class WithOperations(Request request) : IReplyTo<ConsumerGroupDescribeResponse>
     {
         public void Reply(ConsumerGroupDescribeResponse response)
         {
@@ -44,7 +45,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, Cons
             {
                 if (group.ErrorCode == (short)ErrorCode.None)
                 {
-                    group.AuthorizedOperations = AuthorizedOperations.Group;
+                    group.AuthorizedOperations = AuthorizedOperations.OnGroup(request, group.GroupId);
                 }
             }
 

@@ -13,11 +13,13 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, Con
 {
     public override ApiKey Api => ApiKey.ConsumerGroupHeartbeat;
 
+    protected override AccessRule<ConsumerGroupHeartbeatRequest> Requires => GroupAccess.ConsumerGroupHeartbeat;
+
     protected override void Handle(Request request, ConsumerGroupHeartbeatRequest message)
     {
         if (support.IsOn)
         {
-            groups.ConsumerGroupHeartbeat(message, GroupContext.Of(request), request);
+            groups.ConsumerGroupHeartbeat(message, GroupContext.OfMember(request), request);
         }
         else
         {

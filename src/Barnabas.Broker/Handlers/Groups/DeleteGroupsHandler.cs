@@ -10,6 +10,8 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator groups) : MessageHand
 {
     public override ApiKey Api => ApiKey.DeleteGroups;
 
+    protected override AccessRule<DeleteGroupsRequest> Requires => GroupAccess.DeleteGroups;
+
     protected override void Handle(Request request, DeleteGroupsRequest message) =>
         groups.DeleteGroups(message, request);
 }

@@ -12,6 +12,8 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : MessageHa
 {
     public override ApiKey Api => ApiKey.DescribeGroups;
 
+    protected override AccessRule<DescribeGroupsRequest> Requires => GroupAccess.DescribeGroups;
+
     protected override bool IsLong(short version, DescribeGroupsRequest message) => true;
 
     protected override void Handle(Request request, DescribeGroupsRequest message)
@@ -23,7 +25,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : MessageHa
             message.IncludeAuthorizedOperations ? new WithOperations(request) : request);
     }
 
-    private sealed class WithOperations(IReplyTo<DescribeGroupsResponse> request) : IReplyTo<DescribeGroupsResponse>
+    private sealed class WithOperations(Request request) : IReplyTo<DescribeGroupsResponse>
     {
         public void Reply(DescribeGroupsResponse response)
         {
@@ -31,7 +33,7 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator groups) : MessageHa
             {
                 if (group.ErrorCode == (short)ErrorCode.None)
                 {
-                    group.AuthorizedOperations = AuthorizedOperations.Group;
+                    group.AuthorizedOperations = AuthorizedOperations.OnGroup(request, group.GroupId);
                 }
             }
 

@@ -21,6 +21,9 @@ internal sealed class FindCoordinatorHandler(
 
     public override ApiKey Api => ApiKey.FindCoordinator;
 
+    protected override AccessRule<FindCoordinatorRequest> Requires =>
+        InHandler(Permission.Group(AccessOperation.Describe), Permission.TransactionalId(AccessOperation.Describe));
+
     protected override void Handle(Request request, FindCoordinatorRequest message)
     {
         MetadataImage image = cluster.Image;
@@ -56,6 +59,13 @@ internal sealed class FindCoordinatorHandler(
         }
 
         bool isGroup = keyType == GroupKey;
+        Permission describe =
+            new(isGroup ? ResourceType.Group : ResourceType.TransactionalId, AccessOperation.Describe);
+        if (!request.Allows(describe, key))
+        {
+            return Refuse(key, describe.Error, DeniedItems.MessageOf((short)describe.Error));
+        }
+
         string name = isGroup ? InternalTopics.ConsumerOffsets : InternalTopics.TransactionState;
         if (!image.Topics.TryGet(name, out TopicImage? topic))
         {

@@ -1,4 +1,5 @@
 using Barnabas.Coordination;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -10,12 +11,23 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class JoinGroupHandler(GroupCoordinator groups) : MessageHandler<JoinGroupRequest>
 {
+    private const short FirstWithNullProtocol = 7;
+
     public override ApiKey Api => ApiKey.JoinGroup;
+
+    protected override AccessRule<JoinGroupRequest> Requires => OnGroup(
+        AccessOperation.Read,
+        static asked => asked.GroupId,
+        static (request, error) => new JoinGroupResponse
+        {
+            ErrorCode = error,
+            ProtocolName = request.Version >= FirstWithNullProtocol ? null : string.Empty,
+        });
 
     protected override void Handle(Request request, JoinGroupRequest message)
     {
         // The leader gets the metadata of all members, each time it asks.
         request.StopsReading = true;
-        groups.JoinGroup(message, GroupContext.Of(request), request);
+        groups.JoinGroup(message, GroupContext.OfMember(request), request);
     }
 }

@@ -1,4 +1,5 @@
 using Barnabas.Coordination;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -7,6 +8,11 @@ namespace Barnabas.Broker;
 internal sealed class LeaveGroupHandler(GroupCoordinator groups) : MessageHandler<LeaveGroupRequest>
 {
     public override ApiKey Api => ApiKey.LeaveGroup;
+
+    protected override AccessRule<LeaveGroupRequest> Requires => OnGroup(
+        AccessOperation.Read,
+        static asked => asked.GroupId,
+        static (_, error) => new LeaveGroupResponse { ErrorCode = error });
 
     protected override void Handle(Request request, LeaveGroupRequest message) =>
         groups.LeaveGroup(message, GroupContext.Of(request), request);

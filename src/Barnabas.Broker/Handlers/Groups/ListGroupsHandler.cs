@@ -11,6 +11,8 @@ internal sealed class ListGroupsHandler(GroupCoordinator groups) : MessageHandle
 {
     public override ApiKey Api => ApiKey.ListGroups;
 
+    protected override AccessRule<ListGroupsRequest> Requires => GroupAccess.ListGroups;
+
     protected override bool IsLong(short version, ListGroupsRequest message) => true;
 
     protected override void Handle(Request request, ListGroupsRequest message) =>

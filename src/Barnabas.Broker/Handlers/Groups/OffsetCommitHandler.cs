@@ -19,9 +19,11 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups) : GroupExchan
 
     public override ApiKey Api => ApiKey.OffsetCommit;
 
+    public override AccessRule Access => CommittedOffsetAccess.OffsetCommit;
+
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
-        if (frame.Length <= BytesOfTurnMax)
+        if (frame.Length <= BytesOfTurnMax && CommittedOffsetAccess.IsWhollyAllowed(request, frame, bodyStart))
         {
             return base.Handle(request, frame, bodyStart);
         }
@@ -39,9 +41,38 @@ internal sealed class OffsetCommitHandler(GroupCoordinator groups) : GroupExchan
                 return false;
             }
 
+            if (!CommittedOffsetAccess.IsWhollyAllowed(request, frame, bodyStart))
+            {
+                return CommitAllowedTopics(request, frame[bodyStart..]);
+            }
+
             new SlicedCommit(_groups, request, Slice(reader, request.Version)).Start();
             return true;
         });
+
+    /// <summary>Denied topics are removed from a decoded copy of the request. False if it is malformed.</summary>
+    private bool CommitAllowedTopics(Request request, ReadOnlySpan<byte> body)
+    {
+        if (!MessageBytes.TryRead(body.ToArray(), request.Version, out OffsetCommitRequest? message))
+        {
+            return false;
+        }
+
+        if (CommittedOffsetAccess.OffsetCommit.Screen(request, message) is { } refusal)
+        {
+            request.Reply(refusal);
+            return true;
+        }
+
+        byte[] allowed = Encode(message, request.Version);
+        if (!OffsetCommitRequestReader.TryOpen(allowed, 0, request.Version, out OffsetCommitRequestReader reader))
+        {
+            return false;
+        }
+
+        new SlicedCommit(_groups, request, Slice(reader, request.Version)).Start();
+        return true;
+    }
 
     /// <summary>Encoded requests that name <see cref="RequestHandler.PartitionsOfTurnMax"/> partitions each.</summary>
     private static Queue<byte[]> Slice(OffsetCommitRequestReader reader, short version)

@@ -10,6 +10,8 @@ internal sealed class OffsetDeleteHandler(GroupCoordinator groups) : MessageHand
 {
     public override ApiKey Api => ApiKey.OffsetDelete;
 
+    protected override AccessRule<OffsetDeleteRequest> Requires => CommittedOffsetAccess.OffsetDelete;
+
     protected override void Handle(Request request, OffsetDeleteRequest message) =>
         groups.DeleteOffsets(message, GroupContext.Of(request), request);
 }

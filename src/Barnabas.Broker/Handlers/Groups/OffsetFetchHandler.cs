@@ -11,6 +11,8 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups) : MessageHandl
 {
     public override ApiKey Api => ApiKey.OffsetFetch;
 
+    protected override AccessRule<OffsetFetchRequest> Requires => OffsetFetchAccess.Rule;
+
     protected override bool IsLong(short version, OffsetFetchRequest message) => true;
 
     protected override void Handle(Request request, OffsetFetchRequest message)

@@ -1,4 +1,5 @@
 using Barnabas.Coordination;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -10,6 +11,11 @@ namespace Barnabas.Broker;
 internal sealed class SyncGroupHandler(GroupCoordinator groups) : MessageHandler<SyncGroupRequest>
 {
     public override ApiKey Api => ApiKey.SyncGroup;
+
+    protected override AccessRule<SyncGroupRequest> Requires => OnGroup(
+        AccessOperation.Read,
+        static asked => asked.GroupId,
+        static (_, error) => new SyncGroupResponse { ErrorCode = error });
 
     protected override void Handle(Request request, SyncGroupRequest message)
     {

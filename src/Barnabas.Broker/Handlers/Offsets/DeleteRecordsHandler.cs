@@ -15,6 +15,8 @@ internal sealed class DeleteRecordsHandler(
 {
     public override ApiKey Api => ApiKey.DeleteRecords;
 
+    protected override AccessRule<DeleteRecordsRequest> Requires => PartitionAccess.DeleteRecords;
+
     protected override void Handle(Request request, DeleteRecordsRequest message) =>
         // The new start offsets are written to the disk before the response.
         blocking.Post(new Deletion(this, request, message));

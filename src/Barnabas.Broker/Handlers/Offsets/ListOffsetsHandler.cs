@@ -19,6 +19,8 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
 
     public override ApiKey Api => ApiKey.ListOffsets;
 
+    protected override AccessRule<ListOffsetsRequest> Requires => PartitionAccess.ListOffsets;
+
     protected override void Handle(Request request, ListOffsetsRequest message)
     {
         if (message.Topics.Exists(static topic => topic.Partitions.Exists(static asked => Searches(asked.Timestamp))))

@@ -14,6 +14,8 @@ internal sealed class OffsetForLeaderEpochHandler(ClusterView cluster, LocalTopi
 {
     public override ApiKey Api => ApiKey.OffsetForLeaderEpoch;
 
+    protected override AccessRule<OffsetForLeaderEpochRequest> Requires => PartitionAccess.OffsetForLeaderEpoch;
+
     protected override void Handle(Request request, OffsetForLeaderEpochRequest message)
     {
         OffsetForLeaderEpochResponse response = new();

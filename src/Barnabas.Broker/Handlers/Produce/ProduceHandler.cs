@@ -27,6 +27,8 @@ internal sealed class ProduceHandler(
 
     public override ApiKey Api => ApiKey.Produce;
 
+    public override AccessRule Access => ProduceAccess.Rule;
+
     public override bool Handle(Request request, Span<byte> frame, int bodyStart) =>
         Handle(request, frame, bodyStart, detached: null);
 
@@ -64,15 +66,15 @@ internal sealed class ProduceHandler(
         job.Open(request, traffic);
         job.Acks = reader.Acks;
         job.TimeoutMs = reader.TimeoutMs;
-        Collect(job, ref reader, request.Version);
+        Collect(request, job, ref reader);
         ProducerIdAndEpoch? transaction = FindTransaction(job.Items, frame);
         if (job.Items.Length > 1)
         {
             job.KeepLastOfEach(request.Scratch<NamedPartitions>());
         }
 
-        // Without the transactional id the producer cannot be authorized, so nothing of the request is appended.
-        ErrorCode refusal = transaction is not null && !reader.HasTransactionalId
+        // The records decide whether this is a transaction, not the id in the request, which a client can leave out.
+        ErrorCode refusal = transaction is not null && !ProduceAccess.MayTransact(request, in reader)
             ? ErrorCode.TransactionalIdAuthorizationFailed
             : ErrorCode.None;
         MonotonicTime now = request.Mailbox.Now;
@@ -171,7 +173,7 @@ internal sealed class ProduceHandler(
     {
         item.Result = refusal != ErrorCode.None
             ? AppendResult.Refused(refusal, null)
-            : acks is >= -1 and <= 1
+            : acks is >= -1 and <= 1 || item.Absence == ErrorCode.TopicAuthorizationFailed
                 ? ValidateAndAppend(ref item, version, acks, records, now, budget)
                 : AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
         item.IsPostponed = budget?.TakeRefusal() ?? false;
@@ -198,8 +200,9 @@ internal sealed class ProduceHandler(
         traffic.OnProduced(in item, records);
     }
 
-    private void Collect(ProduceJob job, ref ProduceRequestReader reader, short version)
+    private void Collect(Request request, ProduceJob job, ref ProduceRequestReader reader)
     {
+        short version = request.Version;
         int topicNumber = 0;
         while (reader.MoveNextTopic())
         {
@@ -209,6 +212,10 @@ internal sealed class ProduceHandler(
             // One copy of the name for all its partitions: a long name with many partitions would use a lot of memory.
             ReadOnlyMemory<byte> name = known ? topic!.NameUtf8 : reader.TopicName.ToArray();
             AbsentPartitions absent = new(cluster, version >= FirstWithTopicIds ? reader.TopicId : null, name);
+            ErrorCode denial = request.Authorizer is null
+                ? ErrorCode.None
+                : ProduceAccess.ErrorOfTopic(
+                    request, name.Span, known || version < FirstWithTopicIds ? null : reader.TopicId);
             while (reader.MoveNextPartition())
             {
                 ref ProduceItem item = ref job.Add();
@@ -216,10 +223,11 @@ internal sealed class ProduceHandler(
                 item.TopicId = reader.TopicId;
                 item.NameUtf8 = name;
                 item.Index = reader.PartitionIndex;
-                item.Partition = topic?.Find(reader.PartitionIndex);
+                item.Partition = denial == ErrorCode.None ? topic?.Find(reader.PartitionIndex) : null;
                 if (item.Partition is null)
                 {
-                    item.Absence = absent.ErrorOf(reader.PartitionIndex, out item.Elsewhere);
+                    item.Absence =
+                        denial == ErrorCode.None ? absent.ErrorOf(reader.PartitionIndex, out item.Elsewhere) : denial;
                 }
 
                 item.RecordsOffset = reader.RecordsOffset;

@@ -24,7 +24,7 @@ internal struct ProduceItem : INamesPartition
 
     public Partition? Partition;
 
-    /// <summary>Why there is no partition.</summary>
+    /// <summary>Why there is no partition: it is not here, or the client may not write to it.</summary>
     public ErrorCode Absence;
 
     /// <summary>The partition if only other brokers have it.</summary>

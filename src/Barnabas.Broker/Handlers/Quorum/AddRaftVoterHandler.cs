@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 
@@ -8,6 +9,14 @@ namespace Barnabas.Broker;
 internal sealed class AddRaftVoterHandler(MetadataQuorum quorum) : MessageHandler<AddRaftVoterRequest>
 {
     public override ApiKey Api => ApiKey.AddRaftVoter;
+
+    protected override AccessRule<AddRaftVoterRequest> Requires => OnCluster(
+        AccessOperation.Alter,
+        static (_, error) => new AddRaftVoterResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Alter),
+        });
 
     protected override void Handle(Request request, AddRaftVoterRequest message)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -7,6 +8,9 @@ namespace Barnabas.Broker;
 internal sealed class BeginQuorumEpochHandler(MetadataQuorum quorum) : MessageHandler<BeginQuorumEpochRequest>
 {
     public override ApiKey Api => ApiKey.BeginQuorumEpoch;
+
+    protected override AccessRule<BeginQuorumEpochRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new BeginQuorumEpochResponse { ErrorCode = error });
 
     protected override void Handle(Request request, BeginQuorumEpochRequest message)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -11,6 +12,14 @@ internal sealed class DescribeQuorumHandler(MetadataQuorum quorum, TimeProvider 
     : MessageHandler<DescribeQuorumRequest>
 {
     public override ApiKey Api => ApiKey.DescribeQuorum;
+
+    protected override AccessRule<DescribeQuorumRequest> Requires => OnCluster(
+        AccessOperation.Describe,
+        static (_, error) => new DescribeQuorumResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Describe),
+        });
 
     protected override void Handle(Request request, DescribeQuorumRequest message)
     {

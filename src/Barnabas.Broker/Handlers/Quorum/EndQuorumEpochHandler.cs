@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -9,6 +10,9 @@ namespace Barnabas.Broker;
 internal sealed class EndQuorumEpochHandler(MetadataQuorum quorum) : MessageHandler<EndQuorumEpochRequest>
 {
     public override ApiKey Api => ApiKey.EndQuorumEpoch;
+
+    protected override AccessRule<EndQuorumEpochRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new EndQuorumEpochResponse { ErrorCode = error });
 
     protected override void Handle(Request request, EndQuorumEpochRequest message)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 
@@ -13,6 +14,9 @@ internal sealed class FetchSnapshotHandler(MetadataQuorum quorum) : MessageHandl
     private const int BytesMax = 8 * 1024 * 1024;
 
     public override ApiKey Api => ApiKey.FetchSnapshot;
+
+    protected override AccessRule<FetchSnapshotRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new FetchSnapshotResponse { ErrorCode = error });
 
     protected override void Handle(Request request, FetchSnapshotRequest message)
     {

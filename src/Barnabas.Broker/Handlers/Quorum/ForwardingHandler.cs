@@ -20,6 +20,8 @@ internal sealed class ForwardingHandler<TRequest, TResponse>(
 {
     public override ApiKey Api => here.Api;
 
+    public override AccessRule Access => here.Access;
+
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
         if (controller.Leader == self)
@@ -33,6 +35,12 @@ internal sealed class ForwardingHandler<TRequest, TResponse>(
         if (reader.Failed)
         {
             return false;
+        }
+
+        if (here.Rule.Screen(request, message) is { } refusal)
+        {
+            request.Reply(refusal);
+            return true;
         }
 
         ControllerQuestion<TRequest, TResponse> question = new(message, fail);

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 
@@ -14,6 +15,9 @@ internal sealed class MetadataFetchHandler(MetadataQuorum quorum) : MessageHandl
     private const int BytesMax = 8 * 1024 * 1024;
 
     public override ApiKey Api => ApiKey.Fetch;
+
+    protected override AccessRule<FetchRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new FetchResponse { ErrorCode = error });
 
     protected override void Handle(Request request, FetchRequest message)
     {

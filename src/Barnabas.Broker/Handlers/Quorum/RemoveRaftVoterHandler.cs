@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 
@@ -8,6 +9,14 @@ namespace Barnabas.Broker;
 internal sealed class RemoveRaftVoterHandler(MetadataQuorum quorum) : MessageHandler<RemoveRaftVoterRequest>
 {
     public override ApiKey Api => ApiKey.RemoveRaftVoter;
+
+    protected override AccessRule<RemoveRaftVoterRequest> Requires => OnCluster(
+        AccessOperation.Alter,
+        static (_, error) => new RemoveRaftVoterResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Alter),
+        });
 
     protected override void Handle(Request request, RemoveRaftVoterRequest message)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Raft;
 
@@ -10,6 +11,9 @@ namespace Barnabas.Broker;
 internal sealed class UpdateRaftVoterHandler(MetadataQuorum quorum) : MessageHandler<UpdateRaftVoterRequest>
 {
     public override ApiKey Api => ApiKey.UpdateRaftVoter;
+
+    protected override AccessRule<UpdateRaftVoterRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new UpdateRaftVoterResponse { ErrorCode = error });
 
     protected override void Handle(Request request, UpdateRaftVoterRequest message)
     {

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -9,6 +10,9 @@ namespace Barnabas.Broker;
 internal sealed class VoteHandler(MetadataQuorum quorum) : MessageHandler<VoteRequest>
 {
     public override ApiKey Api => ApiKey.Vote;
+
+    protected override AccessRule<VoteRequest> Requires => OnCluster(
+        AccessOperation.ClusterAction, static (_, error) => new VoteResponse { ErrorCode = error });
 
     protected override void Handle(Request request, VoteRequest message)
     {

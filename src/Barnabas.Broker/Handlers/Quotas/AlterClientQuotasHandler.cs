@@ -11,6 +11,9 @@ internal sealed class AlterClientQuotasHandler(IControllerChannel controller) : 
 {
     public override ApiKey Api => ApiKey.AlterClientQuotas;
 
+    protected override AccessRule<AlterClientQuotasRequest> Requires =>
+        ForCommand(AccessOperation.AlterConfigs, static asked => new AlterClientQuotasCommand(asked));
+
     protected override void Handle(Request request, AlterClientQuotasRequest message) =>
         ControllerRequests.Submit(
             controller, request, new AlterClientQuotasCommand(message), static done => done.Response);

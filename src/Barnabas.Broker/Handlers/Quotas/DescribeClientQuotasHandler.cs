@@ -11,6 +11,15 @@ internal sealed class DescribeClientQuotasHandler(ClusterView cluster) : Message
 {
     public override ApiKey Api => ApiKey.DescribeClientQuotas;
 
+    protected override AccessRule<DescribeClientQuotasRequest> Requires => OnCluster(
+        AccessOperation.DescribeConfigs,
+        static (_, error) => new DescribeClientQuotasResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.DescribeConfigs),
+            Entries = null,
+        });
+
     protected override void Handle(Request request, DescribeClientQuotasRequest message) =>
         request.Reply(ClientQuotaFilter.Describe(cluster.Image, message));
 }

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -11,6 +12,17 @@ internal sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
     : MessageHandler<DescribeUserScramCredentialsRequest>
 {
     public override ApiKey Api => ApiKey.DescribeUserScramCredentials;
+
+    protected override AccessRule<DescribeUserScramCredentialsRequest> Requires => OnCluster(
+        AccessOperation.Describe,
+        static (asked, error) => new DescribeUserScramCredentialsResponse
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Describe),
+            Results = asked.Users?.ConvertAll(_ =>
+                new DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult { ErrorCode = error })
+                ?? [],
+        });
 
     protected override void Handle(Request request, DescribeUserScramCredentialsRequest message)
     {

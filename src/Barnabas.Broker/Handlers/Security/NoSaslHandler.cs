@@ -13,6 +13,8 @@ internal sealed class NoSaslHandler<TRequest>(ApiKey api, Func<ErrorCode, IApiMe
 {
     public override ApiKey Api => api;
 
+    protected override AccessRule<TRequest> Requires => Nothing;
+
     protected override void Handle(Request request, TRequest message) =>
         request.Reply(refuse(ErrorCode.IllegalSaslState));
 }

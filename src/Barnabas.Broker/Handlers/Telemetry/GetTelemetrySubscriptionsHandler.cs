@@ -15,6 +15,8 @@ internal sealed class GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry
 
     public override ApiKey Api => ApiKey.GetTelemetrySubscriptions;
 
+    protected override AccessRule<GetTelemetrySubscriptionsRequest> Requires => Nothing;
+
     protected override void Handle(Request request, GetTelemetrySubscriptionsRequest message)
     {
         Uuid id = message.ClientInstanceId.IsZero ? telemetry.NewInstanceId() : message.ClientInstanceId;

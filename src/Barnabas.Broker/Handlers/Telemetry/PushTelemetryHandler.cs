@@ -22,6 +22,8 @@ internal sealed class PushTelemetryHandler(
 
     public override ApiKey Api => ApiKey.PushTelemetry;
 
+    protected override AccessRule<PushTelemetryRequest> Requires => Nothing;
+
     protected override void Handle(Request request, PushTelemetryRequest message)
     {
         CompressionType type = (CompressionType)message.CompressionType;

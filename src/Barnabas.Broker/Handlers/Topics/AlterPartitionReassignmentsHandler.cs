@@ -9,7 +9,28 @@ internal sealed class AlterPartitionReassignmentsHandler(IControllerChannel cont
 {
     public override ApiKey Api => ApiKey.AlterPartitionReassignments;
 
+    protected override AccessRule<AlterPartitionReassignmentsRequest> Requires =>
+        OnCluster(AccessOperation.Alter, Refuse);
+
     protected override void Handle(Request request, AlterPartitionReassignmentsRequest message) =>
         ControllerRequests.Submit(
             controller, request, new AlterPartitionReassignmentsCommand(message), static done => done.Response);
+
+    private static AlterPartitionReassignmentsResponse Refuse(
+        AlterPartitionReassignmentsRequest message, short error) => new()
+        {
+            ErrorCode = error,
+            ErrorMessage = Needs(AccessOperation.Alter),
+            Responses = message.Topics.ConvertAll(topic =>
+                new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
+                {
+                    Name = topic.Name,
+                    Partitions = topic.Partitions.ConvertAll(asked =>
+                        new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
+                        {
+                            PartitionIndex = asked.PartitionIndex,
+                            ErrorCode = error,
+                        }),
+                }),
+        };
 }

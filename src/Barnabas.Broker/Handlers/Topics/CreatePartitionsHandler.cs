@@ -12,6 +12,8 @@ internal sealed class CreatePartitionsHandler(
 
     public override ApiKey Api => ApiKey.CreatePartitions;
 
+    protected override AccessRule<CreatePartitionsRequest> Requires => TopicAccess.CreatePartitions;
+
     protected override void Handle(Request request, CreatePartitionsRequest message) =>
         ControllerRequests.Submit(
             controller, request, new CreatePartitionsCommand(message)

@@ -22,6 +22,8 @@ internal sealed class CreateTopicsHandler(
 
     public override ApiKey Api => ApiKey.CreateTopics;
 
+    protected override AccessRule<CreateTopicsRequest> Requires => TopicAccess.CreateTopics;
+
     protected override bool IsLong(short version, CreateTopicsRequest message) => message.Topics.Count > ShortTopicsMax;
 
     protected override void Handle(Request request, CreateTopicsRequest message) =>

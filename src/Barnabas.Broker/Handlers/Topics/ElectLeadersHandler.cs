@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 
@@ -11,9 +12,24 @@ internal sealed class ElectLeadersHandler(IControllerChannel controller)
 
     public override ApiKey Api => ApiKey.ElectLeaders;
 
+    protected override AccessRule<ElectLeadersRequest> Requires =>
+        new(RefuseUnlessAllowed, Permission.Cluster(AccessOperation.Alter));
+
     protected override void Handle(Request request, ElectLeadersRequest message) =>
         ControllerRequests.Submit(
             controller, request, new ElectLeadersCommand(message), done => Answer(done, request.Version));
+
+    private static ElectLeadersResponse? RefuseUnlessAllowed(Request request, ElectLeadersRequest message)
+    {
+        if (request.AllowsOnCluster(AccessOperation.Alter))
+        {
+            return null;
+        }
+
+        ElectLeadersCommand refused = new(message);
+        refused.Fail(ErrorCode.ClusterAuthorizationFailed, Needs(AccessOperation.Alter));
+        return Answer(refused, request.Version);
+    }
 
     private static ElectLeadersResponse Answer(ElectLeadersCommand done, short version)
     {

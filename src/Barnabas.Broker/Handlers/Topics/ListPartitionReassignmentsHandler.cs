@@ -9,6 +9,9 @@ internal sealed class ListPartitionReassignmentsHandler(IControllerChannel contr
 {
     public override ApiKey Api => ApiKey.ListPartitionReassignments;
 
+    protected override AccessRule<ListPartitionReassignmentsRequest> Requires =>
+        ForCommand(AccessOperation.Describe, static asked => new ListPartitionReassignmentsCommand(asked));
+
     protected override bool IsLong(short version, ListPartitionReassignmentsRequest message) => true;
 
     protected override void Handle(Request request, ListPartitionReassignmentsRequest message) =>

@@ -10,6 +10,8 @@ internal sealed class AddOffsetsToTxnHandler(TransactionCoordinator transactions
 {
     public override ApiKey Api => ApiKey.AddOffsetsToTxn;
 
+    protected override AccessRule<AddOffsetsToTxnRequest> Requires => TransactionAccess.AddOffsetsToTxn;
+
     protected override void Handle(Request request, AddOffsetsToTxnRequest message) => transactions.AddOffsets(
         message,
         new TopicPartition(InternalTopics.ConsumerOffsets, groups.PartitionFor(message.GroupId)),

@@ -13,6 +13,8 @@ internal sealed class AddPartitionsToTxnHandler(TransactionCoordinator transacti
 {
     public override ApiKey Api => ApiKey.AddPartitionsToTxn;
 
+    protected override AccessRule<AddPartitionsToTxnRequest> Requires => TransactionAccess.AddPartitionsToTxn;
+
     protected override void Handle(Request request, AddPartitionsToTxnRequest message) =>
         transactions.AddPartitions(message, GroupContext.Of(request), request);
 }

@@ -14,6 +14,8 @@ internal sealed class DescribeProducersHandler(ClusterView cluster, LocalTopics 
 {
     public override ApiKey Api => ApiKey.DescribeProducers;
 
+    protected override AccessRule<DescribeProducersRequest> Requires => TransactionAdminAccess.DescribeProducers;
+
     protected override bool IsLong(short version, DescribeProducersRequest message) => true;
 
     protected override void Handle(Request request, DescribeProducersRequest message)

@@ -9,6 +9,8 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator transac
 {
     public override ApiKey Api => ApiKey.DescribeTransactions;
 
+    protected override AccessRule<DescribeTransactionsRequest> Requires => TransactionAdminAccess.DescribeTransactions;
+
     protected override bool IsLong(short version, DescribeTransactionsRequest message) => true;
 
     protected override void Handle(Request request, DescribeTransactionsRequest message)

@@ -11,6 +11,8 @@ internal sealed class EndTxnHandler(TransactionCoordinator transactions) : Messa
 {
     public override ApiKey Api => ApiKey.EndTxn;
 
+    protected override AccessRule<EndTxnRequest> Requires => TransactionAccess.EndTxn;
+
     protected override void Handle(Request request, EndTxnRequest message) =>
         transactions.End(message, GroupContext.Of(request), request);
 }

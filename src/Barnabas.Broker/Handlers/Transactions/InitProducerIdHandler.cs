@@ -17,6 +17,8 @@ internal sealed class InitProducerIdHandler(
 {
     public override ApiKey Api => ApiKey.InitProducerId;
 
+    protected override AccessRule<InitProducerIdRequest> Requires => TransactionAccess.InitProducerId;
+
     public override short HighestVersion =>
         servesUnstable ? ApiKeys.Get(Api).HighestVersion : base.HighestVersion;
 

@@ -12,6 +12,8 @@ internal sealed class ListTransactionsHandler(TransactionCoordinator transaction
 {
     public override ApiKey Api => ApiKey.ListTransactions;
 
+    protected override AccessRule<ListTransactionsRequest> Requires => TransactionAdminAccess.ListTransactions;
+
     protected override bool IsLong(short version, ListTransactionsRequest message) => true;
 
     protected override void Handle(Request request, ListTransactionsRequest message) =>

@@ -22,6 +22,8 @@ internal sealed class TxnOffsetCommitHandler(
 
     public override ApiKey Api => ApiKey.TxnOffsetCommit;
 
+    protected override AccessRule<TxnOffsetCommitRequest> Requires => TransactionAccess.TxnOffsetCommit;
+
     protected override void Handle(Request request, TxnOffsetCommitRequest message)
     {
         if (message.Topics.Sum(static topic => topic.Partitions.Count) <= PartitionsOfTurnMax)

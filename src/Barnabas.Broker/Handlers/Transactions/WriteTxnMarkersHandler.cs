@@ -11,6 +11,8 @@ internal sealed class WriteTxnMarkersHandler(EndTxnMarkerAppender markers) : Mes
 {
     public override ApiKey Api => ApiKey.WriteTxnMarkers;
 
+    protected override AccessRule<WriteTxnMarkersRequest> Requires => TransactionAdminAccess.WriteTxnMarkers;
+
     protected override void Handle(Request request, WriteTxnMarkersRequest message) =>
         markers.Append(message, request);
 }

@@ -24,6 +24,7 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     private IParkedRequest? _parked;
     private Envelope? _envelope;
     private LongRequest? _long;
+    private Action<IApiMessage>? _amendments;
     private RequestCost _cost;
 
     public ReactorWorkspace Workspace { get; } = workspace;
@@ -35,6 +36,9 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
 
     /// <summary>True if a broker has forwarded the request of a client.</summary>
     public bool IsForwarded => _envelope is not null;
+
+    /// <summary>Null if the node has none. Handlers ask it through <see cref="RequestAccess"/>.</summary>
+    public Authorizer? Authorizer { get; set; }
 
     public ApiKeyFacts Api { get; private set; } = null!;
 
@@ -160,6 +164,18 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
         CorrelationId = inner.CorrelationId;
         ClientId = inner.HasClientId ? Encoding.UTF8.GetString(inner.ClientId) : null;
     }
+
+    /// <summary>
+    /// Has the message with which the handler responds changed before it is encoded, on <see cref="Mailbox"/>.
+    /// </summary>
+    public void Amend<TResponse>(Action<TResponse> change) => _amendments += response =>
+    {
+        // An envelope that is refused contains no response.
+        if (response is TResponse expected)
+        {
+            change(expected);
+        }
+    };
 
     /// <summary>Returns an empty envelope with an error, because the request inside was not handled.</summary>
     public void RefuseUnwrapped(ErrorCode error)
@@ -347,13 +363,15 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
         _response = null;
         _target = null;
         _envelope = null;
+        _amendments = null;
         StopsReading = false;
         ParkedBytes = 0;
     }
 
-    /// <summary>Adds the throttle time, and wraps the response if the request came in an envelope.</summary>
+    /// <summary>Amends the response, adds the throttle time, and wraps it if the request came in an envelope.</summary>
     internal (IApiMessage Response, short Version) Prepare(IApiMessage response, short version)
     {
+        _amendments?.Invoke(response);
         if (response is IThrottledResponse answer
             && Throttle(controllerThrottleMs: answer.ThrottleTimeMs) is > 0 and var wait)
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
 
@@ -18,6 +19,9 @@ internal sealed class RequestContext(KafkaPrincipal principal, string listenerNa
 
     /// <summary>The address in the format of Kafka's group metadata.</summary>
     public string ClientHost => field ??= $"/{Address}";
+
+    /// <summary>Principal and address as the authorizer compares them; null until the first check.</summary>
+    public Requester? Requester { get; set; }
 
     /// <summary>The context of the broker that has forwarded the request; null if the client sent it here.</summary>
     public RequestContext? ForwardedBy { get; init; }

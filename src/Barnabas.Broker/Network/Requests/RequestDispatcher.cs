@@ -6,7 +6,8 @@ namespace Barnabas.Broker;
 /// <summary>
 /// The handlers of a listener by API key, and the only way to them. Immutable once the listener is open.
 /// </summary>
-internal sealed class RequestDispatcher
+/// <param name="authorizer">Null if the node has none: then everybody may do everything.</param>
+internal sealed class RequestDispatcher(Authorizer? authorizer)
 {
     private readonly RequestHandler?[] _byKey = new RequestHandler?[128];
 
@@ -44,6 +45,19 @@ internal sealed class RequestDispatcher
     /// Every request passes here with its <see cref="Request.Context"/>, from a connection or out of an envelope. The
     /// caller has checked <see cref="Serves"/>. Parameters and result are those of <see cref="RequestHandler.Handle"/>.
     /// </summary>
-    public bool Dispatch(Request request, Span<byte> frame, int bodyStart) =>
-        _byKey[(int)request.Api.Key]!.Handle(request, frame, bodyStart);
+    public bool Dispatch(Request request, Span<byte> frame, int bodyStart)
+    {
+        RequestHandler handler = _byKey[(int)request.Api.Key]!;
+        request.Authorizer = authorizer;
+        if (authorizer is not null
+            && !handler.Access.IsOpen
+            && !authorizer.Admits(request.Requester(), request.Context.ListenerName))
+        {
+            // Every client connects again, whereas an error of authorization would be final.
+            request.Abort();
+            return true;
+        }
+
+        return handler.Handle(request, frame, bodyStart);
+    }
 }

@@ -17,6 +17,9 @@ internal abstract class RequestHandler
 
     public abstract ApiKey Api { get; }
 
+    /// <summary>The permissions that its requests need.</summary>
+    public abstract AccessRule Access { get; }
+
     /// <summary>The lowest supported version.</summary>
     public virtual short LowestVersion => ApiKeys.Get(Api).LowestVersion;
 

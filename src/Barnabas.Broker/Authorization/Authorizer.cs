@@ -1,0 +1,92 @@
+using System.Net;
+using Barnabas.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Checks operations against the ACLs of the latest metadata image, and logs the decisions. From any thread. A check
+/// that is not logged allocates nothing.
+/// </summary>
+internal sealed class Authorizer(
+    AuthorizerSettings settings, ClusterView cluster, IAuthorizerEvents events, TimeProvider time)
+{
+    private readonly AccessPolicy _policy = new(settings.SuperUsers, settings.AllowsWithoutAcls);
+    private readonly DecisionLog _log = new(settings, events, time);
+    private volatile bool _isLoaded;
+
+    /// <summary>The metadata by which requests are checked now.</summary>
+    public MetadataImage Image => cluster.Image;
+
+    /// <summary>The published image has all ACLs that existed when the node started.</summary>
+    public void OnLoaded()
+    {
+        _isLoaded = true;
+        if (settings.OnlyLogs)
+        {
+            events.AuthorizerWarning(
+                $"ACLs are not enforced: with {AuthorizerKeys.Mode.Name}=log every client may do everything, and what "
+                + "the ACLs deny is only logged.");
+        }
+    }
+
+    public Requester Identify(KafkaPrincipal principal, IPAddress address) =>
+        _policy.Identify(principal.ToString(), principal.Groups, address);
+
+    /// <summary>
+    /// False if a request cannot be judged yet (I-97). Until the ACLs are loaded only super users are served, so that
+    /// the controllers can elect the leader from which they get them.
+    /// </summary>
+    public bool Admits(Requester requester, string listener)
+    {
+        if (_isLoaded)
+        {
+            return true;
+        }
+
+        bool isEarly = settings.EarlyStartListeners.Contains(listener, StringComparer.OrdinalIgnoreCase);
+        if (isEarly && (requester.IsSuperUser || settings.OnlyLogs))
+        {
+            return true;
+        }
+
+        _log.OnNotAdmitted(requester, listener, isEarly);
+        return false;
+    }
+
+    /// <param name="name">The name of the resource in UTF-8.</param>
+    public bool Check(
+        Requester requester, ApiKey api, Permission permission, ReadOnlySpan<byte> name, AccessCheck check)
+    {
+        AccessDecision decision = _isLoaded || requester.IsSuperUser
+            ? _policy.Decide(cluster.Image.AclIndex, requester, permission, name)
+            : new AccessDecision(AccessReason.NotLoaded);
+        return Conclude(decision, requester, api, permission, name, check);
+    }
+
+    /// <summary>Requires the permission on at least one resource of its type.</summary>
+    public bool CheckAnyName(Requester requester, ApiKey api, Permission permission)
+    {
+        AccessDecision decision = _isLoaded || requester.IsSuperUser
+            ? _policy.DecideForAnyName(cluster.Image.AclIndex, requester, permission)
+            : new AccessDecision(AccessReason.NotLoaded);
+        return Conclude(decision, requester, api, permission, "*"u8, AccessCheck.Required);
+    }
+
+    private bool Conclude(
+        AccessDecision decision,
+        Requester requester,
+        ApiKey api,
+        Permission permission,
+        ReadOnlySpan<byte> name,
+        AccessCheck check)
+    {
+        if (decision.IsAllowed ? check != AccessCheck.Filter && _log.Audits : check == AccessCheck.Required)
+        {
+            _log.OnDecision(decision, requester, api, permission, name);
+        }
+
+        return decision.IsAllowed || (settings.OnlyLogs && check != AccessCheck.Shortcut);
+    }
+}

@@ -1,0 +1,83 @@
+namespace Barnabas.Configuration;
+
+/// <summary>Checks the settings of the authorizer.</summary>
+internal static class AuthorizerRules
+{
+    private const string SeparateEnsemble = "authorizer.zookeeper.url";
+
+    public static void CheckValues(NodeSource source, ConfigValues values)
+    {
+        string name = AuthorizerKeys.ClassName.In(values);
+        if (name.Length == 0)
+        {
+            NoteUnusedKeys(source);
+            return;
+        }
+
+        if (name is not (AuthorizerKeys.StandardAuthorizer or AuthorizerKeys.AclAuthorizer))
+        {
+            source.Refuse(
+                AuthorizerKeys.ClassName,
+                $"{AuthorizerKeys.ClassName.Name}={name}: Java plug-ins are not loaded, and without this one every "
+                + $"client could do everything, allowed: {AuthorizerKeys.StandardAuthorizer}, "
+                + AuthorizerKeys.AclAuthorizer);
+        }
+
+        CheckSuperUsers(source, values);
+        if (source.Entries.TryGetValue(SeparateEnsemble, out PropertyEntry ensemble)
+            && ensemble.Value != source.Entries.GetValueOrDefault("zookeeper.connect").Value)
+        {
+            source.Refuse(
+                SeparateEnsemble,
+                $"{SeparateEnsemble}: ACLs are read only from where the cluster keeps its other metadata. Create them "
+                + "there and remove this key.");
+        }
+    }
+
+    public static void CheckListeners(NodeSource source, ConfigValues values, NodeListeners listeners)
+    {
+        string[] known = [.. listeners.All.Select(static one => one.Name).Union(listeners.ControllerNames)];
+        foreach (string name in AuthorizerKeys.EarlyStartListeners.In(values) ?? [])
+        {
+            if (!known.Contains(name, StringComparer.OrdinalIgnoreCase))
+            {
+                source.Refuse(
+                    AuthorizerKeys.EarlyStartListeners,
+                    $"{AuthorizerKeys.EarlyStartListeners.Name} contains {name}, which is not a listener of this "
+                    + $"node, allowed: {string.Join(", ", known)}");
+            }
+        }
+    }
+
+    private static void CheckSuperUsers(NodeSource source, ConfigValues values)
+    {
+        ConfigKey<string> key = AuthorizerKeys.SuperUsers;
+        foreach (string principal in AuthorizerSettings.SplitPrincipals(key.In(values)))
+        {
+            if (!principal.Contains(':', StringComparison.Ordinal))
+            {
+                source.Refuse(key, $"{key.Name} contains {principal}, which has no type: write User:{principal}");
+            }
+            else if (principal.IndexOf("User:", 1, StringComparison.Ordinal) > 0)
+            {
+                source.Note(key.Name, $"{key.Name}: '{principal}' is one principal. Separate several by semicolons");
+            }
+        }
+    }
+
+    /// <summary>Whoever sets these keys believes that there is an authorizer.</summary>
+    private static void NoteUnusedKeys(NodeSource source)
+    {
+        ConfigKey[] keys =
+        [
+            AuthorizerKeys.SuperUsers, AuthorizerKeys.AllowEveryoneIfNoAclFound, AuthorizerKeys.Mode,
+            AuthorizerKeys.AuditEnable,
+        ];
+        foreach (ConfigKey key in keys.Where(source.Has))
+        {
+            source.Note(
+                key.Name,
+                $"{key.Name} has no effect without {AuthorizerKeys.ClassName.Name}: every client may do everything");
+        }
+    }
+}
