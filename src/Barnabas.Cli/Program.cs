@@ -18,6 +18,7 @@ internal static class Program
         {
             StartCommand.Create(),
             ServerStartCommand.Create(),
+            ContainerStartCommand.Create(),
             StorageCommand.Create(),
             TopicsCommand.Create(),
             ReassignPartitionsCommand.Create(),
@@ -47,6 +48,7 @@ internal static class Program
             VerifiableProducerCommand.Create(),
             VerifiableConsumerCommand.Create(),
             CompletionCommand.Create(),
+            ManPageCommand.Create(),
             VersionCommand.Create(),
         };
         root.Options.Remove(root.Options.OfType<System.CommandLine.VersionOption>().Single());

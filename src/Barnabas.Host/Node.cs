@@ -46,7 +46,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         int reactors = configuration.Network.ReactorThreads;
         TransportOptions transport = new()
         {
-            Reactors = reactors > 0 ? reactors : Math.Clamp(Environment.ProcessorCount - 1, 1, ReactorsDefaultMax),
+            Reactors = reactors > 0 ? reactors : DefaultReactors(Environment.ProcessorCount),
             OnFault = (name, failure) => Log.MailboxFault(_log, name, failure),
         };
         ProcessMetrics.AddReactors(metrics, transport);
@@ -121,6 +121,8 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         _seams?.Dispose();
         Volatile.Write(ref _state, (int)NodeState.Closed);
     }
+
+    internal static int DefaultReactors(int processors) => Math.Clamp(processors - 1, 1, ReactorsDefaultMax);
 
     private void LogRecovery(BrokerGauges gauges)
     {

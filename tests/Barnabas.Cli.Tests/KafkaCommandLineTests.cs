@@ -42,6 +42,6 @@ public sealed class KafkaCommandLineTests
     {
         ToolResult result = OwnTool.Run("", arguments);
         Assert.Equal((0, ""), (result.ExitCode, result.Error));
-        Assert.Equal(OwnTool.Run("", "version").Output, result.Output);
+        Assert.Matches(@"^(\d+\.\d+\.\d+) \(barnabas \1, Kafka 4\.", result.Output);
     }
 }

@@ -23,11 +23,13 @@ internal static class CompletionCommand
         """
         #compdef barnabas
         _barnabas() {
-            local -a words
-            words=("${(@f)$("${words[1]:-barnabas}" "[suggest:${CURSOR}]" "${BUFFER}" 2>/dev/null)}")
-            compadd -a words || _files
+            local line="${(j: :)words[1,CURRENT]}"
+            local -a found
+            found=("${(@f)$("${words[1]}" "[suggest:${#line}]" "${line}" 2>/dev/null)}")
+            compadd -a found || _files
         }
-        compdef _barnabas barnabas
+        # As a file in fpath, this script is the function itself.
+        if [ "${funcstack[1]}" = _barnabas ]; then _barnabas "$@"; else compdef _barnabas barnabas; fi
         """;
 
     private const string Fish =

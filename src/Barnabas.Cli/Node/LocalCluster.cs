@@ -57,9 +57,12 @@ internal sealed class LocalCluster
         }
         catch (Exception failure) when (
             failure is IOException or UnauthorizedAccessException or DiskException or LogDirectoryException
-                or Broker.StorageFormatException)
+                or CheckpointFormatException or CommandFailure)
         {
-            invocation.Error.WriteLine($"error: {failure.Message}");
+            string remedy = failure is UnauthorizedAccessException
+                ? $" The user {SystemUser.Current} must be able to write there: change its owner, or use another --data"
+                : "";
+            invocation.Error.WriteLine($"error: {failure.Message}{remedy}");
             return ExitCodes.Failure;
         }
 
@@ -115,12 +118,13 @@ internal sealed class LocalCluster
         {
             NodeConfigurationResult result =
                 NodeConfiguration.Parse(PropertiesFile.Parse(File.ReadAllText(node.PropertiesFile)));
-            StorageCommand.Format(
-                result.Configuration!,
-                clusterId,
-                voters: null,
-                static options => options with { IgnoreFormatted = true },
-                TextWriter.Null);
+            AutomaticFormat.Run(result.Configuration!, clusterId, static () => null, (directory, stored) =>
+            {
+                if (stored != clusterId)
+                {
+                    throw new CommandFailure($"{directory} belongs to cluster {stored}, other nodes to {clusterId}");
+                }
+            });
         }
     }
 

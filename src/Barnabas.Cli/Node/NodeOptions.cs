@@ -45,10 +45,11 @@ internal sealed class NodeOptions
     /// <summary>True if standard output may contain other text than JSON.</summary>
     public bool IsForPeople(ParseResult parsed) => parsed.GetValue(_format) == LogFormat.Text;
 
-    public StreamLoggerFactory CreateLoggers(ParseResult parsed) => new(
+    /// <param name="level">The level if the command line has none.</param>
+    public StreamLoggerFactory CreateLoggers(ParseResult parsed, LogLevel? level = null) => new(
         Console.OpenStandardOutput(),
         parsed.GetValue(_format),
-        parsed.GetValue(_level),
+        level is { } given && parsed.GetResult(_level) is not { Implicit: false } ? given : parsed.GetValue(_level),
         TimeProvider.System);
 
     public Dictionary<string, string> OverridesOf(ParseResult parsed)

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Barnabas.Cli;
 
 /// <summary>
-/// The common part of <c>start</c> and <c>server-start</c>: runs a node with a validated configuration.
+/// The common part of the commands that run a node.
 /// </summary>
 internal static class NodeRun
 {
@@ -31,20 +31,18 @@ internal static class NodeRun
         return result.Configuration;
     }
 
+    /// <param name="logSetup">Logs what there is to say about the configuration.</param>
     public static int Run(
         NodeConfiguration configuration,
-        IReadOnlyList<ConfigProblem> notes,
         StreamLoggerFactory loggers,
+        Action<ILogger> logSetup,
         Action<INode>? whenReady = null)
     {
-        ILogger log = loggers.CreateLogger("configuration");
-        foreach (ConfigProblem note in notes)
-        {
-            NodeProcess.Note(log, note);
-        }
-
         using MetricRegistry metrics = new();
-        Node node = new(configuration, loggers, metrics);
-        return new NodeProcess(configuration, loggers, metrics).Run(node, whenReady);
+        NodeProcess process = new(configuration, loggers, metrics)
+        {
+            WhenAnnounced = () => logSetup(loggers.CreateLogger("configuration")),
+        };
+        return process.Run(new Node(configuration, loggers, metrics), whenReady);
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Barnabas.Configuration;
 using Barnabas.Host;
 
 namespace Barnabas.Cli;
@@ -34,15 +33,14 @@ internal static class ServerStartCommand
                 return ExitCodes.Usage;
             }
 
-            NodeConfigurationResult result =
-                NodeConfiguration.Parse(properties, options.OverridesOf(parsed), new ProvidedValues());
-            if (NodeRun.Accept(result, path.ToString(), error) is not { } configuration)
+            NodeSetup setup = new(properties, options.OverridesOf(parsed), new ProvidedValues());
+            if (NodeRun.Accept(setup.Result, path.ToString(), error) is not { } configuration)
             {
                 return ExitCodes.Usage;
             }
 
             using StreamLoggerFactory loggers = options.CreateLoggers(parsed);
-            return NodeRun.Run(configuration, result.Notes, loggers);
+            return NodeRun.Run(configuration, loggers, setup.Log);
         });
         return command;
     }

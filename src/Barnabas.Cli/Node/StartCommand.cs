@@ -2,12 +2,10 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text;
-using Barnabas.Broker;
 using Barnabas.Configuration;
 using Barnabas.Host;
 using Barnabas.Kernel;
 using Barnabas.Platform;
-using Barnabas.Storage;
 
 namespace Barnabas.Cli;
 
@@ -90,9 +88,8 @@ internal static class StartCommand
 
     private static int RunNode(ParseResult parsed, NodeOptions options, string properties)
     {
-        NodeConfigurationResult result =
-            NodeConfiguration.Parse(PropertiesFile.Parse(properties), options.OverridesOf(parsed));
-        if (NodeRun.Accept(result, "start", parsed.InvocationConfiguration.Error) is not { } configuration)
+        NodeSetup setup = new(PropertiesFile.Parse(properties), options.OverridesOf(parsed), provided: null);
+        if (NodeRun.Accept(setup.Result, "start", parsed.InvocationConfiguration.Error) is not { } configuration)
         {
             return ExitCodes.Usage;
         }
@@ -105,8 +102,8 @@ internal static class StartCommand
         using StreamLoggerFactory loggers = options.CreateLoggers(parsed);
         return NodeRun.Run(
             configuration,
-            result.Notes,
             loggers,
+            setup.Log,
             options.IsForPeople(parsed)
                 ? _ => PrintWelcome(parsed.InvocationConfiguration.Output, configuration)
                 : null);
@@ -170,26 +167,13 @@ internal static class StartCommand
     {
         try
         {
-            string directory = Path.GetFullPath(configuration.LogDirectories[0]);
-            LinuxDisk disk = new();
-            if (LogDirectories.ReadMeta(disk, directory) is null)
-            {
-                // Formatting it again would create a new cluster without the existing data.
-                LogDirectories.RequireEmpty(disk, directory);
-                StorageCommand.Format(
-                    configuration,
-                    Uuid.Random(new SystemEntropy()).ToString(),
-                    StorageCommand.Alone(configuration),
-                    static options => options,
-                    TextWriter.Null);
-            }
-
+            AutomaticFormat.Run(
+                configuration, Uuid.Random(new SystemEntropy()).ToString(), () => StorageCommand.Alone(configuration));
             return true;
         }
-        catch (Exception failure) when (
-            failure is StorageFormatException or LogDirectoryException or CheckpointFormatException or DiskException)
+        catch (CommandFailure failure)
         {
-            invocation.Error.WriteLine($"error: {failure.Message}");
+            invocation.Error.WriteEscapedLine($"error: {failure.Message}");
             return false;
         }
     }
@@ -201,7 +185,7 @@ internal static class StartCommand
         foreach (char sign in path)
         {
             _ = sign == '\\' ? escaped.Append(@"\\")
-                : char.IsAscii(sign) ? escaped.Append(sign)
+                : char.IsBetween(sign, ' ', '~') ? escaped.Append(sign)
                 : escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)sign:X4}");
         }
 

@@ -66,20 +66,34 @@ internal static class StorageCommand
                     "only one of --standalone, --no-initial-controllers and --initial-controllers may be given");
             }
         });
-        command.SetAction(parsed => Run(parsed, config, node => Format(
-            node,
-            parsed.GetRequiredValue(clusterId),
-            VotersOf(node, parsed.GetValue(standalone), parsed.GetValue(initial)),
-            options => options with
-            {
-                NoInitialControllers = parsed.GetValue(none),
-                ReleaseVersion = parsed.GetValue(release),
-                Features = parsed.GetValue(features) ?? [],
-                ScramCredentials = parsed.GetValue(scram) ?? [],
-                IgnoreFormatted = parsed.GetValue(ignore),
-            },
-            parsed.InvocationConfiguration.Output)));
+        command.SetAction(parsed => Run(parsed, config, node =>
+        {
+            Format(
+                node,
+                parsed.GetRequiredValue(clusterId),
+                VotersOf(node, parsed.GetValue(standalone), parsed.GetValue(initial)),
+                options => options with
+                {
+                    NoInitialControllers = parsed.GetValue(none),
+                    ReleaseVersion = parsed.GetValue(release),
+                    Features = parsed.GetValue(features) ?? [],
+                    ScramCredentials = parsed.GetValue(scram) ?? [],
+                    IgnoreFormatted = parsed.GetValue(ignore),
+                },
+                parsed.InvocationConfiguration.Output);
+            return WarnOfOtherOwners(node, parsed.InvocationConfiguration.Error);
+        }));
         return command;
+    }
+
+    private static int WarnOfOtherOwners(NodeConfiguration node, TextWriter error)
+    {
+        foreach (string warning in DirectoryAccess.FindOtherOwners(node))
+        {
+            error.WriteEscapedLine($"warning: {warning}");
+        }
+
+        return ExitCodes.Success;
     }
 
     /// <summary>Formats the directories of a configuration; throws <see cref="StorageFormatException"/>.</summary>
@@ -95,7 +109,7 @@ internal static class StorageCommand
         {
             ClusterId = clusterId,
             NodeId = node.NodeId,
-            Directories = [.. Directories(node)],
+            Directories = [.. DirectoryAccess.DirectoriesOf(node)],
             MetadataDirectory = metadata,
             IsController = node.Roles.HasFlag(ProcessRoles.Controller),
             HasStaticVoters = node.Voters.Count > 0,
@@ -137,7 +151,7 @@ internal static class StorageCommand
         Command command = new("info", "Tell what is in the data directories of this node.") { config };
         command.SetAction(parsed => Run(parsed, config, node =>
         {
-            StorageInfo info = StorageInfo.Read(new LinuxDisk(), Directories(node));
+            StorageInfo info = StorageInfo.Read(new LinuxDisk(), DirectoryAccess.DirectoriesOf(node));
             foreach (string line in info.ToLines())
             {
                 parsed.InvocationConfiguration.Output.WriteLine(line);
@@ -248,12 +262,6 @@ internal static class StorageCommand
         Required = true,
     };
 
-    private static IEnumerable<string> Directories(NodeConfiguration node) =>
-        node.LogDirectories
-            .Append(node.MetadataLogDirectory)
-            .Select(Path.GetFullPath)
-            .Distinct(StringComparer.Ordinal);
-
     private static int Run(ParseResult parsed, Option<FileInfo> config, Func<NodeConfiguration, int> act)
     {
         TextWriter error = parsed.InvocationConfiguration.Error;
@@ -268,11 +276,11 @@ internal static class StorageCommand
             return ExitCodes.Usage;
         }
 
-        return Telling(parsed, () => act(node));
+        return Telling(parsed, () => act(node), node);
     }
 
     /// <summary>Converts exceptions to an error message and an exit code.</summary>
-    private static int Telling(ParseResult parsed, Func<int> act)
+    private static int Telling(ParseResult parsed, Func<int> act, NodeConfiguration? node = null)
     {
         try
         {
@@ -280,7 +288,10 @@ internal static class StorageCommand
         }
         catch (Exception failure) when (failure is StorageFormatException or FormatException or DiskException)
         {
-            parsed.InvocationConfiguration.Error.WriteLine($"error: {failure.Message}");
+            string message = failure is DiskException && node is not null
+                ? DirectoryAccess.Explain(failure.Message, node)
+                : failure.Message;
+            parsed.InvocationConfiguration.Error.WriteLine($"error: {message}");
             return ExitCodes.Failure;
         }
     }

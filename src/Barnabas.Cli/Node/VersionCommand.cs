@@ -8,6 +8,8 @@ namespace Barnabas.Cli;
 /// <summary><c>barnabas version</c>.</summary>
 internal static class VersionCommand
 {
+    private static string Name => $"barnabas {BuildFacts.FullVersion}";
+
     public static Command Create()
     {
         Option<bool> brief = new("--short") { Description = "Print the number alone." };
@@ -15,17 +17,19 @@ internal static class VersionCommand
         command.SetAction(parsed =>
         {
             TextWriter output = parsed.InvocationConfiguration.Output;
-            output.WriteLine(parsed.GetValue(brief) ? BuildFacts.Version : Describe());
+            output.WriteLine(parsed.GetValue(brief) ? BuildFacts.Version : $"{Name} ({Details()})");
             return ExitCodes.Success;
         });
         return command;
     }
 
-    /// <summary>The version with what it depends on, in one line.</summary>
-    internal static string Describe()
+    /// <summary>The line of <c>--version</c>. It starts with the number, as that of Kafka's tools does.</summary>
+    internal static string Describe() => $"{BuildFacts.Version} ({Name}, {Details()})";
+
+    private static string Details()
     {
         string native = RuntimeFeature.IsDynamicCodeSupported ? "" : ", native";
-        return $"barnabas {BuildFacts.Version} (Kafka {BuildFacts.KafkaVersion}, "
-            + $"{RuntimeInformation.FrameworkDescription}{native}, {RuntimeInformation.RuntimeIdentifier})";
+        return $"Kafka {BuildFacts.KafkaVersion}, {RuntimeInformation.FrameworkDescription}{native}, "
+            + RuntimeInformation.RuntimeIdentifier;
     }
 }

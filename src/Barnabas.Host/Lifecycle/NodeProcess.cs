@@ -23,6 +23,12 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
 
     private readonly ILogger _log = loggers.CreateLogger("host");
 
+    /// <summary>The address at which systemd expects notifications, if it does.</summary>
+    internal string? NotifySocket { get; init; } = Environment.GetEnvironmentVariable(ServiceNotifier.Variable);
+
+    /// <summary>Logs remarks about the configuration; called after the first line, which has the version.</summary>
+    public Action? WhenAnnounced { get; init; }
+
     /// <summary>Logs a warning about the configuration.</summary>
     public static void Note(ILogger log, ConfigProblem note) => Log.ConfigurationNote(log, note.ToString());
 
@@ -37,26 +43,29 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
     internal int Run(INode node, StopSignals signals, Action<INode>? whenReady)
     {
         Announce();
+        ServiceNotifier service = new(NotifySocket, _log);
+        service.Starting();
         // Before the node opens: recovery may take long, and health checks must succeed meanwhile.
         using MetricsServer? server = StartMetrics(node);
         try
         {
-            return OpenAndWait(node, signals, whenReady);
+            return OpenAndWait(node, signals, service, whenReady);
         }
         catch (Exception exception) when (exception is NodeOpenException or DiskException or NetworkException)
         {
-            Log.CannotOpen(_log, exception.Message);
+            Log.CannotOpen(_log, DirectoryAccess.Explain(exception.Message, configuration));
             return ExitCodes.Failure;
         }
         finally
         {
+            service.Stopping();
             // Also if it did not open: otherwise the next start would have to recover what was opened so far.
             node.Close(ClosePatience);
             Log.Closed(_log);
         }
     }
 
-    private int OpenAndWait(INode node, StopSignals signals, Action<INode>? whenReady)
+    private int OpenAndWait(INode node, StopSignals signals, ServiceNotifier service, Action<INode>? whenReady)
     {
         long began = Stopwatch.GetTimestamp();
         if (node.Open(signals.Asked))
@@ -66,7 +75,14 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
                 Log.Listening(_log, endpoint);
             }
 
+            // The node has started without these directories.
+            foreach (string problem in DirectoryAccess.FindProblems(configuration))
+            {
+                ProcessLog.DirectoryProblem(_log, problem);
+            }
+
             Log.Ready(_log, configuration.NodeId, Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+            service.Ready(node.Endpoints);
             whenReady?.Invoke(node);
             ReturnMemoryOfStart();
         }
@@ -98,10 +114,16 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
     {
         Log.Starting(
             _log,
-            BuildFacts.Version,
+            BuildFacts.FullVersion,
             configuration.NodeId,
             RuntimeInformation.FrameworkDescription,
             RuntimeInformation.OSDescription);
+        WhenAnnounced?.Invoke();
+        foreach (string warning in DirectoryAccess.FindOtherOwners(configuration))
+        {
+            ProcessLog.DirectoryProblem(_log, warning);
+        }
+
         if (configuration.KeysWithoutEffect is { Count: > 0 } keys)
         {
             Log.KeysWithoutEffect(_log, string.Join(", ", keys));

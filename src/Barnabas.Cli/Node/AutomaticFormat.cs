@@ -1,0 +1,76 @@
+using Barnabas.Broker;
+using Barnabas.Configuration;
+using Barnabas.Host;
+using Barnabas.Kernel;
+using Barnabas.Platform;
+using Barnabas.Raft;
+using Barnabas.Storage;
+
+namespace Barnabas.Cli;
+
+/// <summary>
+/// Formats the directories of a node that has never run. If any of them is formatted, none is touched: another one
+/// that is empty may be a disk that is not mounted, which the node reports when it starts.
+/// </summary>
+internal static class AutomaticFormat
+{
+    /// <summary>Returns true if it formatted the directories.</summary>
+    /// <param name="clusterId">The id for new directories.</param>
+    /// <param name="voters">The voters of a new dynamic quorum, or null; called only for new directories.</param>
+    /// <param name="checkCluster">Called with each formatted directory and its cluster id; may throw.</param>
+    /// <exception cref="CommandFailure">The directories cannot be read or written, or contain data.</exception>
+    public static bool Run(
+        NodeConfiguration node, string clusterId, Func<VoterSet?> voters, Action<string, string>? checkCluster = null)
+    {
+        try
+        {
+            LinuxDisk disk = new();
+            string[] directories = [.. DirectoryAccess.DirectoriesOf(node)];
+            if (IsAnyFormatted(disk, directories, checkCluster))
+            {
+                return false;
+            }
+
+            foreach (string directory in directories)
+            {
+                // Formatting it again would create a new cluster without the existing data.
+                LogDirectories.RequireEmpty(disk, directory);
+            }
+
+            StorageCommand.Format(node, clusterId, voters(), static options => options, TextWriter.Null);
+            return true;
+        }
+        catch (Exception failure) when (
+            failure is StorageFormatException or LogDirectoryException or CheckpointFormatException or DiskException)
+        {
+            throw new CommandFailure(DirectoryAccess.Explain(failure.Message, node));
+        }
+    }
+
+    private static bool IsAnyFormatted(LinuxDisk disk, string[] directories, Action<string, string>? checkCluster)
+    {
+        DiskException? unreadable = null;
+        foreach (string directory in directories)
+        {
+            try
+            {
+                if (LogDirectories.ReadMeta(disk, directory) is { } meta)
+                {
+                    if (meta.ClusterId is { } stored)
+                    {
+                        checkCluster?.Invoke(directory, stored);
+                    }
+
+                    return true;
+                }
+            }
+            catch (DiskException failure)
+            {
+                // A node starts with a failed disk if it has another.
+                unreadable ??= failure;
+            }
+        }
+
+        return unreadable is null ? false : throw unreadable;
+    }
+}
