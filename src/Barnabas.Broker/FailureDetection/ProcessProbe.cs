@@ -20,6 +20,9 @@ internal sealed class ProcessProbe(PeerNetwork network, PeerAddress address, IMa
     private readonly PeerChannel _channel = network.Open("probe", () => address with { Listener = PeerListener.Probe });
     private int _tries;
 
+    public static ApiVersionsRequest NewRequest() =>
+        new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" };
+
     public void Start() => Ask();
 
     public override void Fire() => Ask();
@@ -27,8 +30,7 @@ internal sealed class ProcessProbe(PeerNetwork network, PeerAddress address, IMa
     private void Ask()
     {
         _tries++;
-        ApiVersionsRequest request = new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" };
-        _channel.Send(new PeerCall<ApiVersionsResponse>(request, Timeout, mailbox, OnAnswer));
+        _channel.Send(new PeerCall<ApiVersionsResponse>(NewRequest(), Timeout, mailbox, OnAnswer));
     }
 
     private void OnAnswer(PeerAnswer<ApiVersionsResponse> answer)

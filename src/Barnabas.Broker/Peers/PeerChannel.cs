@@ -52,6 +52,9 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
 
     public IReactor Reactor => _workspace.Reactor;
 
+    /// <summary>Called on the reactor when a connection has ended. To be set before the first request.</summary>
+    public Action? Disconnected { get; set; }
+
     /// <summary>Sends a request as soon as possible. It ends exactly once.</summary>
     public void Send(PeerRequest request)
     {
@@ -154,6 +157,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         Invariant.That(ReferenceEquals(connection, _connection) || _connection is null);
         _connection = null;
         PutOff();
+        Disconnected?.Invoke();
     }
 
     private void SendWaiting()

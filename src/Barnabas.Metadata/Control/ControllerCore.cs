@@ -51,6 +51,10 @@ public sealed class ControllerCore
     /// <summary>The offset of the next record.</summary>
     public long NextOffset { get; private set; }
 
+    internal BrokerSessions Sessions => _sessions;
+
+    private bool WritesNoOps => _options.IdleIntervalMax > TimeSpan.Zero && !_options.UsesZooKeeper;
+
     /// <summary>
     /// Becomes active at the end of the log: <paramref name="replay"/> has replayed all of it, including the leader
     /// change record that ends at <paramref name="nextOffset"/>. Returns the records that an empty log, or one with an
@@ -211,7 +215,7 @@ public sealed class ControllerCore
         }
 
         step.IsAtomic = false;
-        if (_sessions.FindExpired(Image, now) is { } silent)
+        if (!_options.UsesZooKeeper && _sessions.FindExpired(Image, now) is { } silent)
         {
             BrokerChanges.AddFencing(step, silent, FencingReason.SessionExpired);
         }
@@ -225,7 +229,7 @@ public sealed class ControllerCore
             bool isDone = Elections.TryAddUnclean(step);
             _nextUncleanElection = now + (isDone ? _options.UncleanElectionCheckInterval : ElectionPause);
         }
-        else if (_options.IdleIntervalMax > TimeSpan.Zero && now - _lastAppend >= _options.IdleIntervalMax)
+        else if (WritesNoOps && now - _lastAppend >= _options.IdleIntervalMax)
         {
             step.Add(new NoOpRecord(), 0);
         }
@@ -245,7 +249,17 @@ public sealed class ControllerCore
         MonotonicTime next = _sessions.NextExpiry(Image);
         next = Earlier(next, _nextBalance);
         next = Earlier(next, _nextUncleanElection);
-        return _options.IdleIntervalMax > TimeSpan.Zero ? Earlier(next, _lastAppend + _options.IdleIntervalMax) : next;
+        return WritesNoOps ? Earlier(next, _lastAppend + _options.IdleIntervalMax) : next;
+    }
+
+    /// <summary>A step that is not the result of a request and cannot be refused.</summary>
+    internal ControllerStep Run(MonotonicTime now, Action<ControllerStep> decide)
+    {
+        Invariant.That(IsActive);
+        ControllerStep step = NewStep(now);
+        decide(step);
+        Accept(step);
+        return step;
     }
 
     /// <summary>

@@ -17,6 +17,18 @@ public sealed record ControllerOptions
     /// </summary>
     public Uuid BrokerIncarnation { get; init; }
 
+    /// <summary>
+    /// The metadata are in ZooKeeper. Brokers have no heartbeats, and nothing is written while nothing changes. What
+    /// others write to the tree comes in through <see cref="TreeObserver"/>.
+    /// </summary>
+    public bool UsesZooKeeper { get; init; }
+
+    /// <summary>
+    /// Why a topic that is not in the image cannot be created, for example because its deletion is not complete; null
+    /// if it can.
+    /// </summary>
+    public Func<string, string?> TopicNameConflict { get; init; } = static _ => null;
+
     /// <summary><c>num.partitions</c>: for topics that are created without a partition count.</summary>
     public int PartitionsDefault { get; init; } = 1;
 

@@ -54,6 +54,13 @@ internal static class BrokerChanges
 
     public static void AddControlledShutdown(ControllerStep step, BrokerRegistration broker)
     {
+        AddShuttingDown(step, broker);
+        AddLeaving(step, broker.Id);
+    }
+
+    /// <summary>The broker is no longer eligible; its partitions stay as they are.</summary>
+    public static void AddShuttingDown(ControllerStep step, BrokerRegistration broker)
+    {
         if (!broker.InControlledShutdown)
         {
             step.Add(
@@ -65,8 +72,6 @@ internal static class BrokerChanges
                 },
                 1);
         }
-
-        AddLeaving(step, broker.Id);
     }
 
     public static void AddUnregistering(ControllerStep step, BrokerRegistration broker)

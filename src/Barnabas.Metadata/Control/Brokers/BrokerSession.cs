@@ -35,6 +35,9 @@ internal sealed class BrokerSession
     /// <summary>The broker's logs of partitions without a leader; null if it has reported none.</summary>
     public Dictionary<TopicIdPartition, ReplicaLog>? ReplicaLogs { get; set; }
 
+    /// <summary>In ZooKeeper mode: the replicas for which the broker has reported a storage error.</summary>
+    public HashSet<TopicIdPartition>? OfflineReplicas { get; set; }
+
     /// <summary>A heartbeat reports up to where the broker has replayed the metadata.</summary>
     /// <param name="last">The last offset there is.</param>
     public void OnMetadataOffset(long offset, long last, MonotonicTime now)

@@ -55,6 +55,13 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
 
         ImmutableArray<BrokerId> isr = WantedIsr(asked);
         ErrorCode error = Check(step, asker, before, asked, isr);
+        bool usesZooKeeper = step.Options.UsesZooKeeper;
+        if (usesZooKeeper && error == ErrorCode.InvalidUpdateVersion && IsRepeated(before, asked, isr))
+        {
+            // The first response was lost, and the leader learns its ISR from nothing else.
+            return Success(asked, before);
+        }
+
         if (error != ErrorCode.None)
         {
             return Refusal(asked, error);
@@ -64,6 +71,16 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
         PartitionChange change = Elections.Change(step, topic, asked.PartitionIndex, before, election);
         change.Isr = isr;
         change.RecoveryState = (LeaderRecoveryState)asked.LeaderRecoveryState;
+        if (usesZooKeeper)
+        {
+            change.LeaderEpochRule = LeaderEpochRule.OnAssignmentChange;
+            ReplicaEligibility eligibility = new(step, new TopicIdPartition(topic.Id, asked.PartitionIndex), before);
+            foreach (BrokerId caughtUp in isr.RemoveAll(before.Isr.Contains))
+            {
+                eligibility.MarkOnline(caughtUp);
+            }
+        }
+
         PartitionImage after = before;
         if (change.ToRecord() is { } record)
         {
@@ -79,7 +96,17 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
             }
         }
 
-        return new AlterPartitionResponse.PartitionData
+        return Success(asked, after);
+    }
+
+    private static bool IsRepeated(
+        PartitionImage current, AlterPartitionRequest.PartitionData asked, ImmutableArray<BrokerId> isr) =>
+        asked.LeaderRecoveryState == (sbyte)current.LeaderRecoveryState
+        && isr.Sort().AsSpan().SequenceEqual(current.Isr.Sort().AsSpan());
+
+    private static AlterPartitionResponse.PartitionData Success(
+        AlterPartitionRequest.PartitionData asked, PartitionImage after) =>
+        new()
         {
             PartitionIndex = asked.PartitionIndex,
             LeaderId = after.Leader.Value,
@@ -88,7 +115,6 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
             LeaderRecoveryState = (sbyte)after.LeaderRecoveryState,
             PartitionEpoch = after.PartitionEpoch,
         };
-    }
 
     private static ImmutableArray<BrokerId> WantedIsr(AlterPartitionRequest.PartitionData asked)
     {
@@ -136,7 +162,7 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
         }
 
         return IsLegal(before, asked, isr)
-            ? HasOnlyEligible(step, asked, isr) ? ErrorCode.None : ErrorCode.IneligibleReplica
+            ? HasOnlyEligible(step, asker, asked, isr) ? ErrorCode.None : ErrorCode.IneligibleReplica
             : ErrorCode.InvalidRequest;
     }
 
@@ -157,12 +183,14 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
 
     private static bool HasOnlyEligible(
         ControllerStep step,
+        BrokerId asker,
         AlterPartitionRequest.PartitionData asked,
         ImmutableArray<BrokerId> isr)
     {
         foreach (BrokerId broker in isr)
         {
-            if (!Elections.IsActive(step, broker))
+            // In ZooKeeper mode a broker that shuts down leads until another replica is in sync.
+            if (!Elections.IsActive(step, broker) && !(step.Options.UsesZooKeeper && broker == asker))
             {
                 return false;
             }

@@ -127,7 +127,8 @@ public sealed class AlterPartitionReassignmentsCommand(AlterPartitionReassignmen
         AlterPartitionReassignmentsRequest.ReassignablePartition asked,
         PartitionImage image)
     {
-        ImmutableArray<BrokerId> target = NewPartitions.CheckReplicas(step, asked.Replicas!);
+        ImmutableArray<BrokerId> target = NewPartitions.CheckReplicas(
+            step, asked.Replicas!, step.Options.UsesZooKeeper ? image.Replicas : []);
         int factor = image.Replicas.Length - image.Removing.Length;
         if (!Request.AllowReplicationFactorChange && target.Length != factor)
         {

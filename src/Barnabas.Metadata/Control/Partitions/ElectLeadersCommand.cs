@@ -105,13 +105,27 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
 
     /// <summary>
     /// Elects a replica that has lost its log, because no other one can lead. Only an administrator can decide that.
-    /// The directory of the replica is reset, which tells its broker to create an empty log.
+    /// The directory of the replica is reset, which tells its broker to create an empty log. In ZooKeeper mode the
+    /// recovery state tells it.
     /// </summary>
     private static MessageAndVersion? StartEmpty(
-        ControllerStep step, TopicImage topic, int partition, PartitionImage image) =>
-        UncleanRecovery.FindLost(step, new TopicIdPartition(topic.Id, partition), image) is { } lost
-            ? Elections
-                .Change(step, topic, partition, image, Election.Unclean, directory: (lost, DirectoryId.Unassigned))
-                .ToRecord()
-            : null;
+        ControllerStep step, TopicImage topic, int partition, PartitionImage image)
+    {
+        TopicIdPartition id = new(topic.Id, partition);
+        if (UncleanRecovery.FindLost(step, id, image) is not { } lost)
+        {
+            return null;
+        }
+
+        PartitionChange change = Elections.Change(
+            step, topic, partition, image, Election.Unclean, directory: (lost, DirectoryId.Unassigned));
+        if (step.Options.UsesZooKeeper)
+        {
+            new ReplicaEligibility(step, id, image).MarkOnline(lost);
+            change.MayLead = broker => broker == lost;
+            change.Isr = [];
+        }
+
+        return change.ToRecord();
+    }
 }

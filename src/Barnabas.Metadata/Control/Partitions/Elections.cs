@@ -19,7 +19,11 @@ internal static class Elections
         BrokerId? uncleanlyShutDown = null,
         (BrokerId Replica, Uuid Directory)? directory = null)
     {
-        isAlive ??= broker => IsActive(step, broker);
+        TopicIdPartition id = new(topic.Id, partition);
+        bool usesZooKeeper = step.Options.UsesZooKeeper;
+        isAlive ??= usesZooKeeper
+            ? broker => new ReplicaEligibility(step, id, image).MayLead(broker)
+            : broker => IsActive(step, broker);
         Uuid DirectoryOf(BrokerId broker) =>
             directory is { } now && now.Replica == broker ? now.Directory : image.DirectoryOf(broker);
 
@@ -34,11 +38,11 @@ internal static class Elections
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
             ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),
+            LeaderEpochRule = usesZooKeeper ? LeaderEpochRule.OnAnyChange : LeaderEpochRule.KRaft,
         };
         if (election == Election.Unclean && !image.HasLeader)
         {
-            change.UncleanCandidate = UncleanRecovery.FindBest(
-                step, new TopicIdPartition(topic.Id, partition), image, change.MayLead);
+            change.UncleanCandidate = UncleanRecovery.FindBest(step, id, image, change.MayLead);
         }
 
         return change;

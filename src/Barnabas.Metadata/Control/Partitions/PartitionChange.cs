@@ -42,7 +42,7 @@ internal sealed class PartitionChange
     public required int MinIsr { get; init; }
 
     /// <summary>True if the broker is alive and the replica's directory is online.</summary>
-    public required Func<BrokerId, bool> MayLead { get; init; }
+    public required Func<BrokerId, bool> MayLead { get; set; }
 
     /// <summary>The directory of a replica that has none yet.</summary>
     public Func<BrokerId, Uuid> NewDirectory { get; init; } = static _ => DirectoryId.Unassigned;
@@ -73,6 +73,8 @@ internal sealed class PartitionChange
     /// <summary>The replica with the best log, which is elected if none is known to be complete.</summary>
     public BrokerId? UncleanCandidate { get; set; }
 
+    public LeaderEpochRule LeaderEpochRule { get; set; }
+
     private ImmutableArray<BrokerId> Elr { get; set; }
 
     /// <summary>The record, or null if nothing changes.</summary>
@@ -96,14 +98,18 @@ internal sealed class PartitionChange
             record.Isr = PartitionImage.ToInts(Isr);
         }
 
-        RaiseLeaderEpochOnShrink(record);
-        SetLastKnownLeader(record);
         SetAssignment(record);
         if (RecoveryState != _before.LeaderRecoveryState)
         {
             record.LeaderRecoveryState = (sbyte)RecoveryState;
         }
 
+        if (!record.NamesLeader() && RaisesLeaderEpoch(record))
+        {
+            record.Leader = _before.Leader.Value;
+        }
+
+        SetLastKnownLeader(record);
         return record.ChangesNothing() ? null : new MessageAndVersion(record, Version.PartitionChangeRecordVersion);
     }
 
@@ -209,11 +215,7 @@ internal sealed class PartitionChange
         {
             // Records may be lost, so no other replica may join the ISR until the leader has recovered.
             record.Isr = [leader.Value];
-            if (_before.LeaderRecoveryState != LeaderRecoveryState.Recovering)
-            {
-                record.LeaderRecoveryState = (sbyte)LeaderRecoveryState.Recovering;
-                RecoveryState = LeaderRecoveryState.Recovering;
-            }
+            RecoveryState = LeaderRecoveryState.Recovering;
         }
     }
 
@@ -286,16 +288,16 @@ internal sealed class PartitionChange
         }
     }
 
-    private void RaiseLeaderEpochOnShrink(PartitionChangeRecord record)
+    private bool RaisesLeaderEpoch(PartitionChangeRecord record) => LeaderEpochRule switch
     {
-        if (Version.RaisesLeaderEpochOnIsrShrink
-            && !record.NamesLeader()
+        LeaderEpochRule.Always => true,
+        LeaderEpochRule.OnAnyChange => !record.ChangesNothing(),
+        LeaderEpochRule.OnAssignmentChange =>
+            record.Replicas is not null || record.AddingReplicas is not null || record.RemovingReplicas is not null,
+        _ => Version.RaisesLeaderEpochOnIsrShrink
             && record.Isr is not null
-            && !ContainsAll(PartitionImage.ToIds(record.Isr), _before.Isr))
-        {
-            record.Leader = _before.Leader.Value;
-        }
-    }
+            && !ContainsAll(PartitionImage.ToIds(record.Isr), _before.Isr),
+    };
 
     // LastKnownElr contains only the last leader of a partition without a leader.
     private void SetLastKnownLeader(PartitionChangeRecord record)

@@ -74,8 +74,7 @@ public static class UncleanRecovery
                 && step.Image.Topics.TryGet(id.TopicId, out TopicImage? topic)
                 && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
                 && IsPending(step.Image, partition)
-                && HaveAllReported(step, id, partition)
-                && FindBest(step, id, partition, one => HasRecordsOrIsOld(step, id, partition, one)) is { } best)
+                && FindComplete(step, id, partition) is { } best)
             {
                 // Nothing changes while the best one is fenced.
                 PartitionChange change = Elections.Change(step, topic, id.Partition, partition);
@@ -87,6 +86,12 @@ public static class UncleanRecovery
             }
         }
     }
+
+    /// <summary>The replica with the best log once all have reported; null until then.</summary>
+    internal static BrokerId? FindComplete(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
+        HaveAllReported(step, id, partition)
+            ? FindBest(step, id, partition, one => HasRecordsOrIsOld(step, id, partition, one))
+            : null;
 
     /// <summary>
     /// The replica with the best of the reported logs; among equal ones, one that can lead now, in the order of
@@ -124,17 +129,8 @@ public static class UncleanRecovery
         return null;
     }
 
-    /// <summary>A replica that a reassignment has just added is empty whatever the partition contained.</summary>
-    private static bool HasRecordsOrIsOld(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        !partition.Adding.Contains(replica) || ReportOf(step, id, partition, replica)?.LogEnd > Offset.Zero;
-
-    private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        partition.Replicas.All(replica =>
-            !step.Image.Brokers.ContainsKey(replica)
-            || ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Online or ReplicaLogState.Lost });
-
-    private static ReplicaLog? ReportOf(
+    /// <summary>What a broker has reported for the current leader epoch; null if nothing.</summary>
+    internal static ReplicaLog? ReportOf(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
         step.Image.TryGetBroker(replica, out BrokerRegistration? broker)
         && step.Sessions.Find(replica, broker.Epoch)?.ReplicaLogs is { } logs
@@ -142,4 +138,25 @@ public static class UncleanRecovery
         && log.CurrentLeaderEpoch == partition.LeaderEpoch
             ? log
             : null;
+
+    /// <summary>A replica that a reassignment has just added is empty whatever the partition contained.</summary>
+    private static bool HasRecordsOrIsOld(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        !partition.Adding.Contains(replica) || ReportOf(step, id, partition, replica)?.LogEnd > Offset.Zero;
+
+    private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
+        partition.Replicas.All(replica =>
+            ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Online or ReplicaLogState.Lost }
+            || IsNotAwaited(step, id, partition, replica));
+
+    /// <summary>
+    /// In KRaft mode only the operator removes a registration. In ZooKeeper mode it ends with the broker's session, and
+    /// the broker that returns may be Apache Kafka's. That one cannot report, and is not needed if no log is lost: the
+    /// last in-sync replica is among the others.
+    /// </summary>
+    private static bool IsNotAwaited(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        step.Image.TryGetBroker(replica, out BrokerRegistration? broker)
+            ? !broker.Features.ContainsKey(FeatureName) && FindLost(step, id, partition) is null
+            : !step.Options.UsesZooKeeper;
 }

@@ -140,6 +140,11 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             throw new ControllerException(ErrorCode.TopicAlreadyExists, $"Topic '{name}' already exists.");
         }
 
+        if (step.Options.TopicNameConflict(name) is { } conflict)
+        {
+            throw new ControllerException(ErrorCode.TopicAlreadyExists, conflict);
+        }
+
         if (TopicName.HasCollisionCharacters(name)
             && unified.TryGetValue(TopicName.Unify(name), out string? other))
         {

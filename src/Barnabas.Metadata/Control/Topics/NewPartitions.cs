@@ -32,7 +32,7 @@ internal static class NewPartitions
         List<int> brokers,
         int? replicationFactor)
     {
-        ImmutableArray<BrokerId> replicas = CheckReplicas(step, brokers);
+        ImmutableArray<BrokerId> replicas = CheckReplicas(step, brokers, mayBeAbsent: []);
         if (replicationFactor is { } factor && factor != brokers.Count)
         {
             throw Refuse(
@@ -49,7 +49,9 @@ internal static class NewPartitions
     /// <summary>
     /// Checks replicas from a request: the brokers exist, accept new replicas, and are listed only once.
     /// </summary>
-    public static ImmutableArray<BrokerId> CheckReplicas(ControllerStep step, List<int> brokers)
+    /// <param name="mayBeAbsent">Brokers that need no registration.</param>
+    public static ImmutableArray<BrokerId> CheckReplicas(
+        ControllerStep step, List<int> brokers, ImmutableArray<BrokerId> mayBeAbsent)
     {
         if (brokers.Count == 0)
         {
@@ -59,12 +61,13 @@ internal static class NewPartitions
         var seen = new SortedSet<int>();
         foreach (int id in brokers)
         {
-            if (!step.Image.TryGetBroker(new BrokerId(id), out BrokerRegistration? broker))
+            if (!step.Image.TryGetBroker(new BrokerId(id), out BrokerRegistration? broker)
+                && !mayBeAbsent.Contains(new BrokerId(id)))
             {
                 throw Refuse($"includes broker {id}, but no such broker is registered.");
             }
 
-            if (!broker.TakesNewReplicas)
+            if (broker is { TakesNewReplicas: false })
             {
                 throw Refuse($"includes broker {id}, but all its log directories are cordoned.");
             }

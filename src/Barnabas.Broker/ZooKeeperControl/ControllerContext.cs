@@ -1,0 +1,30 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>The settings and seams of the controller in ZooKeeper mode.</summary>
+/// <param name="Mailbox">The controller's own. It does not block.</param>
+internal sealed record ControllerContext(
+    ControlledTreeOptions Tree, ZooKeeperClient Client, PeerNetwork Peers, IMailbox Mailbox, TimeProvider Time)
+{
+    /// <summary><c>inter.broker.protocol.version</c>.</summary>
+    public required MetadataVersion Version { get; init; }
+
+    /// <summary><c>control.plane.listener.name</c>, or else the listener between brokers.</summary>
+    public required string ListenerName { get; init; }
+
+    public required string InterBrokerListenerName { get; init; }
+
+    /// <summary><c>barnabas.death.detection.enable</c>.</summary>
+    public bool NoticesDeath { get; init; } = true;
+
+    public BrokerId Self => Tree.Controller.NodeId;
+
+    /// <summary>Where to probe a broker; null if this node does not.</summary>
+    public PeerAddress? ProbeAddress(BrokerRegistration broker) =>
+        NoticesDeath && broker.Id != Self && broker.FindEndpoint(ListenerName) is { } endpoint
+            ? new PeerAddress(endpoint.Host, endpoint.Port)
+            : null;
+}

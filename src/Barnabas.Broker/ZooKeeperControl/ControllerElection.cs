@@ -1,0 +1,223 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Runs for <c>/controller</c> during one session. It runs when the znode is gone, or when the process that holds it is
+/// known to have ended. Whatever happens, it reads the two znodes of the election and concludes from them, so a write
+/// with an unknown outcome needs no special care. Only from the controller's mailbox.
+/// </summary>
+internal sealed class ControllerElection
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly ControllerContext _context;
+    private readonly long _session;
+    private readonly IZooKeeper _client;
+    private readonly Action<ControllerSeat?> _decided;
+    private readonly ActionTimer _retry;
+    private (BrokerRegistration Broker, bool IsOurs, ProcessWatch Watch)? _holder;
+    private (BrokerId Id, long Epoch)? _deposing;
+    private (BrokerId Id, long Epoch)? _deposed;
+    private bool _isChecking;
+    private bool _hasNews;
+
+    /// <param name="decided">Called with the seat that this node holds, or null; also if nothing has changed.</param>
+    public ControllerElection(ControllerContext context, long session, Action<ControllerSeat?> decided)
+    {
+        _context = context;
+        _session = session;
+        _client = context.Client.On(context.Mailbox, session);
+        _decided = decided;
+        _retry = new ActionTimer(Check);
+    }
+
+    /// <summary>Why no controller can be elected; null if one can.</summary>
+    public string? Problem { get; private set; }
+
+    public void Check()
+    {
+        _hasNews = _isChecking;
+        if (_isChecking)
+        {
+            return;
+        }
+
+        // The epoch is read first: a write that checks its version then fails if /controller is of a later election.
+        _isChecking = true;
+        Read(ZnodePaths.ControllerEpoch, epoch => Read(ZnodePaths.Controller, holder => Decide(epoch, holder)));
+    }
+
+    public void Close()
+    {
+        _client.Dispose();
+        _context.Mailbox.Disarm(_retry);
+        ForgetHolder();
+    }
+
+    private void OnWatch(WatchEvent change) => Check();
+
+    /// <summary>Reads and watches a znode, which is null if it does not exist.</summary>
+    private void Read(string path, Action<Znode?> then)
+    {
+        _client.Exists(path, static _ => { }, OnWatch);
+        _client.GetData(path, found =>
+        {
+            if (found.IsOk || found.Error == ZooKeeperError.NoNode)
+            {
+                then(found.IsOk ? Znode.Of(path, found) : null);
+            }
+            else
+            {
+                OnFailed(found);
+            }
+        });
+    }
+
+    private void Decide(Znode? epoch, Znode? holder)
+    {
+        Decoded<ControllerEpochZnode> number = ControllerEpochZnode.Decode(epoch?.Data);
+        bool isOwn = holder?.EphemeralOwner == _session;
+        if (isOwn && epoch?.Mzxid == holder!.Czxid && number.TryGet(out ControllerEpochZnode? won))
+        {
+            ForgetHolder();
+            _deposed = _deposing ?? _deposed;
+            _decided(new ControllerSeat(won.Epoch, epoch.Version, _deposing));
+            _deposing = null;
+            Finish();
+            return;
+        }
+
+        _decided(null);
+        if (epoch is null)
+        {
+            Write(ZnodeOperation.Create(ZnodePaths.ControllerEpoch, new ControllerEpochZnode(0).Encode()));
+        }
+        else if (isOwn)
+        {
+            // Somebody has written the epoch, so every write of this controller would fail.
+            Write(
+                ZnodeOperation.Check(ZnodePaths.ControllerEpoch, epoch.Version),
+                ZnodeOperation.Delete(ZnodePaths.Controller, ZnodeStat.AnyVersion));
+        }
+        else if (!number.TryGet(out ControllerEpochZnode? last))
+        {
+            Finish($"{number.Problem}. Set it to a number above the last controller epoch in the brokers' logs");
+        }
+        else if (holder is null)
+        {
+            _deposing = null;
+            Write(Candidacy(last, epoch));
+        }
+        else
+        {
+            Follow(holder, () => Write(
+                [ZnodeOperation.Delete(ZnodePaths.Controller, ZnodeStat.AnyVersion), .. Candidacy(last, epoch)]));
+        }
+    }
+
+    private ZnodeOperation[] Candidacy(ControllerEpochZnode last, Znode epoch) =>
+    [
+        ZnodeOperation.Create(
+            ZnodePaths.Controller,
+            new ControllerZnode(_context.Self, _context.Time.UnixMilliseconds).Encode(),
+            ZnodeMode.Ephemeral),
+        ZnodeOperation.SetData(
+            ZnodePaths.ControllerEpoch, new ControllerEpochZnode(last.Epoch + 1).Encode(), epoch.Version),
+    ];
+
+    /// <summary>Watches the process of another controller, and deposes it if that has ended.</summary>
+    private void Follow(Znode holder, Action depose)
+    {
+        Decoded<ControllerZnode> decoded = ControllerZnode.Decode(holder.Data);
+        if (decoded.Value is not { IsKRaft: false } controller)
+        {
+            ForgetHolder();
+            Finish(decoded.Problem is { } problem ? $"{problem}. Delete the znode to have a controller elected" : null);
+            return;
+        }
+
+        Read(ZnodePaths.Broker(controller.Broker), registration =>
+        {
+            Watch(controller.Broker, registration?.EphemeralOwner == holder.EphemeralOwner ? registration : null);
+            // Apache Kafka opens its listeners after the election. A broker that this node cannot reach is deposed
+            // only once, or two such nodes would take turns.
+            if (_holder is ({ } broker, bool isOurs, { IsGone: true } watch)
+                && (watch.HasAnswered || (isOurs && _deposed != (broker.Id, broker.Epoch))))
+            {
+                _deposing = (broker.Id, broker.Epoch);
+                depose();
+            }
+            else
+            {
+                Finish();
+            }
+        });
+    }
+
+    private void Watch(BrokerId id, Znode? registration)
+    {
+        if (registration is not null && _holder?.Broker.Epoch == registration.Czxid)
+        {
+            return;
+        }
+
+        ForgetHolder();
+        if (registration is not null
+            && BrokerZnode.Decode(registration.Path, registration.Data).TryGet(out BrokerZnode? znode)
+            && znode.ToRegistration(id, registration.Czxid) is var broker
+            && _context.ProbeAddress(broker) is { } address)
+        {
+            ProcessWatch watch = new(_context.Peers, address, _context.Mailbox, Check);
+            _holder = (broker, znode.PreviousEpoch is not null, watch);
+        }
+    }
+
+    private void ForgetHolder()
+    {
+        _holder?.Watch.Close();
+        _holder = null;
+    }
+
+    private void Write(params ZnodeOperation[] operations) => _client.Multi(operations, result =>
+    {
+        if (result.Error is ZooKeeperError.Ok or ZooKeeperError.OutcomeUnknown
+            or ZooKeeperError.NodeExists or ZooKeeperError.NoNode or ZooKeeperError.BadVersion)
+        {
+            _hasNews = true;
+            Finish();
+        }
+        else
+        {
+            OnFailed(result);
+        }
+    });
+
+    private void OnFailed(ZooKeeperResult failure)
+    {
+        // The broker reports the state of the session.
+        bool isSession = failure.Error
+            is ZooKeeperError.NotConnected or ZooKeeperError.SessionExpired or ZooKeeperError.Closed;
+        _hasNews = false;
+        Finish(isSession ? null : failure.ToString());
+        _context.Mailbox.Arm(_retry, RetryInterval);
+    }
+
+    private void Finish(string? problem = null)
+    {
+        problem = problem is null ? null : $"This broker cannot run for controller: {problem}";
+        if (problem is not null && problem != Problem)
+        {
+            _context.Tree.Warn(problem);
+        }
+
+        Problem = problem;
+        _isChecking = false;
+        if (_hasNews)
+        {
+            Check();
+        }
+    }
+}

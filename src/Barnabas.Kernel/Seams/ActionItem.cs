@@ -1,0 +1,7 @@
+namespace Barnabas.Kernel;
+
+/// <summary>A delegate as a work item.</summary>
+public sealed class ActionItem(Action action) : WorkItem
+{
+    public override void Run() => action();
+}

@@ -1,0 +1,21 @@
+namespace Barnabas.Metadata;
+
+/// <summary>When a change raises the leader epoch although the leader stays and no replica is removed.</summary>
+internal enum LeaderEpochRule
+{
+    /// <summary>Only if the ISR shrinks, and only before metadata.version 3.6.</summary>
+    KRaft,
+
+    /// <summary>
+    /// For a change that the leader has asked for in ZooKeeper mode: it takes the new ISR from the response.
+    /// </summary>
+    OnAssignmentChange,
+
+    /// <summary>
+    /// For other changes in ZooKeeper mode: brokers ignore a LeaderAndIsr whose leader epoch has not risen (I-80).
+    /// </summary>
+    OnAnyChange,
+
+    /// <summary>Even if nothing else changes.</summary>
+    Always,
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+
+namespace Barnabas.Metadata;
+
+/// <summary>
+/// Brings leaders and in-sync replicas in line with the brokers that are alive, in ZooKeeper mode. It looks at the
+/// state and not at what has changed, so it also completes what an earlier controller has begun. Each partition gets
+/// at most one record.
+/// </summary>
+internal sealed class PartitionRepair(ControllerStep step)
+{
+    /// <summary>A broker whose controlled shutdown begins with this step.</summary>
+    public BrokerId? Leaving { get; init; }
+
+    /// <summary>Whether a broker has registered since the state of a partition was decided.</summary>
+    public Func<TopicIdPartition, BrokerId, BrokerRestart> RestartOf { get; init; } =
+        static (_, _) => BrokerRestart.None;
+
+    /// <summary>
+    /// Raises the leader epoch of all reassignments: a predecessor may have written the new replicas and nothing else.
+    /// </summary>
+    public bool ResumesReassignments { get; init; }
+
+    public void AddRecords()
+    {
+        foreach (TopicImage topic in step.Image.Topics.All)
+        {
+            Election election = Elections.AllowsUnclean(step, topic.Name) ? Election.Unclean : Election.Online;
+            for (int number = 0; number < topic.PartitionLimit; number++)
+            {
+                if (topic.TryGetPartition(number, out PartitionImage? partition)
+                    && NeedsRepair(new TopicIdPartition(topic.Id, number), partition)
+                    && Change(topic, number, partition, election).ToRecord() is { } record)
+                {
+                    step.AddUnbounded(record);
+                }
+            }
+        }
+    }
+
+    private bool NeedsRepair(TopicIdPartition id, PartitionImage partition)
+    {
+        ReplicaEligibility eligibility = new(step, id, partition) { Leaving = Leaving };
+        foreach (BrokerId replica in partition.Isr)
+        {
+            if (!eligibility.IsUsable(replica) || RestartOf(id, replica) != BrokerRestart.None)
+            {
+                return true;
+            }
+        }
+
+        return !partition.Isr.Contains(partition.Leader) || (ResumesReassignments && partition.IsReassigning);
+    }
+
+    private PartitionChange Change(TopicImage topic, int number, PartitionImage partition, Election election)
+    {
+        TopicIdPartition id = new(topic.Id, number);
+        ReplicaEligibility eligibility = new(step, id, partition) { Leaving = Leaving };
+        // A partition that never had a leader has no records to lose.
+        BrokerRestart Restart(BrokerId replica) =>
+            partition.PartitionEpoch < 0 ? BrokerRestart.None : RestartOf(id, replica);
+
+        ImmutableArray<BrokerId> trusted = partition.Isr.RemoveAll(one => Restart(one) == BrokerRestart.InDoubt);
+        if (trusted.IsEmpty && !UncleanRecovery.AppliesTo(step.Image, partition))
+        {
+            // There is no other log to compare with, or a broker of Apache Kafka cannot report its own.
+            trusted = partition.Isr;
+        }
+
+        bool MayLead(BrokerId replica) =>
+            (trusted.Contains(replica) || Restart(replica) != BrokerRestart.InDoubt) && eligibility.MayLead(replica);
+
+        BrokerId? dropped = trusted.IsEmpty && !partition.Isr.IsEmpty ? partition.Isr[0] : null;
+        PartitionChange change = Elections.Change(step, topic, number, partition, election, MayLead, dropped);
+        change.Isr = InSync(trusted, partition.Leader, MayLead, Restart);
+        if (partition is { HasLeader: false, Isr.IsEmpty: true })
+        {
+            change.UncleanCandidate ??= UncleanRecovery.FindComplete(step, id, partition);
+        }
+
+        bool isLeaderRestarted = partition.HasLeader && Restart(partition.Leader) != BrokerRestart.None;
+        if (isLeaderRestarted || !MayLead(partition.Leader))
+        {
+            // The state allows a leader to start with an empty log, so it must not outlive that leader's process.
+            change.RecoveryState = LeaderRecoveryState.Recovered;
+        }
+
+        if (isLeaderRestarted || (ResumesReassignments && partition is { IsReassigning: true, HasLeader: true }))
+        {
+            change.LeaderEpochRule = LeaderEpochRule.Always;
+        }
+
+        return change;
+    }
+
+    /// <summary>
+    /// The members that can serve. If there is none, all stay: nothing is committed until one of them is back, so each
+    /// has all records.
+    /// </summary>
+    private static ImmutableArray<BrokerId> InSync(
+        ImmutableArray<BrokerId> trusted,
+        BrokerId leader,
+        Func<BrokerId, bool> mayLead,
+        Func<BrokerId, BrokerRestart> restart)
+    {
+        ImmutableArray<BrokerId> serving = trusted.RemoveAll(one => !mayLead(one));
+        ImmutableArray<BrokerId> complete = serving.RemoveAll(one => restart(one) == BrokerRestart.Unknown);
+        return !complete.IsEmpty ? complete
+            : serving.IsEmpty ? trusted
+            : [serving.Contains(leader) ? leader : serving[0]];
+    }
+}

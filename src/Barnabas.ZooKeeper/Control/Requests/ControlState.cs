@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>All that a controller tells brokers in ZooKeeper mode. Fenced brokers count as dead. Immutable.</summary>
+public sealed record ControlState(MetadataImage Image)
+{
+    public static ControlState Empty { get; } = new(MetadataImage.Empty);
+
+    /// <summary>Topics that have left the image, and whose replicas are not all deleted yet.</summary>
+    public ImmutableSortedDictionary<Uuid, TopicImage> Deleting { get; init; } =
+        ImmutableSortedDictionary<Uuid, TopicImage>.Empty;
+
+    /// <summary>
+    /// Topics that have left the image although nobody deleted them, because their znodes are malformed or gone.
+    /// Brokers keep what they know of them (I-81).
+    /// </summary>
+    public ImmutableSortedSet<Uuid> Withheld { get; init; } = [];
+
+    /// <summary>Replicas for which their broker has reported a storage error.</summary>
+    public ImmutableSortedSet<(TopicIdPartition Partition, BrokerId Broker)> OfflineReplicas { get; init; } = [];
+
+    public IEnumerable<BrokerRegistration> LiveBrokers => Image.Brokers.Values.Where(static broker => !broker.Fenced);
+
+    public bool IsOffline(TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        !Image.TryGetBroker(replica, out BrokerRegistration? broker)
+        || broker.Fenced
+        || !broker.HasOnline(partition.DirectoryOf(replica))
+        || OfflineReplicas.Contains((id, replica));
+}

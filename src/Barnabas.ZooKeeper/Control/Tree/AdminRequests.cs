@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>The reassignments and preferred elections that old tools ask for by creating a znode.</summary>
+/// <param name="execute">Decides a command and plans its writes.</param>
+internal sealed class AdminRequests(ZnodeTree tree, TermMemory memory, Action<ControllerCommand> execute)
+{
+    private ReassignmentZnode? _running;
+    private byte[]? _runningData;
+
+    public void ElectPreferred(TreeWrites writes)
+    {
+        const string Path = ZnodePaths.PreferredReplicaElection;
+        if (tree.Find(Path) is not { } node || Accept(Path, PartitionListZnode.Decode(Path, node.Data)) is not { } list)
+        {
+            return;
+        }
+
+        foreach (IGrouping<string, int> topic in list.Partitions.Distinct().GroupBy(p => p.Topic, p => p.Partition))
+        {
+            execute(new ElectLeadersCommand(new ElectLeadersRequest
+            {
+                TopicPartitions = [new() { Topic = topic.Key, Partitions = [.. topic] }],
+            }));
+        }
+
+        writes.Delete(Path);
+    }
+
+    public void StartReassignments()
+    {
+        const string Path = ZnodePaths.ReassignPartitions;
+        Znode? node = tree.Find(Path);
+        if (node is not null && _running is not null && node.Data.AsSpan().SequenceEqual(_runningData))
+        {
+            return;
+        }
+
+        _running = node is null ? null : Accept(Path, ReassignmentZnode.Decode(node.Data));
+        _runningData = node?.Data;
+        var moves = (_running?.Partitions ?? []).DistinctBy(static one => one.Partition);
+        foreach (var topic in moves.GroupBy(static one => one.Partition.Topic))
+        {
+            AlterPartitionReassignmentsRequest.ReassignableTopic asked = new() { Name = topic.Key };
+            asked.Partitions.AddRange(topic.Select(one => new AlterPartitionReassignmentsRequest.ReassignablePartition
+            {
+                PartitionIndex = one.Partition.Partition,
+                Replicas = [.. one.Replicas.Select(static id => id.Value)],
+            }));
+            AlterPartitionReassignmentsCommand command = new(new() { Topics = [asked] });
+            execute(command);
+            string? refusal = command.Error != ErrorCode.None
+                ? command.Response.ErrorMessage
+                : command.Response.Responses[0].Partitions.Find(static one => one.ErrorCode != 0)?.ErrorMessage;
+            if (refusal is not null)
+            {
+                memory.Warn(Path, $"The controller refuses a reassignment of topic {topic.Key} in {Path}: {refusal}");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Removes from the request what is complete, refused, or replaced by another reassignment. Tools wait for the
+    /// znode to go.
+    /// </summary>
+    public void RemoveFinished(MetadataImage image, TreeWrites writes)
+    {
+        if (_running is null)
+        {
+            return;
+        }
+
+        ReassignmentZnode rest = new(
+            _running.Partitions.RemoveAll(one => !IsMoving(image, one.Partition, one.Replicas)));
+        if (rest.Partitions.IsEmpty)
+        {
+            writes.Delete(ZnodePaths.ReassignPartitions);
+            _running = null;
+        }
+        else if (rest.Partitions.Length < _running.Partitions.Length)
+        {
+            (_running, _runningData) = (rest, rest.Encode());
+            writes.Put(ZnodePaths.ReassignPartitions, _runningData);
+        }
+    }
+
+    private static bool IsMoving(MetadataImage image, TopicPartition id, ImmutableArray<BrokerId> target) =>
+        image.Topics.TryGet(id.Topic, out TopicImage? topic)
+        && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
+        && partition.IsReassigning
+        && partition.Replicas.RemoveAll(partition.Removing.Contains).AsSpan().SequenceEqual(target.AsSpan());
+
+    private T? Accept<T>(string path, Decoded<T> request)
+        where T : class
+    {
+        if (request.Problem is { } problem)
+        {
+            memory.Warn(path, $"The controller ignores the request {problem}. Correct or delete the znode");
+        }
+        else
+        {
+            memory.Resolve(path);
+        }
+
+        return request.Value;
+    }
+}

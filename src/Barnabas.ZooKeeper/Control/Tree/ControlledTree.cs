@@ -1,0 +1,325 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// The decisions of the controller in ZooKeeper mode, on a copy of the tree. Pure. A round is <see cref="Begin"/> with
+/// what has changed in the tree, <see cref="Execute"/> for each command, and <see cref="End"/>, which returns the
+/// writes. Unless all of them succeed, this object and the copy are useless, and the tree is loaded again.
+/// </summary>
+public sealed class ControlledTree
+{
+    private readonly ZnodeTree _tree;
+    private readonly TermMemory _memory;
+    private readonly ControlledTreeOptions _options;
+    private readonly TreeObserver _observer;
+    private readonly RegisteredBrokers _brokers;
+    private readonly TopicAdoption _adoption;
+    private readonly TopicDeletions _deletions;
+    private readonly AdminRequests _requests;
+
+    // The controller writes no passwords.
+    private readonly PasswordEncoder _passwords;
+
+    private TreeWrites _writes;
+    private MonotonicTime _now;
+    private MetadataImage _configs = MetadataImage.Empty;
+    private ImmutableSortedSet<(TopicIdPartition, BrokerId)> _offline = [];
+    private bool _isLoaded;
+    private bool _needsRepair;
+
+    public ControlledTree(ZnodeTree tree, TermMemory memory, ControlledTreeOptions options, MonotonicTime now)
+    {
+        _tree = tree;
+        _memory = memory;
+        _options = options;
+        _observer = new TreeObserver(
+            options.Controller with { TopicNameConflict = NameConflict }, options.Configs, options.Entropy, now);
+        _brokers = new RegisteredBrokers(tree, memory);
+        _adoption = new TopicAdoption(tree, memory, options);
+        _deletions = new TopicDeletions(memory);
+        _requests = new AdminRequests(tree, memory, Execute);
+        _passwords = new PasswordEncoder(new PasswordEncoderOptions(), options.Entropy);
+        _writes = new TreeWrites(tree, _passwords);
+    }
+
+    /// <summary>The round cannot be completed; nothing of it may be written.</summary>
+    public bool NeedsReload => _adoption.NeedsReload || _writes.Problems.Count > 0;
+
+    /// <summary>What ZooKeeper cannot store of this round; null if it can store everything.</summary>
+    public ZnodeProblem? Unstorable => _writes.Problems.Count > 0 ? _writes.Problems[0] : null;
+
+    /// <summary>Topics to read again from time to time, because an operator may have corrected them.</summary>
+    public IReadOnlyCollection<string> UnusableTopics => _adoption.Unusable;
+
+    /// <summary>Topics whose znodes can be removed, once the copy of the tree has all of them.</summary>
+    public IEnumerable<string> ConfirmedDeletions => _deletions.Confirmed;
+
+    /// <summary>The latest time for the next round.</summary>
+    public MonotonicTime Deadline => _observer.Core.NextDeadline();
+
+    private MetadataImage Image => _observer.Core.Image;
+
+    /// <param name="removable">Those of <see cref="ConfirmedDeletions"/> that were read with all descendants.</param>
+    public void Begin(TreeChanges changes, IEnumerable<string> removable, MonotonicTime now)
+    {
+        (_now, _writes) = (now, new TreeWrites(_tree, _passwords));
+        foreach (string topic in removable)
+        {
+            RemoveZnodes(topic);
+        }
+
+        MetadataImage before = Image;
+        if (changes.Paths.Contains(ZnodePaths.BrokerIds))
+        {
+            _brokers.Read();
+        }
+
+        _observer.SetBrokers(_brokers.Registrations(), now);
+        AdoptTopics(changes);
+        AdoptProducerIds(changes);
+        BeginDeletions(changes);
+        CopyConfigs(changes);
+        if (_needsRepair || !ReferenceEquals(before, Image))
+        {
+            Repair(before);
+        }
+
+        if (changes.Paths.Contains(ZnodePaths.ReassignPartitions))
+        {
+            _requests.StartReassignments();
+        }
+
+        _requests.ElectPreferred(_writes);
+        if (!_isLoaded && FeatureZnode.Decode(_tree.Find(ZnodePaths.Feature)?.Data).Value is not { IsEnabled: true })
+        {
+            _writes.Put(ZnodePaths.Feature, FeatureZnode.Enabled.Encode());
+        }
+
+        _isLoaded = true;
+    }
+
+    /// <summary>Decides a command. Its response may be sent when the writes of the round have succeeded.</summary>
+    public void Execute(ControllerCommand command)
+    {
+        if (Refusal(command) is var (error, message))
+        {
+            command.Fail(error, message);
+            return;
+        }
+
+        MetadataImage before = Image;
+        ControllerStep step = _observer.Core.Step(command, _now);
+        if (step.Fault is { } fault)
+        {
+            _options.CommandFaulted?.Invoke(command, fault);
+        }
+
+        Write(before, step);
+    }
+
+    /// <summary>Ends the round. Returns the multis, and what brokers are told when all have succeeded.</summary>
+    public (List<List<ZnodeOperation>> Multis, ControlState State) End(ZnodeOperation fence)
+    {
+        if (_now >= Deadline)
+        {
+            MetadataImage before = Image;
+            Write(before, _observer.Core.Tick(_now));
+        }
+
+        _requests.RemoveFinished(Image, _writes);
+        _deletions.ReportBlocked(Image);
+        ControlState state = new(Image)
+        {
+            Deleting = _deletions.Topics,
+            Withheld = Withheld(),
+            OfflineReplicas = _offline,
+        };
+        return (_writes.ToMultis(fence), state);
+    }
+
+    /// <summary>Takes a broker's response to a control request. True if it calls for a round.</summary>
+    public bool OnAnswered(BrokerRegistration broker, IApiMessage request, IApiMessage response)
+    {
+        if ((request, response) is (StopReplicaRequest stops, StopReplicaResponse stopped))
+        {
+            return _deletions.OnStopped(broker.Id, stops, stopped);
+        }
+
+        if ((request, response) is not (LeaderAndIsrRequest roles, LeaderAndIsrResponse taken))
+        {
+            return false;
+        }
+
+        ReplicaAnswers answers = new(roles, taken);
+        answers.Warn(broker.Id, _memory);
+        bool hasNews = _observer.OnReplicaStates(
+            broker.Id, broker.Epoch, answers.Offline, answers.Online, answers.Logs);
+        _needsRepair |= hasNews;
+        return hasNews;
+    }
+
+    private (ErrorCode, string)? Refusal(ControllerCommand command) => command switch
+    {
+        // The ids that were handed out are unknown, and two producers must never have the same.
+        AllocateProducerIdsCommand when ProducerIdBlock().Problem is { } problem =>
+            (ErrorCode.UnknownServerError, problem.ToString()),
+        UpdateFeaturesCommand => (ErrorCode.InvalidRequest, "There are no features to update in ZooKeeper mode."),
+        UnregisterBrokerCommand or UnregisterControllerCommand =>
+            (ErrorCode.UnsupportedVersion, "In ZooKeeper mode a registration ends with the session of its broker."),
+        _ => null,
+    };
+
+    private string? NameConflict(string topic) =>
+        _tree.Contains(ZnodePaths.DeleteTopic(topic)) || _deletions.Contains(topic) ? _deletions.Describe(topic)
+        : _tree.Contains(ZnodePaths.Topic(topic)) ? $"Topic '{topic}' exists, but its znodes are malformed."
+        : null;
+
+    private Decoded<ProducerIdBlockZnode> ProducerIdBlock() =>
+        ProducerIdBlockZnode.Decode(_tree.Find(ZnodePaths.ProducerIdBlock)?.Data);
+
+    private void AdoptProducerIds(TreeChanges changes)
+    {
+        if (!changes.Paths.Contains(ZnodePaths.ProducerIdBlock))
+        {
+            return;
+        }
+
+        Decoded<ProducerIdBlockZnode> block = ProducerIdBlock();
+        long next = Math.Max(block.Value?.NextProducerId ?? 0, _memory.Written?.Image.NextProducerId ?? 0);
+        if (block.Problem is { } problem)
+        {
+            _memory.Warn(problem.Path, $"The controller allocates no producer ids until this is corrected: {problem}");
+        }
+        else if (next > Image.NextProducerId)
+        {
+            _observer.Adopt([new MessageAndVersion(new ProducerIdsRecord { NextProducerId = next }, 0)], _now);
+        }
+    }
+
+    private void AdoptTopics(TreeChanges changes)
+    {
+        // An operator who removes the znodes of a topic ends the wait for its brokers.
+        foreach (string gone in changes.Topics.Where(name => !_tree.Contains(ZnodePaths.Topic(name))))
+        {
+            _deletions.Remove(gone);
+        }
+
+        IEnumerable<string> names = changes.Topics.Where(name => !_deletions.Contains(name));
+        _observer.Adopt(_adoption.Adopt(names, changes.Unreadable, Image, _writes), _now);
+    }
+
+    private void BeginDeletions(TreeChanges changes)
+    {
+        if (!changes.Paths.Contains(ZnodePaths.DeleteTopics) && changes.Topics.Count == 0)
+        {
+            return;
+        }
+
+        string[] marked = [.. _tree.Children(ZnodePaths.DeleteTopics).Where(name => !_deletions.Contains(name))];
+        foreach (string name in marked)
+        {
+            if (!_options.DeletesTopics)
+            {
+                _options.Warn($"Topic {name} is not deleted, because delete.topic.enable is false");
+                _writes.Delete(ZnodePaths.DeleteTopic(name));
+            }
+            else if (Image.Topics.TryGet(name, out TopicImage? topic))
+            {
+                _deletions.Add(topic);
+                _observer.Adopt([new MessageAndVersion(new RemoveTopicRecord { TopicId = topic.Id }, 0)], _now);
+            }
+            else if (!_tree.Contains(ZnodePaths.Topic(name)))
+            {
+                _writes.Delete(ZnodePaths.DeleteTopic(name));
+            }
+        }
+    }
+
+    private void RemoveZnodes(string topic)
+    {
+        _deletions.Remove(topic);
+        _writes.Delete(ZnodePaths.Topic(topic));
+        _writes.Delete(ZnodePaths.TopicConfig(topic));
+        _writes.Delete(ZnodePaths.DeleteTopic(topic));
+    }
+
+    private void CopyConfigs(TreeChanges changes)
+    {
+        (MetadataImage before, MetadataImage after) = (_configs, _options.BrokerImage());
+        IEnumerable<ConfigResource> changed = ReferenceEquals(before.Configs, after.Configs)
+            ? []
+            : before.Configs.Keys.Union(after.Configs.Keys)
+                .Where(resource => !ReferenceEquals(before.ConfigsOf(resource), after.ConfigsOf(resource)));
+        _observer.CopyConfigs(after, changed.Union(changes.Topics.Select(ConfigResource.Topic)), _now);
+        _configs = after;
+    }
+
+    private void Repair(MetadataImage known)
+    {
+        MetadataImage before = Image;
+        long? WrittenAt(TopicIdPartition id) =>
+            known.FindPartition(id) is null && before.Topics.TryGet(id.TopicId, out TopicImage? topic)
+                ? _tree.Find(ZnodePaths.PartitionState(topic.Name, id.Partition))?.Mzxid
+                : null;
+
+        // Asked for each in-sync replica of a partition in turn.
+        (TopicIdPartition Id, long? WrittenAt) last = (new TopicIdPartition(Uuid.Zero, -1), null);
+        BrokerRestart RestartOf(TopicIdPartition id, BrokerId broker)
+        {
+            last = last.Id == id ? last : (id, WrittenAt(id));
+            return _brokers.RestartOf(broker, last.WrittenAt);
+        }
+
+        Write(before, _observer.Repair(RestartOf, isFirst: !_isLoaded, _now));
+        ImmutableSortedSet<(TopicIdPartition, BrokerId)> offline = _observer.OfflineReplicas();
+        _offline = offline.SetEquals(_offline) ? _offline : offline;
+        _needsRepair = false;
+    }
+
+    private void Write(MetadataImage before, ControllerStep step)
+    {
+        List<IRecordMessage> records = [];
+        foreach (IRecordMessage record in step.Records.Select(static one => one.Message))
+        {
+            if (record is RemoveTopicRecord removal && before.Topics.TryGet(removal.TopicId, out TopicImage? topic))
+            {
+                _deletions.Add(topic);
+                _writes.Put(ZnodePaths.DeleteTopic(topic.Name), null);
+                continue;
+            }
+
+            // What an earlier topic of this name has left behind.
+            if (record is TopicRecord created && _tree.Contains(ZnodePaths.TopicConfig(created.Name)))
+            {
+                _writes.Put(ZnodePaths.TopicConfig(created.Name), ConfigZnode.Empty.Encode());
+            }
+
+            records.Add(record);
+        }
+
+        if (records.Count > 0)
+        {
+            _writes.AddRecords(before, records, _memory.ControllerEpoch);
+        }
+    }
+
+    /// <summary>The topics that brokers were told of, and that have left the image without a deletion.</summary>
+    private ImmutableSortedSet<Uuid> Withheld()
+    {
+        ControlState told = _memory.Written ?? ControlState.Empty;
+        if (ReferenceEquals(told.Image.Topics, Image.Topics))
+        {
+            return told.Withheld;
+        }
+
+        return
+        [
+            .. told.Withheld.Concat(told.Image.Topics.All.Select(static topic => topic.Id)).Where(id =>
+                !Image.Topics.TryGet(id, out _) && !_deletions.Topics.ContainsKey(id)),
+        ];
+    }
+}

@@ -1,0 +1,67 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>What a response to LeaderAndIsr says about the broker's replicas.</summary>
+internal sealed class ReplicaAnswers
+{
+    private readonly Dictionary<TopicIdPartition, ErrorCode> _errors = [];
+    private readonly LeaderAndIsrRequest _request;
+
+    public ReplicaAnswers(LeaderAndIsrRequest request, LeaderAndIsrResponse response)
+    {
+        _request = request;
+        foreach (LeaderAndIsrResponse.LeaderAndIsrTopicError topic in response.Topics)
+        {
+            foreach (LeaderAndIsrResponse.LeaderAndIsrPartitionError one in topic.PartitionErrors)
+            {
+                if (one.ErrorCode != 0)
+                {
+                    _errors[new TopicIdPartition(topic.TopicId, one.PartitionIndex)] = (ErrorCode)one.ErrorCode;
+                }
+            }
+        }
+
+        Logs = response.ReplicaLogs.ConvertAll(static log => new BrokerHeartbeatRequest.ReplicaLog
+        {
+            TopicId = log.TopicId,
+            PartitionIndex = log.PartitionIndex,
+            CurrentLeaderEpoch = log.CurrentLeaderEpoch,
+            State = log.State,
+            LastEpoch = log.LastEpoch,
+            LastEpochStartOffset = log.LastEpochStartOffset,
+            HighWatermark = log.HighWatermark,
+            LogEndOffset = log.LogEndOffset,
+        });
+    }
+
+    /// <summary>The logs of partitions without a leader; brokers of Apache Kafka report none.</summary>
+    public List<BrokerHeartbeatRequest.ReplicaLog> Logs { get; }
+
+    public IEnumerable<TopicIdPartition> Offline =>
+        _errors.Where(static one => IsOffline(one.Value)).Select(static one => one.Key);
+
+    /// <summary>Without a leader a replica has nothing to do, so the absence of an error proves nothing.</summary>
+    public IEnumerable<TopicIdPartition> Online => _request.TopicStates
+        .SelectMany(static topic => topic.PartitionStates
+            .Where(static state => state.Leader >= 0)
+            .Select(state => new TopicIdPartition(topic.TopicId, state.PartitionIndex)))
+        .Where(id => !IsOffline(_errors.GetValueOrDefault(id)));
+
+    public void Warn(BrokerId broker, TermMemory memory)
+    {
+        foreach (LeaderAndIsrRequest.LeaderAndIsrTopicState topic in _request.TopicStates.Where(topic =>
+            topic.PartitionStates.Exists(state =>
+                _errors.GetValueOrDefault(new(topic.TopicId, state.PartitionIndex)) == ErrorCode.InconsistentTopicId)))
+        {
+            memory.Warn(
+                $"{topic.TopicName} on {broker}",
+                $"Broker {broker} refuses topic {topic.TopicName}, because its logs have another topic id than "
+                + $"{topic.TopicId} in {ZnodePaths.Topic(topic.TopicName)}");
+        }
+    }
+
+    private static bool IsOffline(ErrorCode error) =>
+        error is ErrorCode.KafkaStorageError or ErrorCode.InconsistentTopicId;
+}

@@ -1,0 +1,38 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>What a controller knows that is not in the tree, and keeps when it has to load the tree again.</summary>
+public sealed class TermMemory(int controllerEpoch, Action<string> warn)
+{
+    /// <summary>More than can be wrong in a tree that is merely neglected.</summary>
+    private const int WarningsMax = 10_000;
+
+    private readonly Dictionary<string, string> _warnings = new(StringComparer.Ordinal);
+
+    public int ControllerEpoch => controllerEpoch;
+
+    /// <summary>The last state that is known to be in the tree; null before the first.</summary>
+    public ControlState? Written { get; set; }
+
+    /// <summary>The registrations whose process is known to have ended.</summary>
+    public HashSet<(BrokerId Id, long Epoch)> Ended { get; } = [];
+
+    /// <summary>Logs a warning unless it is the last one about this subject.</summary>
+    public void Warn(string subject, string text)
+    {
+        if (_warnings.Count >= WarningsMax)
+        {
+            _warnings.Clear();
+        }
+
+        if (_warnings.GetValueOrDefault(subject) != text)
+        {
+            _warnings[subject] = text;
+            warn(text);
+        }
+    }
+
+    /// <summary>The next warning about this subject is logged, whatever it says.</summary>
+    public void Resolve(string subject) => _warnings.Remove(subject);
+}

@@ -1,0 +1,147 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// Turns the topics that were read from the tree into records for the controller's image: all of them at first, and
+/// then what brokers, old tools and operators write.
+/// </summary>
+internal sealed class TopicAdoption(ZnodeTree tree, TermMemory memory, ControlledTreeOptions options)
+{
+    /// <summary>The topics that are in the tree, but not in the image, because their znodes are of no use.</summary>
+    public SortedSet<string> Unusable { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>A topic was replaced behind the controller's back, so its states must be read again.</summary>
+    public bool NeedsReload { get; private set; }
+
+    /// <summary>The records for the topics whose znodes have changed. Missing topic ids are written.</summary>
+    public List<MessageAndVersion> Adopt(
+        IEnumerable<string> names, List<ZnodeProblem> unreadable, MetadataImage image, TreeWrites writes)
+    {
+        List<MessageAndVersion> records = [];
+        Dictionary<Uuid, string> added = [];
+        foreach (string name in names)
+        {
+            string path = ZnodePaths.Topic(name);
+            List<ZnodeProblem> problems =
+                unreadable.FindAll(one => one.Path == path || ZnodePaths.IsBelow(one.Path, path));
+            image.Topics.TryGet(name, out TopicImage? known);
+            TreeTopic? found = TreeTopic.Of(tree, name, problems);
+            if (found is not null && known is not null)
+            {
+                AddPartitions(known, found, records, writes);
+            }
+            else if (found is not null && Identify(found, image, added, problems) is { } id)
+            {
+                added[id] = name;
+                records.AddRange((found with { Id = id }).Records(MetadataVersion.Minimum));
+                WriteId(found, id, found.Partitions, writes);
+            }
+            else if (problems.Count == 0 && known is not null)
+            {
+                records.Add(new MessageAndVersion(new RemoveTopicRecord { TopicId = known.Id }, 0));
+                options.Warn($"The znode {path} is gone although the topic was not deleted. Brokers keep its logs and "
+                    + "its leaders, but the controller elects no new ones");
+            }
+
+            Report(name, problems.FirstOrDefault(), isKnown: known is not null);
+        }
+
+        return records;
+    }
+
+    private void Report(string name, ZnodeProblem? problem, bool isKnown)
+    {
+        _ = problem is null || isKnown ? Unusable.Remove(name) : Unusable.Add(name);
+        if (problem is null)
+        {
+            memory.Resolve(ZnodePaths.Topic(name));
+            return;
+        }
+
+        memory.Warn(ZnodePaths.Topic(name), isKnown
+            ? $"The controller continues with what it knows of topic {name}, but its successor could not: {problem}"
+            : $"The controller leaves topic {name} alone until its znodes are corrected: {problem}");
+    }
+
+    private void AddPartitions(TopicImage known, TreeTopic found, List<MessageAndVersion> records, TreeWrites writes)
+    {
+        if (!found.Id.IsZero && found.Id != known.Id)
+        {
+            NeedsReload = true;
+            return;
+        }
+
+        ImmutableArray<PartitionImage> partitions =
+        [
+            .. ControlMessages.PartitionsOf(known).Select(static one => one.Partition),
+            .. found.Partitions.Skip(known.PartitionLimit),
+        ];
+        for (int number = known.PartitionLimit; number < partitions.Length; number++)
+        {
+            records.Add(partitions[number].ToRecord(known.Id, number, MetadataVersion.Minimum));
+        }
+
+        // Old tools also drop the reassignments in progress.
+        WriteId(found, known.Id, partitions, writes);
+        if (!found.Id.IsZero
+            && !partitions.Select(ReplicaAssignment.Of).SequenceEqual(found.Partitions.Select(ReplicaAssignment.Of)))
+        {
+            options.Warn($"The replicas in {ZnodePaths.Topic(known.Name)} were edited. The controller ignores that "
+                + "until it loads the tree again; use reassign-partitions to move replicas");
+        }
+    }
+
+    /// <summary>Null if the topic has no id of its own, which is reported.</summary>
+    private Uuid? Identify(
+        TreeTopic topic, MetadataImage image, Dictionary<Uuid, string> added, List<ZnodeProblem> problems)
+    {
+        string path = ZnodePaths.Topic(topic.Name);
+        if ((topic.Id.IsZero ? FindId(topic) : topic.Id) is not { } id)
+        {
+            problems.Add(new ZnodeProblem(
+                path, "'topic_id' is missing; copy it from the file partition.metadata of one of its replicas"));
+            return null;
+        }
+
+        if ((image.Topics.TryGet(id, out TopicImage? other) ? other.Name : added.GetValueOrDefault(id)) is { } name)
+        {
+            problems.Add(new ZnodeProblem(path, $"topic {name} has the same id"));
+            return null;
+        }
+
+        return id;
+    }
+
+    /// <summary>Brokers refuse a topic whose id is not that of their logs, so only a new topic gets a new id.</summary>
+    private Uuid? FindId(TreeTopic topic)
+    {
+        if (topic.Partitions.All(static partition => partition.PartitionEpoch < 0))
+        {
+            return Uuid.Random(options.Entropy);
+        }
+
+        Uuid? IdIn(MetadataImage? image) =>
+            image is not null && image.Topics.TryGet(topic.Name, out TopicImage? known) ? known.Id : null;
+
+        return IdIn(memory.Written?.Image)
+            ?? IdIn(options.BrokerImage())
+            ?? options.StoredTopicId(topic.Name)
+            ?? (tree.Contains(ZnodePaths.DeleteTopic(topic.Name)) && options.DeletesTopics
+                ? Uuid.Random(options.Entropy)
+                : null);
+    }
+
+    private void WriteId(TreeTopic topic, Uuid id, ImmutableArray<PartitionImage> partitions, TreeWrites writes)
+    {
+        if (topic.Id.IsZero)
+        {
+            string path = ZnodePaths.Topic(topic.Name);
+            writes.Put(path, new TopicZnode(id, [.. partitions.Select(ReplicaAssignment.Of)]).Encode());
+            options.Inform($"A tool has written {path} without a topic id; the controller adds the id {id}");
+        }
+    }
+}

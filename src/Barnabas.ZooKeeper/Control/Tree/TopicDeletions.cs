@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// The topics that are marked for deletion. Their znodes stay, and their names are taken, until every broker has
+/// confirmed that its replicas are deleted: otherwise it would serve them as part of a new topic.
+/// </summary>
+internal sealed class TopicDeletions(TermMemory memory)
+{
+    private const string Subject = "deletions";
+    private const int NamesMax = 5;
+
+    private readonly SortedDictionary<string, Deletion> _deletions = new(StringComparer.Ordinal);
+
+    public ImmutableSortedDictionary<Uuid, TopicImage> Topics { get; private set; } =
+        ImmutableSortedDictionary<Uuid, TopicImage>.Empty;
+
+    /// <summary>The topics of which no replica is left.</summary>
+    public IEnumerable<string> Confirmed =>
+        _deletions.Where(static one => one.Value.Awaited.Count == 0).Select(static one => one.Key);
+
+    public bool Contains(string topic) => _deletions.ContainsKey(topic);
+
+    public void Add(TopicImage topic)
+    {
+        IEnumerable<BrokerId> replicas =
+            ControlMessages.PartitionsOf(topic).SelectMany(static one => one.Partition.Replicas);
+        _deletions[topic.Name] = new Deletion(topic.Id, [.. replicas], []);
+        Topics = Topics.SetItem(topic.Id, topic);
+    }
+
+    public void Remove(string topic)
+    {
+        if (_deletions.Remove(topic, out Deletion? deletion))
+        {
+            Topics = Topics.Remove(deletion.Id);
+        }
+    }
+
+    /// <summary>Why a topic of this name cannot be created yet.</summary>
+    public string Describe(string topic) =>
+        _deletions.TryGetValue(topic, out Deletion? deletion) && deletion.Awaited.Count > 0
+            ? $"Topic '{topic}' is marked for deletion, which waits for broker {string.Join(", ", deletion.Awaited)}."
+            : $"Topic '{topic}' is marked for deletion.";
+
+    /// <summary>True if the response concerns a deletion.</summary>
+    public bool OnStopped(BrokerId broker, StopReplicaRequest request, StopReplicaResponse response)
+    {
+        HashSet<string> failed =
+        [
+            .. response.PartitionErrors.Where(static one => one.ErrorCode != 0).Select(static one => one.TopicName),
+        ];
+        bool isConcerned = false;
+        foreach (StopReplicaRequest.StopReplicaTopicState topic in request.TopicStates)
+        {
+            if (topic.PartitionStates[0].LeaderEpoch == ControlMessages.DuringDeletion
+                && _deletions.TryGetValue(topic.TopicName, out Deletion? deletion))
+            {
+                isConcerned = true;
+                _ = failed.Contains(topic.TopicName) ? deletion.Failed.Add(broker) : deletion.Awaited.Remove(broker);
+            }
+        }
+
+        return isConcerned;
+    }
+
+    /// <summary>Names the brokers that block deletions, whenever that changes.</summary>
+    public void ReportBlocked(MetadataImage image)
+    {
+        List<string> reasons = [];
+        foreach (IGrouping<BrokerId, KeyValuePair<string, Deletion>> waiting in _deletions
+            .SelectMany(static one => one.Value.Awaited, static (one, broker) => (Deletion: one, Broker: broker))
+            .GroupBy(static one => one.Broker, static one => one.Deletion))
+        {
+            bool isAway = image.Brokers.GetValueOrDefault(waiting.Key) is null or { Fenced: true };
+            string[] topics =
+                [.. waiting.Where(one => isAway || one.Value.Failed.Contains(waiting.Key)).Select(one => one.Key)];
+            if (topics.Length > 0)
+            {
+                string more = topics.Length > NamesMax ? $" and {topics.Length - NamesMax} more topics" : "";
+                string why = isAway ? "is not running" : "cannot delete its replicas until it is restarted";
+                reasons.Add($"The deletion of {string.Join(", ", topics.Take(NamesMax))}{more} waits for broker "
+                    + $"{waiting.Key}, which {why}");
+            }
+        }
+
+        if (reasons.Count == 0)
+        {
+            memory.Resolve(Subject);
+        }
+        else
+        {
+            memory.Warn(Subject, string.Join(". ", reasons));
+        }
+    }
+
+    private sealed record Deletion(Uuid Id, SortedSet<BrokerId> Awaited, HashSet<BrokerId> Failed);
+}
