@@ -12,7 +12,10 @@ public sealed class PlatformSeams : IDisposable
     {
         _network = networkOwner;
         _scheduler = new ThreadScheduler(options.Time, options.OnFault);
-        Seams = new NodeSeams(options.Time, new SystemEntropy(), disk, network, _scheduler);
+        Seams = new NodeSeams(options.Time, new SystemEntropy(), disk, network, _scheduler)
+        {
+            Tls = new TlsProvider(_scheduler, prefersOpenSsl: network is EpollNetwork),
+        };
     }
 
     public NodeSeams Seams { get; }

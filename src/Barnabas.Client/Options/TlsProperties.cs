@@ -1,14 +1,14 @@
 using System.Collections.Frozen;
 using System.Net.Security;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Barnabas.Security;
 
 namespace Barnabas.Client;
 
 /// <summary>
-/// Reads the <c>ssl.*</c> properties of Kafka and librdkafka. Key and trust stores may be PEM or PKCS#12, trust stores
-/// also DER; for JKS the error message says how to convert the store.
+/// Reads the <c>ssl.*</c> properties of Kafka and librdkafka. Key and trust stores may be PEM, PKCS#12 or JKS, trust
+/// stores also DER.
 /// </summary>
 internal static class TlsProperties
 {
@@ -54,12 +54,12 @@ internal static class TlsProperties
                 "ssl.ca.certificate.stores", stores, "must be Root; or set TlsOptions.TrustedAuthorities");
         }
 
-        (X509Certificate2? certificate, X509Certificate2Collection chain) = Certificate(reader);
+        CertifiedKey? own = Certificate(reader);
         return new TlsOptions
         {
             TrustedAuthorities = Authorities(reader),
-            ClientCertificate = certificate,
-            ClientCertificateChain = chain.Count > 0 ? chain : null,
+            ClientCertificate = own?.Certificate,
+            ClientCertificateChain = own is { Chain.Count: > 0 } ? [.. own.Chain] : null,
             CheckHostName = reader.Text("ssl.endpoint.identification.algorithm", "https") is not ("" or "none"),
             Protocols = Protocols(reader),
             CipherSuites = CipherSuites(reader),
@@ -126,85 +126,48 @@ internal static class TlsProperties
         }
 
         string? path = key.EndsWith(".location", StringComparison.Ordinal) && value != "" ? value : null;
-        X509Certificate2Collection certificates = [];
-        Guard(key, path, () =>
-            certificates = path is null ? TrustStore.FromPem(value) : TrustStore.Read(path, password));
+        X509Certificate2Collection certificates =
+            Guard(key, path, () => path is null ? TrustStore.FromPem(value) : TrustStore.ReadPath(path, password));
         return certificates.Count > 0
             ? certificates
             : throw new ClientOptionException(
                 key, path, "contains no certificate; remove the property to trust the authorities of the system");
     }
 
-    // The certificate with its private key, and the others that are stored with it.
-    private static (X509Certificate2? Certificate, X509Certificate2Collection Chain) Certificate(OptionReader reader)
+    private static CertifiedKey? Certificate(OptionReader reader)
     {
+        _ = reader.Text("ssl.keystore.type");
         string? chain = reader.Text("ssl.keystore.certificate.chain") ?? reader.Text("ssl.certificate.pem");
         string? key = reader.Text("ssl.keystore.key") ?? reader.Text("ssl.key.pem");
         string? path = reader.Text("ssl.keystore.location");
         string? certificatePath = reader.Text("ssl.certificate.location");
         string? keyPath = reader.Text("ssl.key.location");
-        string? type = reader.Text("ssl.keystore.type");
         string? password = reader.Text("ssl.keystore.password");
         string? keyPassword = reader.Text("ssl.key.password") ?? password;
-        X509Certificate2? certificate = null;
-        X509Certificate2Collection all = [];
         if (chain is not null && key is not null)
         {
-            certificate = keyPassword is null
-                ? X509Certificate2.CreateFromPem(chain, key)
-                : X509Certificate2.CreateFromEncryptedPem(chain, key, keyPassword);
-            all.ImportFromPem(chain);
-        }
-        else if (certificatePath is not null)
-        {
-            Guard("ssl.certificate.location", certificatePath, () =>
-            {
-                certificate = FromPemFile(certificatePath, keyPath, keyPassword);
-                all.ImportFromPemFile(certificatePath);
-            });
-        }
-        else if (path is not null)
-        {
-            Guard("ssl.keystore.location", path, () =>
-            {
-                if (IsPem(type, path))
-                {
-                    certificate = FromPemFile(path, null, keyPassword);
-                    all.ImportFromPemFile(path);
-                }
-                else
-                {
-                    certificate = X509CertificateLoader.LoadPkcs12FromFile(path, password);
-                    all.AddRange(X509CertificateLoader.LoadPkcs12CollectionFromFile(path, password));
-                }
-            });
+            string name = reader.Text("ssl.keystore.key") is null ? "ssl.key.pem" : "ssl.keystore.key";
+            return Guard(name, null, () => KeyStore.FromPem(chain, key, keyPassword));
         }
 
-        return (certificate, [.. all.Where(one => !one.Equals(certificate))]);
+        if (certificatePath is not null)
+        {
+            return Guard("ssl.certificate.location", certificatePath, () => KeyStore.FromFiles(
+                StoreFile.Read(certificatePath), StoreFile.Read(keyPath ?? certificatePath), keyPassword));
+        }
+
+        return path is null
+            ? null
+            : Guard("ssl.keystore.location", path, () => KeyStore.Read(StoreFile.Read(path), password, keyPassword));
     }
 
-    private static X509Certificate2 FromPemFile(string certificate, string? key, string? password) => password is null
-        ? X509Certificate2.CreateFromPemFile(certificate, key)
-        : X509Certificate2.CreateFromEncryptedPemFile(certificate, password, key);
-
-    private static bool IsPem(string? type, string path) => type is null
-        ? path.EndsWith(".pem", StringComparison.OrdinalIgnoreCase)
-            || path.EndsWith(".crt", StringComparison.OrdinalIgnoreCase)
-        : type.Equals("PEM", StringComparison.OrdinalIgnoreCase);
-
-    private static void Guard(string key, string? path, Action load)
+    private static T Guard<T>(string key, string? path, Func<T> load)
     {
         try
         {
-            load();
+            return load();
         }
-        catch (CryptographicException error)
-        {
-            throw new ClientOptionException(
-                key, path, $"{error.Message} If this is a JKS store, convert it with keytool "
-                + "-importkeystore -deststoretype PKCS12.");
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
         {
             throw new ClientOptionException(key, path, error.Message);
         }

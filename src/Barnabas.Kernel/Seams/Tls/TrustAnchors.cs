@@ -1,12 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 
-namespace Barnabas.Client;
+namespace Barnabas.Kernel;
 
 /// <summary>
 /// As in Java, a chain may end at any certificate of the trust store, such as that of the issuing authority. By itself,
 /// .NET accepts only a chain that ends at a trusted root.
 /// </summary>
-internal static class TrustAnchors
+public static class TrustAnchors
 {
     // What the chain lacks above a certificate that is trusted anyway.
     private const X509ChainStatusFlags MissingIssuer = X509ChainStatusFlags.PartialChain
@@ -16,7 +16,7 @@ internal static class TrustAnchors
     public static bool IsRoot(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 
-    /// <summary>True if the chain has no fault from the broker's certificate up to a trusted one.</summary>
+    /// <summary>True if the chain has no fault from the peer's certificate up to a trusted one.</summary>
     public static bool Cover(X509Certificate2Collection trusted, X509Chain chain)
     {
         foreach (X509ChainElement element in chain.ChainElements)
