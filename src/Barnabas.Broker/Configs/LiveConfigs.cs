@@ -21,6 +21,8 @@ internal sealed class LiveConfigs(NodeConfiguration node)
 
     public NodeConfiguration Node { get; } = node;
 
+    public IConfigFollower? Follower { get; init; }
+
     public BrokerConfigs Broker => Volatile.Read(ref _inForce).Broker;
 
     /// <summary>
@@ -39,6 +41,7 @@ internal sealed class LiveConfigs(NodeConfiguration node)
         (_defaults, _own) = (defaults, own);
         Volatile.Write(
             ref _inForce, new InForce(Broker.Follow(defaults, own, out IReadOnlyList<string> problems)));
+        Follower?.Follow(Broker);
         return problems;
     }
 

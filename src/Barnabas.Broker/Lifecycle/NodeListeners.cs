@@ -20,6 +20,7 @@ internal sealed class NodeListeners
     private readonly ClientQuotas _clientQuotas;
     private readonly PartialRequests _partialRequests;
     private readonly RefusalLog _refusals;
+    private readonly NodeTls _tls;
 
     /// <summary>
     /// Blocks while names are looked up. Throws <see cref="NetworkException"/> if one is unknown.
@@ -27,6 +28,7 @@ internal sealed class NodeListeners
     public NodeListeners(NodeServices node, ClientQuotas clientQuotas)
     {
         _seams = node.Seams;
+        _tls = node.Tls;
         _workspaces = node.Workspaces;
         _configuration = node.Configuration;
         _counters = node.Connections;
@@ -74,7 +76,8 @@ internal sealed class NodeListeners
             quota.Watch(acceptor);
             _partialRequests.Watch(acceptor);
             IPEndPoint local = new(AddressOf(endpoint), endpoint.Port);
-            _open.Add((endpoint.Name, _seams.Network.Listen(local, acceptor), acceptor));
+            IListener listener = _seams.Network.Listen(local, _tls.Secure(endpoint, local.Address, acceptor));
+            _open.Add((endpoint.Name, listener, acceptor));
         }
     }
 

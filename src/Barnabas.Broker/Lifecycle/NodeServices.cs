@@ -24,7 +24,7 @@ internal sealed record NodeServices(
 
     public RefusedPeers Refused { get; } = new(Events.PeerRefused);
 
-    public NodeTls Tls { get; } = new();
+    public NodeTls Tls { get; } = new(Configuration, Seams, Events);
 
     public TrafficCounters Traffic { get; } = new();
 

@@ -1,15 +1,118 @@
+using System.Net;
+using Barnabas.Configuration;
 using Barnabas.Kernel;
 
 namespace Barnabas.Broker;
 
-/// <summary>TLS of a node: for its listeners, and for its connections to other nodes and to ZooKeeper.</summary>
-internal sealed class NodeTls
+/// <summary>
+/// TLS of a node: for its listeners, and for its connections to other nodes and to ZooKeeper. It checks the files for
+/// changes on a mailbox of its own. Thread-safe.
+/// </summary>
+internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, ITlsEvents events) : IConfigFollower
 {
-    private readonly Dictionary<string, ITlsConnector> _connectors = [];
+    private readonly Lock _lock = new();
+    private volatile Dictionary<string, SecuredLink> _links = [];
+    private BrokerConfigs? _configs;
 
     /// <summary>Null if ZooKeeper is reached without TLS.</summary>
-    public ITlsConnector? ZooKeeper => _connectors.GetValueOrDefault("");
+    public ITlsConnector? ZooKeeper => ConnectorFor(TlsLink.ZooKeeper);
 
-    /// <summary>For connections to this listener of other nodes; null if it has no TLS. From any thread.</summary>
-    public ITlsConnector? ConnectorFor(string listener) => _connectors.GetValueOrDefault(listener);
+    public IEnumerable<TlsStatus> Status => _links.Values.Select(static link => link.Status);
+
+    /// <summary>Reads the files. Called once, before anything else.</summary>
+    /// <exception cref="TlsException">The settings or the files cannot be used.</exception>
+    public void Open()
+    {
+        if (configuration.TlsLinks.Count == 0)
+        {
+            return;
+        }
+
+        _configs = BrokerConfigs.Of(configuration);
+        _links = configuration.TlsLinks.ToDictionary(static link => link.Name, OpenLink);
+        IMailbox mailbox = seams.Scheduler.CreateBlockingMailbox("certificates", threads: 1);
+        mailbox.Post(new Reload(
+            this, mailbox, TimeSpan.FromMilliseconds(TlsKeys.ReloadIntervalMs.In(configuration.Values))));
+    }
+
+    /// <summary>For connections to this listener of other nodes; null if it has no TLS.</summary>
+    public ITlsConnector? ConnectorFor(string listener) => _links.GetValueOrDefault(listener)?.Client;
+
+    /// <summary>Adds TLS to a listener that has it, and warns if everybody in the network can use the listener.</summary>
+    public IConnectionAcceptor Secure(ListenerEndpoint listener, IPAddress address, IConnectionAcceptor acceptor)
+    {
+        SecuredLink? link = listener.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl
+            ? _links[listener.Name]
+            : null;
+        if (listener.Protocol is SecurityProtocol.Plaintext or SecurityProtocol.Ssl && !IPAddress.IsLoopback(address)
+            && link?.Status.Parameters.ClientAuth != TlsClientAuth.Required)
+        {
+            events.TlsProblem($"The listener {listener} has no authentication: everybody who can reach it is "
+                + "User:ANONYMOUS. Use SASL_SSL, or SSL with ssl.client.auth=required, or a loopback address.");
+        }
+
+        lock (_lock)
+        {
+            link?.IsInUse = true;
+        }
+
+        return link?.Server!.Secure(acceptor) ?? acceptor;
+    }
+
+    public string? ProblemOf(BrokerConfigs proposed)
+    {
+        lock (_lock)
+        {
+            return _links.Values.Select(link => link.ProblemOf(_configs!, proposed)).OfType<string>().FirstOrDefault();
+        }
+    }
+
+    public void Follow(BrokerConfigs configs)
+    {
+        lock (_lock)
+        {
+            _configs = configs;
+            Refresh();
+        }
+    }
+
+    private SecuredLink OpenLink(TlsLink link)
+    {
+        try
+        {
+            return new SecuredLink(link, configuration, seams, events)
+            {
+                IsInUse = !link.Serves || link.Name == TlsLink.Metrics,
+            };
+        }
+        catch (TlsException failure)
+        {
+            throw new TlsException($"TLS of {link}: {failure.Message}");
+        }
+    }
+
+    private void Refresh()
+    {
+        lock (_lock)
+        {
+            foreach (SecuredLink link in _links.Values)
+            {
+                link.Refresh(_configs!);
+            }
+        }
+    }
+
+    private sealed class Reload(NodeTls tls, IMailbox mailbox, TimeSpan interval) : WorkItem
+    {
+        public override void Run() => mailbox.Arm(new Timer(tls, mailbox, interval), interval);
+    }
+
+    private sealed class Timer(NodeTls tls, IMailbox mailbox, TimeSpan interval) : TimerItem
+    {
+        public override void Fire()
+        {
+            mailbox.Arm(this, interval);
+            tls.Refresh();
+        }
+    }
 }

@@ -20,6 +20,7 @@ public sealed class NodeConfiguration
         Voters = VotersOf(values);
         LogDirectories = LogDirectoriesOf(values);
         Listeners = listeners.All;
+        TlsLinks = TlsLink.AllOf(values, listeners, written);
         ControllerListenerNames = listeners.ControllerNames;
         InterBrokerListenerName = listeners.InterBrokerName;
         AdvertisedListeners = listeners.AdvertisedForBroker;
@@ -47,6 +48,9 @@ public sealed class NodeConfiguration
 
     /// <summary>All addresses to listen on.</summary>
     public IReadOnlyList<ListenerEndpoint> Listeners { get; }
+
+    /// <summary>Where this node uses TLS.</summary>
+    public IReadOnlyList<TlsLink> TlsLinks { get; }
 
     /// <summary>The names of the controllers' listeners; only they accept requests for the controller.</summary>
     public IReadOnlyList<string> ControllerListenerNames { get; }

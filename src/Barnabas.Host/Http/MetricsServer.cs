@@ -34,7 +34,8 @@ internal sealed class MetricsServer : IDisposable
     /// Listens; throws <see cref="IOException"/>, <see cref="System.Net.Sockets.SocketException"/> or
     /// <see cref="NetworkException"/> if it cannot.
     /// </summary>
-    public static MetricsServer Start(HostAndPort endpoint, MetricRegistry registry, INode node, ILoggerFactory loggers)
+    public static MetricsServer Start(
+        HostAndPort endpoint, MetricRegistry registry, INode node, ILoggerFactory loggers, bool usesTls = false)
     {
         IPAddress address = Resolve(endpoint.Host);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -47,7 +48,13 @@ internal sealed class MetricsServer : IDisposable
             kestrel.Limits.MaxRequestBodySize = 0;
             kestrel.Limits.MaxRequestHeadersTotalSize = RequestHeaderBytesMax;
             kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(5);
-            kestrel.Listen(address, endpoint.Port);
+            kestrel.Listen(address, endpoint.Port, listener =>
+            {
+                if (usesTls)
+                {
+                    listener.UseHttps(new MetricsTls(node).Options);
+                }
+            });
         });
         WebApplication web = builder.Build();
         web.Run(context => Answer(context, registry, node));

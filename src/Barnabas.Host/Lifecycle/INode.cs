@@ -17,6 +17,9 @@ public interface INode
     /// <summary>The addresses on which it listens, with the actual ports. Empty until then.</summary>
     IReadOnlyList<string> Endpoints { get; }
 
+    /// <summary>The present certificates of the HTTP listener; null until they are read, and without TLS.</summary>
+    TlsParameters? MetricsTls => null;
+
     /// <summary>Completes with the reason if the node has to stop by itself.</summary>
     Task<string> Failed { get; }
 

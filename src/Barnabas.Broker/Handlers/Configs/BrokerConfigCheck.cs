@@ -16,7 +16,10 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
     /// </summary>
     private static readonly ConfigKey[] KeysOfListeners = [NodeKeys.Listeners, NodeKeys.ListenerSecurityProtocolMap];
 
-    /// <summary>Removes changes that are refused from a request, and returns them with the reason.</summary>
+    /// <summary>
+    /// Removes changes that are refused from a request, and returns them with the reason. For a change of a broker it
+    /// may read key stores, so it must not be called on a reactor then.
+    /// </summary>
     /// <param name="preview">
     /// The dynamic configuration that the change makes of the current one; null if the controller will refuse it.
     /// </param>
@@ -65,7 +68,8 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
             : Array.Find(KeysOfListeners, IsNew) is { } key
                 ? $"{key.Name} cannot be changed at run time yet, only in the configuration file"
             : ProblemOfStep(
-                Math.Max(1, CleanerKeys.Threads.In(now.Values)), Math.Max(1, CleanerKeys.Threads.In(next.Values)));
+                Math.Max(1, CleanerKeys.Threads.In(now.Values)), Math.Max(1, CleanerKeys.Threads.In(next.Values)))
+            ?? configs.Follower?.ProblemOf(next);
 
         bool IsNew(ConfigKey key) =>
             proposed.TryGetValue(key.Name, out string? text)

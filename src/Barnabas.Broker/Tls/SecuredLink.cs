@@ -1,0 +1,186 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The certificates in use on one <see cref="TlsLink"/>, and their replacement. Calls block, and are made under the
+/// lock of <see cref="NodeTls"/>; the properties can be read from any thread.
+/// </summary>
+internal sealed class SecuredLink
+{
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromDays(1);
+
+    private readonly TlsLink _link;
+    private readonly NodeSeams _seams;
+    private readonly ITlsProvider _provider;
+    private readonly ITlsEvents _events;
+    private readonly string? _advertisedHost;
+    private readonly Counter _handshakes = new();
+    private readonly Counter _failures = new();
+    private volatile TlsParameters _parameters;
+    private volatile string? _refusal;
+    private string _fingerprint;
+    private MonotonicTime? _nextWarning;
+
+    /// <exception cref="TlsException">The settings or the files cannot be used.</exception>
+    public SecuredLink(TlsLink link, NodeConfiguration configuration, NodeSeams seams, ITlsEvents events)
+    {
+        _link = link;
+        _seams = seams;
+        _events = events;
+        _provider = seams.Tls ?? throw new TlsException("this platform has no TLS");
+        _advertisedHost = configuration.AdvertisedListeners.Concat(configuration.AdvertisedControllerListeners)
+            .FirstOrDefault(one => one.Name == link.Name)?.Host;
+        TlsFiles files = new(TlsValues.Of(link, BrokerConfigs.Of(configuration)), seams.Disk);
+        (_parameters, _fingerprint) = (files.Parse(), files.Fingerprint);
+        Server = link.Serves && link.Name != TlsLink.Metrics ? Open(configuration, _parameters) : null;
+        Client = link.Connects ? Open(configuration, AsClient(_parameters)) : null;
+        Announce();
+    }
+
+    public ITlsEndpoint? Server { get; }
+
+    public ITlsEndpoint? Client { get; }
+
+    /// <summary>Peers may have seen the certificate, so that another one must be compatible with it.</summary>
+    public bool IsInUse { get; set; }
+
+    public TlsStatus Status => new(_link.Name, _parameters, _handshakes.Value, _failures.Value, _refusal is not null);
+
+    /// <summary>Why <see cref="Refresh"/> would refuse the values that differ from the present ones.</summary>
+    public string? ProblemOf(BrokerConfigs present, BrokerConfigs proposed)
+    {
+        TlsValues values = TlsValues.Of(_link, proposed);
+        try
+        {
+            if (!values.HasSameValues(TlsValues.Of(_link, present)))
+            {
+                Validate(values, new TlsFiles(values, _seams.Disk));
+            }
+
+            return null;
+        }
+        catch (TlsException failure)
+        {
+            return $"The TLS configuration of {_link} is refused: {failure.Message}";
+        }
+    }
+
+    /// <summary>Takes over changed values and files if they are valid. Existing connections stay.</summary>
+    public void Refresh(BrokerConfigs configs)
+    {
+        try
+        {
+            TlsValues values = TlsValues.Of(_link, configs);
+            TlsFiles files = new(values, _seams.Disk);
+            if (files.Fingerprint != _fingerprint)
+            {
+                TlsParameters next = Validate(values, files);
+                Server?.Update(next);
+                Client?.Update(AsClient(next));
+                (_parameters, _fingerprint, _nextWarning) = (next, files.Fingerprint, null);
+                Announce();
+            }
+
+            _refusal = null;
+        }
+        catch (TlsException failure) when (failure.Message != _refusal)
+        {
+            _refusal = failure.Message;
+            _events.TlsProblem($"The {_link} keeps its former TLS configuration: {failure.Message}.");
+        }
+        catch (TlsException)
+        {
+            // Logged before.
+        }
+
+        WarnOfExpiry();
+    }
+
+    private static TlsParameters AsClient(TlsParameters server) =>
+        server with { IsServer = false, ClientAuth = TlsClientAuth.None, MapUser = null };
+
+    private ITlsEndpoint Open(NodeConfiguration configuration, TlsParameters parameters)
+    {
+        HandshakeLog log = new(_link, isOutgoing: !parameters.IsServer, _seams.Time, _events.TlsProblem);
+        TlsEndpointOptions options = new($"tls-{(parameters.IsServer ? "" : "to-")}{_link.Name}")
+        {
+            HandshakeTimeout = TimeSpan.FromMilliseconds(TlsKeys.HandshakeTimeoutMs.In(configuration.Values)),
+            HandshakesMax = TlsKeys.HandshakesMax.In(configuration.Values),
+            Handshakes = _handshakes,
+            Failed = (peer, failure) =>
+            {
+                _failures.Increment();
+                log.Report(peer, failure);
+            },
+        };
+        return _provider.Open(options, parameters);
+    }
+
+    private TlsParameters Validate(TlsValues values, TlsFiles files)
+    {
+        TlsParameters next = files.Parse();
+        // Throws if the library refuses them.
+        TlsFailure? failure = TryBetweenNodes(next, next);
+        if (!IsInUse)
+        {
+            return next;
+        }
+
+        if (CertificateChecks.OfChange(_parameters, next, values, _seams.Time.GetUtcNow()) is { } problem)
+        {
+            throw new TlsException(problem);
+        }
+
+        // Other nodes still have the former configuration. What fails already must not prevent its repair.
+        if (_link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is null
+            && (failure ?? TryBetweenNodes(_parameters, next) ?? TryBetweenNodes(next, _parameters)) is { } broken)
+        {
+            throw new TlsException($"nodes could not connect to each other any more, because {broken}; to change the "
+                + "authority, first add the new one to the trust stores of all nodes");
+        }
+
+        return next;
+    }
+
+    /// <summary>A handshake in memory, as between two nodes with these parameters.</summary>
+    private TlsFailure? TryBetweenNodes(TlsParameters client, TlsParameters server) => _provider.TryHandshake(
+        AsClient(client) with { ChecksHostName = client.ChecksHostName && _advertisedHost is not null },
+        server,
+        _advertisedHost ?? "localhost");
+
+    private void Announce()
+    {
+        string own = _parameters.Certificate is { } certificate
+            ? $"the certificate '{certificate.Subject}', valid until {CertificateChecks.Format(certificate.NotAfter)}"
+            : "no certificate";
+        string trusted = _parameters.Trusted is { Count: var count }
+            ? $"{count} certificate{(count == 1 ? "" : "s")}"
+            : "the authorities of the system";
+        _events.TlsConfigured($"TLS of {_link} uses {own}, and trusts {trusted}");
+        if (_link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is { } failure)
+        {
+            _events.TlsProblem(
+                $"Nodes with this node's TLS settings cannot connect to its {_link}: for them, {failure}.");
+        }
+
+        WarnOfExpiry();
+    }
+
+    private void WarnOfExpiry()
+    {
+        if (_parameters.Certificate is not { } own || _seams.Time.Monotonic < _nextWarning)
+        {
+            return;
+        }
+
+        foreach (string problem in _parameters.Chain.Prepend(own)
+            .Select(one => CertificateChecks.OfExpiry(one, _seams.Time.GetUtcNow()))
+            .OfType<string>())
+        {
+            _nextWarning = _seams.Time.Monotonic + WarningInterval;
+            _events.TlsProblem($"TLS of {_link}: {problem}. Replace the key store; no restart is needed.");
+        }
+    }
+}

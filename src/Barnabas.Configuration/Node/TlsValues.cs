@@ -1,0 +1,183 @@
+using System.Net.Security;
+using System.Security.Authentication;
+
+namespace Barnabas.Configuration;
+
+/// <summary>
+/// The <c>ssl.*</c> values that apply to one <see cref="TlsLink"/>. A key with the prefix of the listener takes
+/// precedence over one without (KIP-103). Empty values count as not set, except where empty has a meaning.
+/// </summary>
+public sealed class TlsValues
+{
+    private const string JavaEngineFactory = "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory";
+
+    /// <summary>Keys that select Java code, with the values that select what Java and Kafka come with.</summary>
+    private static readonly (string Key, string[] Allowed)[] PlugIns =
+    [
+        ("ssl.engine.factory.class", [JavaEngineFactory]),
+        ("ssl.provider", ["SunJSSE"]),
+        ("ssl.keymanager.algorithm", ["SunX509", "NewSunX509", "PKIX", "IbmX509"]),
+        ("ssl.trustmanager.algorithm", ["PKIX", "SunPKIX", "SunX509", "X509", "X.509", "IbmX509", "IbmPKIX"]),
+    ];
+
+    private readonly IReadOnlyDictionary<string, string>[] _layers;
+    private readonly string _prefix;
+
+    /// <param name="layers">The first one that has a key counts.</param>
+    internal TlsValues(TlsLink link, params IReadOnlyDictionary<string, string>[] layers)
+    {
+        Link = link;
+        _layers = layers;
+        _prefix = IsZooKeeper ? "zookeeper." : $"listener.name.{link.Name.ToLowerInvariant()}.";
+    }
+
+    public TlsLink Link { get; }
+
+    /// <summary>As in Apache Kafka, the key without a prefix applies only to listeners without SASL.</summary>
+    public TlsClientAuth ClientAuth =>
+        (Link.NamesUsers || NameOf(TlsKeys.ClientAuth) != TlsKeys.ClientAuth.Name ? this[TlsKeys.ClientAuth] : null)
+        switch
+        {
+            null or "none" => TlsClientAuth.None,
+            "requested" => TlsClientAuth.Requested,
+            _ => TlsClientAuth.Required,
+        };
+
+    public bool ChecksHostName => TextOf(NameOf(TlsKeys.EndpointIdentification)) is not "";
+
+    public SslProtocols Protocols
+    {
+        get
+        {
+            string[] names = TextOf(NameOf(TlsKeys.EnabledProtocols)) is null && !IsZooKeeper
+                ? [.. (IReadOnlyList<string>)TlsKeys.EnabledProtocols.Default!]
+                : ListOf(TlsKeys.EnabledProtocols);
+            if (names.Length == 0)
+            {
+                object? highest =
+                    this[TlsKeys.Protocol] ?? (IsZooKeeper ? ZooKeeperTlsKeys.Protocol : TlsKeys.Protocol).Default;
+                names = highest is "TLSv1.2" ? ["TLSv1.2"] : ["TLSv1.2", "TLSv1.3"];
+            }
+
+            return (names.Contains("TLSv1.2") ? SslProtocols.Tls12 : 0)
+                | (names.Contains("TLSv1.3") ? SslProtocols.Tls13 : 0);
+        }
+    }
+
+    public IReadOnlyList<TlsCipherSuite> CipherSuites => [.. SuiteNames.Select(SuiteOf).OfType<TlsCipherSuite>()];
+
+    private bool IsZooKeeper => Link.Name == TlsLink.ZooKeeper;
+
+    // Java lists this signal among its cipher suites.
+    private IEnumerable<string> SuiteNames =>
+        ListOf(TlsKeys.CipherSuites).Except(["TLS_EMPTY_RENEGOTIATION_INFO_SCSV"]);
+
+    /// <summary>The value of a key of <see cref="TlsKeys"/>; null if it is not set or empty.</summary>
+    public string? this[ConfigKey key] => TextOf(NameOf(key)) is { Length: > 0 } text ? text : null;
+
+    public static TlsValues Of(TlsLink link, BrokerConfigs broker) => new(link, broker.DynamicOwn, broker.Written);
+
+    /// <summary>The name under which a key is set: with the prefix or without.</summary>
+    public string NameOf(ConfigKey key) => NameOf(key.Name);
+
+    public bool HasSameValues(TlsValues other) => Texts().SequenceEqual(other.Texts());
+
+    /// <summary>The value of each key as written, null if it is not set. Contains secrets.</summary>
+    public IEnumerable<string?> Texts() => TlsKeys.WithEffect.Concat(TlsKeys.WithoutEffect)
+        .Select(key => TextOf(NameOf(key)));
+
+    /// <summary>What is wrong without looking at files, each with the name of its key. Contains no secret.</summary>
+    public IEnumerable<(string Key, string Message)> Problems() =>
+        [.. ValueProblems(), .. StoreProblems(), .. ProtocolProblems()];
+
+    private static TlsCipherSuite? SuiteOf(string name) =>
+        // Otherwise a number would pass, too. Java begins the names of some old suites with SSL.
+        char.IsAsciiLetter(name[0])
+        && Enum.TryParse(name.Replace("SSL_", "TLS_", StringComparison.Ordinal), out TlsCipherSuite suite)
+            ? suite
+            : null;
+
+    private string NameOf(string key) => IsZooKeeper || TextOf(_prefix + key) is not null ? _prefix + key : key;
+
+    private string? TextOf(string name) =>
+        _layers.Select(layer => layer.GetValueOrDefault(name)).FirstOrDefault(static text => text is not null)?.Trim();
+
+    private string[] ListOf(ConfigKey key) =>
+        this[key]?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    private IEnumerable<(string, string)> ValueProblems()
+    {
+        foreach (ConfigKey key in (ConfigKey[])[TlsKeys.ClientAuth, TlsKeys.AllowDnChanges, TlsKeys.AllowSanChanges])
+        {
+            if (TextOf(NameOf(key)) is { } text && !key.TryParse(text, out _, out string? problem))
+            {
+                yield return (NameOf(key), problem.Replace(key.Name, NameOf(key), StringComparison.Ordinal));
+            }
+        }
+
+        (string, string[])[] limited =
+        [
+            .. PlugIns,
+            (TlsKeys.KeyStoreType.Name, ["JKS", "PKCS12", "PEM"]),
+            (TlsKeys.TrustStoreType.Name, ["JKS", "PKCS12", "PEM"]),
+        ];
+        foreach ((string key, string[] allowed) in limited)
+        {
+            string name = NameOf(key);
+            if (TextOf(name) is { Length: > 0 } text && !allowed.Contains(text, StringComparer.OrdinalIgnoreCase))
+            {
+                yield return (
+                    name, $"{name}={text}: Java plug-ins are not loaded, allowed: {string.Join(", ", allowed)}");
+            }
+        }
+
+        foreach (string name in (string[])[NameOf("ssl.crl.enable"), NameOf("ssl.ocsp.enable")])
+        {
+            if (IsZooKeeper && string.Equals(TextOf(name), "true", StringComparison.OrdinalIgnoreCase))
+            {
+                yield return (name, $"{name}=true: the revocation of certificates cannot be checked");
+            }
+        }
+    }
+
+    private IEnumerable<(string, string)> StoreProblems()
+    {
+        string location = NameOf(TlsKeys.KeyStoreLocation);
+        string key = NameOf(TlsKeys.PrivateKey);
+        if ((this[TlsKeys.PrivateKey] is null) != (this[TlsKeys.CertificateChain] is null))
+        {
+            yield return (key, $"{key} and {NameOf(TlsKeys.CertificateChain)} must be set together");
+        }
+        else if (this[TlsKeys.PrivateKey] is not null && this[TlsKeys.KeyStoreLocation] is not null)
+        {
+            yield return (key, $"Only one of {key} and {location} can be set");
+        }
+        else if (Link.Serves && this[TlsKeys.PrivateKey] is null && this[TlsKeys.KeyStoreLocation] is null)
+        {
+            yield return (location, $"The {Link} uses TLS and needs a certificate: set {location}");
+        }
+
+        if (this[TlsKeys.TrustedCertificates] is not null && this[TlsKeys.TrustStoreLocation] is not null)
+        {
+            string certificates = NameOf(TlsKeys.TrustedCertificates);
+            yield return (
+                certificates, $"Only one of {certificates} and {NameOf(TlsKeys.TrustStoreLocation)} can be set");
+        }
+    }
+
+    private IEnumerable<(string, string)> ProtocolProblems()
+    {
+        string protocols = NameOf(TlsKeys.EnabledProtocols);
+        if (Protocols == SslProtocols.None)
+        {
+            yield return (protocols, $"{protocols} must contain TLSv1.2 or TLSv1.3");
+        }
+
+        string suites = NameOf(TlsKeys.CipherSuites);
+        foreach (string name in SuiteNames.Where(static name => SuiteOf(name) is null))
+        {
+            yield return (
+                suites, $"{suites} contains {name}, which is no standard name such as TLS_AES_256_GCM_SHA384");
+        }
+    }
+}
