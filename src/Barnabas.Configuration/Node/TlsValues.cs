@@ -77,6 +77,9 @@ public sealed class TlsValues
 
     public static TlsValues Of(TlsLink link, BrokerConfigs broker) => new(link, broker.DynamicOwn, broker.Written);
 
+    public static TlsValues OfZooKeeper(IReadOnlyDictionary<string, string> properties) =>
+        new(new TlsLink(TlsLink.ZooKeeper, Serves: false, Connects: true, NamesUsers: false), properties);
+
     /// <summary>The name under which a key is set: with the prefix or without.</summary>
     public string NameOf(ConfigKey key) => NameOf(key.Name);
 

@@ -1,0 +1,3 @@
+namespace Barnabas.Platform.Tests;
+
+public sealed class OpenSslTests() : TlsContract(PlatformSeams.Create);

@@ -1,0 +1,3 @@
+namespace Barnabas.Platform.Tests;
+
+public sealed class SslStreamTests() : TlsContract(PlatformSeams.CreatePortable);
