@@ -36,6 +36,9 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
 
     public string? QuorumLack => _broker?.QuorumLack;
 
+    public TlsParameters? MetricsTls =>
+        _broker?.Tls.FirstOrDefault(static status => status.Name == TlsLink.Metrics)?.Parameters;
+
     public Task<string> Failed => _failed.Task;
 
     public bool Open(Task stop)
@@ -65,13 +68,14 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             metrics, _broker, () => State, configuration.Transactions.TimeoutMax, _seams.Seams.Time);
         StateMetrics.AddFreeSpace(
             metrics, _seams.Seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
+        TlsMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
         CleanerMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
             _broker.Open(ready.SetResult, reason => _failed.TrySetResult(reason));
         }
-        catch (LogDirectoryException failure)
+        catch (Exception failure) when (failure is LogDirectoryException or TlsException)
         {
             throw new NodeOpenException(failure.Message, failure);
         }

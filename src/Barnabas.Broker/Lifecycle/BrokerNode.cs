@@ -82,6 +82,9 @@ public sealed class BrokerNode
     /// <summary>What else keeps the node from working as it should, one sentence each. From any thread.</summary>
     public IReadOnlyList<string> Problems => _opened?.Problems ?? [];
 
+    /// <summary>The state of TLS wherever the node uses it. Empty before <see cref="Open"/>.</summary>
+    public IEnumerable<TlsStatus> Tls => _node.Tls.Status;
+
     /// <summary>The latest metadata that this node has applied.</summary>
     public MetadataImage Image => Gauges?.Image ?? MetadataImage.Empty;
 
@@ -94,10 +97,12 @@ public sealed class BrokerNode
     /// <summary>
     /// Opens the log directories and begins to join the cluster. Blocks on the disk, but returns before clients are
     /// served: <paramref name="whenReady"/> is called on a mailbox when they are, <paramref name="whenFailed"/> if the
-    /// node has to stop. Throws <see cref="LogDirectoryException"/> if the directories cannot be used.
+    /// node has to stop. Throws <see cref="LogDirectoryException"/> if the directories cannot be used, and
+    /// <see cref="TlsException"/> if the certificates cannot.
     /// </summary>
     public void Open(Action whenReady, Action<string> whenFailed)
     {
+        _node.Tls.Open();
         _storage = NodeStorage.Open(_node);
         _opened = new KRaftNode(_node, _storage, whenReady, whenFailed);
         _opened.Start();

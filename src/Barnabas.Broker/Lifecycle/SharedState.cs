@@ -12,7 +12,7 @@ internal sealed class SharedState
         Cluster = node.Configuration.IsZooKeeperMode
             ? new ClusterView(clusterId, node.Self, []) { ControllerBroker = BrokerId.None }
             : new ClusterView(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
-        Configs = new LiveConfigs(node.Configuration);
+        Configs = new LiveConfigs(node.Configuration) { Follower = node.Tls };
         Quotas = new ClientQuotas(QuotaSettings.From(node.Configuration.Values));
         Authorizer = AuthorizerSettings.From(node.Configuration) is { } settings
             ? new Authorizer(settings, Cluster, node.Events, node.Seams.Time)

@@ -38,7 +38,7 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
     /// <summary>For connections to this listener of other nodes; null if it has no TLS.</summary>
     public ITlsConnector? ConnectorFor(string listener) => _links.GetValueOrDefault(listener)?.Client;
 
-    /// <summary>Adds TLS to a listener that has it, and warns if everybody in the network can use the listener.</summary>
+    /// <summary>Adds TLS to a listener that has it. Warns if everybody in the network can use the listener.</summary>
     public IConnectionAcceptor Secure(ListenerEndpoint listener, IPAddress address, IConnectionAcceptor acceptor)
     {
         SecuredLink? link = listener.Protocol is SecurityProtocol.Ssl or SecurityProtocol.SaslSsl

@@ -27,13 +27,20 @@ public static class ConfigTables
         QuotaKeys.WithoutEffect,
         AuthorizerKeys.WithEffect,
         SecurityKeys.WithoutEffect,
+        TlsKeys.WithEffect,
+        TlsKeys.WithoutEffect,
         SaslKeys.WithoutEffect,
         TieringKeys.WithoutEffect,
         BarnabasKeys.WithEffect);
 
     /// <summary>Keys of Kafka 3.9 for nodes that use ZooKeeper, in addition to <see cref="Broker"/>.</summary>
     public static ConfigTable ZooKeeper { get; } = new(
-        "broker", ZooKeeperKeys.WithEffect, ZooKeeperKeys.WithoutEffect, ZooKeeperSecurityKeys.WithoutEffect);
+        "broker",
+        ZooKeeperKeys.WithEffect,
+        ZooKeeperKeys.WithoutEffect,
+        ZooKeeperTlsKeys.WithEffect,
+        ZooKeeperTlsKeys.WithoutEffect,
+        ZooKeeperSecurityKeys.WithoutEffect);
 
     /// <summary>Keys of brokers that exist in their dynamic configuration only.</summary>
     public static ConfigTable DynamicBroker { get; } = new("broker", ReplicationQuotaKeys.All);

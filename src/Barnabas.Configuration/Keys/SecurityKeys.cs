@@ -2,7 +2,7 @@ using static Barnabas.Configuration.ConfigKeyRow;
 
 namespace Barnabas.Configuration;
 
-/// <summary>Encryption and delegation tokens. Not in Barnabas yet.</summary>
+/// <summary>Delegation tokens and plug-ins for security. Not in Barnabas yet.</summary>
 public static class SecurityKeys
 {
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>
@@ -28,54 +28,5 @@ public static class SecurityKeys
         Row("delegation.token.max.lifetime.ms", Long, "604800000", Medium, Fixed,
             "How long a token can be renewed.",
             AtLeast(1)),
-        Row("ssl.allow.dn.changes", Bool, "false", Low, Fixed,
-            "Whether a new certificate may carry another name."),
-        Row("ssl.allow.san.changes", Bool, "false", Low, Fixed,
-            "Whether a new certificate may lack alternative names of the old one."),
-        Row("ssl.cipher.suites", Names, "", Medium, PerBroker,
-            "The cipher suites that are allowed.",
-            Set(emptyAllowed: true)),
-        Row("ssl.client.auth", Text, "none", Medium, PerBroker,
-            "Whether clients must show a certificate.",
-            OneOf("required", "requested", "none")),
-        Row("ssl.enabled.protocols", Names, "TLSv1.2,TLSv1.3", Medium, PerBroker,
-            "The TLS versions that are allowed.",
-            Set(emptyAllowed: true)),
-        Row("ssl.endpoint.identification.algorithm", Text, "https", Low, PerBroker,
-            "How the name of the other side is checked."),
-        Row("ssl.engine.factory.class", Class, null, Low, PerBroker,
-            "A Java class that makes TLS engines. Barnabas loads no Java plug-ins."),
-        Row("ssl.key.password", Secret, null, Medium, PerBroker,
-            "The password of the private key."),
-        Row("ssl.keymanager.algorithm", Text, "SunX509", Medium, PerBroker,
-            "The name of Java's key manager."),
-        Row("ssl.keystore.certificate.chain", Secret, null, Medium, PerBroker,
-            "The certificate chain as PEM text."),
-        Row("ssl.keystore.key", Secret, null, Medium, PerBroker,
-            "The private key as PEM text."),
-        Row("ssl.keystore.location", Text, null, Medium, PerBroker,
-            "The file with key and certificate."),
-        Row("ssl.keystore.password", Secret, null, Medium, PerBroker,
-            "The password of that file."),
-        Row("ssl.keystore.type", Text, "JKS", Medium, PerBroker,
-            "The format of that file."),
-        Row("ssl.principal.mapping.rules", Text, "DEFAULT", Low, Fixed,
-            "Rules that turn the name in a certificate into the name of a user."),
-        Row("ssl.protocol", Text, "TLSv1.3", Medium, PerBroker,
-            "The TLS version to start with."),
-        Row("ssl.provider", Text, null, Medium, PerBroker,
-            "The Java provider of TLS."),
-        Row("ssl.secure.random.implementation", Text, null, Low, PerBroker,
-            "The name of Java's random number generator."),
-        Row("ssl.trustmanager.algorithm", Text, "PKIX", Medium, PerBroker,
-            "The name of Java's trust manager."),
-        Row("ssl.truststore.certificates", Secret, null, Medium, PerBroker,
-            "The trusted certificates as PEM text."),
-        Row("ssl.truststore.location", Text, null, Medium, PerBroker,
-            "The file with trusted certificates."),
-        Row("ssl.truststore.password", Secret, null, Medium, PerBroker,
-            "The password of that file."),
-        Row("ssl.truststore.type", Text, "JKS", Medium, PerBroker,
-            "The format of that file."),
     ];
 }

@@ -64,6 +64,7 @@ internal static class NodeConfigurationReader
             ZooKeeperRules.CheckEnsemble(source, parsed);
         }
 
+        TlsRules.Check(source, parsed, listeners);
         NotYetRules.CheckCluster(source, parsed, listeners);
         return Result(source.Problems.Count == 0 ? new NodeConfiguration(parsed, listeners, written) : null, source);
     }

@@ -47,12 +47,12 @@ internal static class NotYetRules
     {
         foreach (ListenerEndpoint listener in listeners.All)
         {
-            if (listener.Protocol != SecurityProtocol.Plaintext)
+            if (listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl)
             {
                 source.Refuse(
                     NodeKeys.Listeners,
                     $"Listener {listener.Name} uses {listener.Protocol.KafkaName()}, which is not supported yet, "
-                    + "allowed: PLAINTEXT");
+                    + "allowed: PLAINTEXT, SSL");
             }
         }
     }

@@ -10,6 +10,11 @@ internal static class TlsRules
         Dictionary<string, string> written =
             source.Entries.ToDictionary(entry => entry.Key, entry => entry.Value.Value, StringComparer.Ordinal);
         List<TlsLink> links = TlsLink.AllOf(values, listeners, written);
+        if (links.Count == 0)
+        {
+            return;
+        }
+
         foreach (TlsLink link in links)
         {
             TlsValues tls = new(link, written);
@@ -29,7 +34,7 @@ internal static class TlsRules
             }
         }
 
-        if (links.Count > 0 && written.GetValueOrDefault("security.providers") is { Length: > 0 } providers)
+        if (written.GetValueOrDefault("security.providers") is { Length: > 0 } providers)
         {
             source.Refuse("security.providers", $"security.providers={providers}: Java plug-ins are not loaded");
         }

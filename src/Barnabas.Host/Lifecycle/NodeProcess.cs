@@ -139,7 +139,8 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
 
         try
         {
-            MetricsServer server = MetricsServer.Start(endpoint, metrics, node, loggers);
+            MetricsServer server = MetricsServer.Start(
+                endpoint, metrics, node, loggers, usesTls: TlsKeys.MetricsEnable.In(configuration.Values));
             Log.MetricsServed(_log, endpoint.ToString());
             return server;
         }

@@ -227,8 +227,7 @@ public abstract class TlsContract(Func<TransportOptions, PlatformSeams> create) 
         TestAcceptor server = new();
         using Socket socket = Open(Listen(Server, server));
         await using SslStream stream = new(new NetworkStream(socket));
-        await stream.AuthenticateAsClientAsync(
-            new SslStreamOptions(Client).ForClient("server", static _ => { }), TestContext.Current.CancellationToken);
+        await stream.AuthenticateAsClientAsync(new SslStreamOptions(Client).ForClient("server", static _ => { }));
         stream.Write([1, 2, 3]);
         socket.Send([0x17, 3, 3, 0, 40, .. new byte[40]]);
         _stage.Until(() => server.Only.Closings == 1);

@@ -17,6 +17,10 @@ internal sealed class AlterConfigsHandler(IControllerChannel controller, BrokerC
 
     protected override AccessRule<AlterConfigsRequest> Requires => ConfigAccess.Replace;
 
+    /// <summary>The check of a broker's configuration may read key stores.</summary>
+    protected override bool IsLong(short version, AlterConfigsRequest message) =>
+        message.Resources.Exists(static one => one.ResourceType == (sbyte)ConfigResourceType.Broker);
+
     protected override void Handle(Request request, AlterConfigsRequest message)
     {
         List<(Asked Change, string Problem)> refused = brokers?.TakeRefused(

@@ -23,6 +23,10 @@ internal sealed class IncrementalAlterConfigsHandler(
     protected override AccessRule<IncrementalAlterConfigsRequest> Requires =>
         ConfigAccess.Change(onLoggers: brokers is null ? AccessOperation.ClusterAction : AccessOperation.AlterConfigs);
 
+    /// <summary>The check of a broker's configuration may read key stores.</summary>
+    protected override bool IsLong(short version, IncrementalAlterConfigsRequest message) =>
+        message.Resources.Exists(static one => one.ResourceType == (sbyte)ConfigResourceType.Broker);
+
     protected override void Handle(Request request, IncrementalAlterConfigsRequest message)
     {
         List<Result> own = loggers.TakeChanges(message);
