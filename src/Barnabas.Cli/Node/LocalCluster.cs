@@ -37,23 +37,32 @@ internal sealed class LocalCluster
     /// <summary>The highest port for clients of the first node with which the last node still has both ports.</summary>
     public static int PortMax(int nodes) => ushort.MaxValue + 1 - (nodes * PortsPerNode);
 
-    public static int Run(string folder, int port, int count, InvocationConfiguration invocation)
+    /// <param name="zooKeeper">The value of <c>zookeeper.connect</c>; null for KRaft mode.</param>
+    public static int Run(string folder, int port, int count, string? zooKeeper, InvocationConfiguration invocation)
     {
         string root = Path.GetFullPath(folder);
         List<LocalClusterNode> nodes;
         try
         {
-            if (NodesOf(root) is { } present && present != count)
+            if ((zooKeeper is null ? NodesOf(root) : BrokersOf(root)) is { } present && present != count)
             {
                 // The voters are fixed: those of another number could elect a leader without what was committed.
+                // With ZooKeeper, fewer brokers would leave partitions offline.
                 invocation.Error.WriteLine(
                     $"error: the cluster in {root} has {present} nodes: use --nodes {present} or another --data");
                 return ExitCodes.Failure;
             }
 
-            nodes = [.. Enumerable.Range(1, count).Select(id =>
-                new LocalClusterNode(id, FolderOf(root, id), port + ((id - 1) * PortsPerNode)))];
-            Prepare(nodes);
+            nodes = [.. Enumerable.Range(1, count).Select(id => new LocalClusterNode(
+                id, zooKeeper is null ? FolderOf(root, id) : BrokerFolderOf(root, id), port + ((id - 1) * PortsPerNode))
+            {
+                ZooKeeper = zooKeeper,
+            })];
+            WriteConfigurations(nodes);
+            if (zooKeeper is null)
+            {
+                Format(nodes);
+            }
         }
         catch (Exception failure) when (
             failure is IOException or UnauthorizedAccessException or DiskException or LogDirectoryException
@@ -101,15 +110,28 @@ internal sealed class LocalCluster
             : null;
     }
 
-    /// <summary>Writes all configurations and formats directories that are not formatted yet.</summary>
-    private static void Prepare(List<LocalClusterNode> nodes)
+    /// <summary>The folder of a broker in ZooKeeper mode, which never is that of a node in KRaft mode.</summary>
+    private static string BrokerFolderOf(string root, int id) => Path.Combine(root, $"broker{id}");
+
+    private static int? BrokersOf(string root) => Enumerable.Range(1, NodesMax)
+        .Where(id => Directory.Exists(BrokerFolderOf(root, id))).Max(static id => (int?)id);
+
+    private static void WriteConfigurations(List<LocalClusterNode> nodes)
+    {
+        foreach (LocalClusterNode node in nodes)
+        {
+            Directory.CreateDirectory(node.Data);
+            File.WriteAllText(node.PropertiesFile, node.Properties(nodes));
+        }
+    }
+
+    /// <summary>Formats the directories that are not formatted yet.</summary>
+    private static void Format(List<LocalClusterNode> nodes)
     {
         LinuxDisk disk = new();
         string? clusterId = null;
         foreach (LocalClusterNode node in nodes)
         {
-            Directory.CreateDirectory(node.Data);
-            File.WriteAllText(node.PropertiesFile, node.Properties(nodes));
             clusterId ??= LogDirectories.ReadMeta(disk, node.Data)?.ClusterId;
         }
 
@@ -136,9 +158,10 @@ internal sealed class LocalCluster
         if (AreReady(processes))
         {
             string addresses = string.Join(',', _nodes.Select(static node => $"localhost:{node.Port}"));
+            string ensemble = _nodes[0].ZooKeeper is { } connect ? $", on ZooKeeper at {connect}" : "";
             Say($"""
 
-                {_nodes.Count} nodes are ready: {addresses}
+                {(_nodes.Count == 1 ? "1 node is" : $"{_nodes.Count} nodes are")} ready: {addresses}{ensemble}
                 Ctrl+C ends them. To see one fail: kill -9 {processes[^1].Id}; to bring it back:
                   {StartCommand.Called(Environment.GetCommandLineArgs()[0])} server-start {_nodes[^1].PropertiesFile}
 

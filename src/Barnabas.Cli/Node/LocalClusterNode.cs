@@ -15,6 +15,9 @@ internal sealed record LocalClusterNode(int Id, string Folder, int Port)
     /// <summary>The replication factor, if there are enough nodes.</summary>
     private const int Replicas = 3;
 
+    /// <summary>The value of <c>zookeeper.connect</c>; null in KRaft mode.</summary>
+    public string? ZooKeeper { get; init; }
+
     public string PropertiesFile => Path.Combine(Folder, PropertiesName);
 
     public string Data => Path.Combine(Folder, DataName);
@@ -27,14 +30,23 @@ internal sealed record LocalClusterNode(int Id, string Folder, int Port)
         int replicas = Math.Min(Replicas, all.Count);
         int inSync = Math.Max(1, replicas - 1);
         string voters = string.Join(',', all.Select(static node => $"{node.Id}@{node.ControllerAddress}"));
+        string mode = ZooKeeper is null
+            ? $"""
+                process.roles=broker,controller
+                node.id={Id}
+                listeners=PLAINTEXT://localhost:{Port},CONTROLLER://{ControllerAddress}
+                controller.listener.names=CONTROLLER
+                {VotersKey}={voters}
+                """
+            : $"""
+                broker.id={Id}
+                listeners=PLAINTEXT://localhost:{Port}
+                zookeeper.connect={StartCommand.Escape(ZooKeeper)}
+                """;
         // Written at each start, because the ports may differ from those of the last one.
         return string.Create(CultureInfo.InvariantCulture, $"""
             # 'barnabas start --nodes' writes this file anew at each start. Use 'server-start' with a copy to change it.
-            process.roles=broker,controller
-            node.id={Id}
-            listeners=PLAINTEXT://localhost:{Port},CONTROLLER://{ControllerAddress}
-            controller.listener.names=CONTROLLER
-            {VotersKey}={voters}
+            {mode}
             log.dirs={StartCommand.Escape(Data)}
             default.replication.factor={replicas}
             min.insync.replicas={inSync}

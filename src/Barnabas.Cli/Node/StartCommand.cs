@@ -6,6 +6,7 @@ using Barnabas.Configuration;
 using Barnabas.Host;
 using Barnabas.Kernel;
 using Barnabas.Platform;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Cli;
 
@@ -47,28 +48,32 @@ internal static class StartCommand
                 + "each is a process of its own and uses two ports, the first node --port and the next one.",
             DefaultValueFactory = _ => 1,
         };
+        Option<string> zooKeeper = ZooKeeperOption();
         Option<bool> print = new("--print-config") { Description = "Print the configuration and do not start." };
         NodeOptions options = new();
         Command command = new("start", "Run a node, or a cluster on this machine, without a configuration file.")
         {
-            data, port, host, nodes, print,
+            data, port, host, nodes, zooKeeper, print,
         };
         Limit(port, LocalCluster.PortMax(nodes: 1));
         Limit(nodes, LocalCluster.NodesMax);
         options.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (NumberOf(result.GetResult(nodes)) is > 1 and <= LocalCluster.NodesMax and var count)
+            int count = NumberOf(result.GetResult(nodes)) ?? 1;
+            if (count is > 1 and <= LocalCluster.NodesMax || (count == 1 && result.GetResult(zooKeeper) is not null))
             {
-                RequireClusterOptions(result, count, port, command.Options.Except([data, port, nodes]));
+                RequireClusterOptions(result, count, port, command.Options.Except([data, port, nodes, zooKeeper]));
             }
         });
         command.SetAction(parsed =>
         {
-            if (parsed.GetValue(nodes) is > 1 and var count)
+            (int count, string? connect) = (parsed.GetValue(nodes), parsed.GetValue(zooKeeper));
+            if (count > 1 || connect is not null)
             {
                 return LocalCluster.Run(
-                    parsed.GetRequiredValue(data), parsed.GetValue(port), count, parsed.InvocationConfiguration);
+                    parsed.GetRequiredValue(data), parsed.GetValue(port), count, connect,
+                    parsed.InvocationConfiguration);
             }
 
             string text = Properties(
@@ -84,6 +89,28 @@ internal static class StartCommand
             return RunNode(parsed, options, text);
         });
         return command;
+    }
+
+    private static Option<string> ZooKeeperOption()
+    {
+        Option<string> option = new("--zookeeper")
+        {
+            Description = "Run brokers in ZooKeeper mode, on this ensemble. In a checkout, ./run --zookeeper without a "
+                + "value also starts ZooKeeper.",
+            HelpName = "host:port/chroot",
+        };
+        option.Validators.Add(static result =>
+        {
+            try
+            {
+                ZooKeeperAddress.Parse(result.Tokens is [var token] ? token.Value : "");
+            }
+            catch (FormatException failure)
+            {
+                result.AddError($"--zookeeper: {failure.Message}");
+            }
+        });
+        return option;
     }
 
     private static int RunNode(ParseResult parsed, NodeOptions options, string properties)
@@ -123,7 +150,9 @@ internal static class StartCommand
     {
         foreach (Option option in singleNodeOptions.Where(option => result.GetResult(option) is { Implicit: false }))
         {
-            result.AddError($"{option.Name} cannot be used with --nodes {nodes}, only with a single node.");
+            result.AddError(nodes == 1
+                ? $"{option.Name} cannot be used with --zookeeper; use server-start with a properties file."
+                : $"{option.Name} cannot be used with --nodes {nodes}, only with a single node.");
         }
 
         int portMax = LocalCluster.PortMax(nodes);
