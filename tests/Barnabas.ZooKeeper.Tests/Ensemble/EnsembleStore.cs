@@ -27,6 +27,9 @@ internal sealed class EnsembleStore
     /// <summary>Held by servers while they run.</summary>
     public Lock Gate { get; } = new();
 
+    /// <summary>Gives znodes the time of their creation.</summary>
+    public TimeProvider? Time { get; set; }
+
     public EnsembleCommit Last { get; private set; } = new(0, Empty);
 
     /// <summary>Asked for each write. If it returns true, the connection closes instead.</summary>
@@ -175,7 +178,8 @@ internal sealed class EnsembleStore
         }
     }
 
-    private EnsembleTransaction Begin(long session) => new(Last.Tree, Last.Zxid + 1, session);
+    private EnsembleTransaction Begin(long session) =>
+        new(Last.Tree, Last.Zxid + 1, session, Time?.UnixMilliseconds ?? 0);
 
     private void Commit(
         long session,

@@ -4,7 +4,8 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Tests;
 
 /// <summary>ZooKeeper's rules for writes, applied to a copy of the tree.</summary>
-internal sealed class EnsembleTransaction(ImmutableDictionary<string, StoredZnode> tree, long zxid, long session)
+internal sealed class EnsembleTransaction(
+    ImmutableDictionary<string, StoredZnode> tree, long zxid, long session, long timeMs)
 {
     public ImmutableDictionary<string, StoredZnode> Tree { get; private set; } = tree;
 
@@ -60,7 +61,7 @@ internal sealed class EnsembleTransaction(ImmutableDictionary<string, StoredZnod
         }
 
         long owner = operation.Mode is ZnodeMode.Ephemeral or ZnodeMode.EphemeralSequential ? session : 0;
-        ZnodeStat stat = new(zxid, zxid, 0, 0, 0, 0, 0, owner, operation.Data?.Length ?? 0, 0, zxid);
+        ZnodeStat stat = new(zxid, zxid, timeMs, timeMs, 0, 0, 0, owner, operation.Data?.Length ?? 0, 0, zxid);
         Changes.Add(new WatchEvent(WatchEventType.Created, path));
         SetChildren(path, parent with { Created = parent.Created + 1, Children = parent.Children.Add(NameOf(path)) });
         return Put(path, new StoredZnode(operation.Data, stat, acl));

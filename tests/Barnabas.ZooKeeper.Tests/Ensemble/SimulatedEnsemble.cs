@@ -1,4 +1,5 @@
 using System.Net;
+using Barnabas.Kernel;
 using Barnabas.Simulation;
 
 namespace Barnabas.Tests;
@@ -52,7 +53,9 @@ internal sealed class SimulatedEnsemble
     {
         if (_servers[index] is null)
         {
-            _servers[index] = new EnsembleServer(Store, Machines[index].Start(), new IPEndPoint(IPAddress.Any, Port));
+            NodeSeams seams = Machines[index].Start();
+            Store.Time = seams.Time;
+            _servers[index] = new EnsembleServer(Store, seams, new IPEndPoint(IPAddress.Any, Port));
             Join(index);
         }
     }
