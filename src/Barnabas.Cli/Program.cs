@@ -32,6 +32,7 @@ internal static class Program
             FsckCommand.Create(),
             ConfigsCommand.Create(),
             ClientMetricsCommand.Create(),
+            DelegationTokensCommand.Create(),
             GetOffsetsCommand.Create(),
             DeleteRecordsCommand.Create(),
             GroupsCommand.Create(),

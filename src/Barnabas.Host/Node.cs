@@ -75,7 +75,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         {
             _broker.Open(ready.SetResult, reason => _failed.TrySetResult(reason));
         }
-        catch (Exception failure) when (failure is LogDirectoryException or TlsException)
+        catch (Exception failure) when (failure is LogDirectoryException or TlsException or SaslException)
         {
             throw new NodeOpenException(failure.Message, failure);
         }

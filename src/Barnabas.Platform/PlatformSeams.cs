@@ -15,6 +15,7 @@ public sealed class PlatformSeams : IDisposable
         Seams = new NodeSeams(options.Time, new SystemEntropy(), disk, network, _scheduler)
         {
             Tls = new TlsProvider(_scheduler, prefersOpenSsl: network is EpollNetwork),
+            Kerberos = OperatingSystem.IsLinux() ? new SystemKerberos() : null,
         };
     }
 

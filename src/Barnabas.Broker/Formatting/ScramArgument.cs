@@ -1,8 +1,7 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Security;
 
 namespace Barnabas.Broker;
 
@@ -12,13 +11,13 @@ namespace Barnabas.Broker;
 /// </summary>
 internal static class ScramArgument
 {
-    private const int IterationsMin = 4096;
-    private const int IterationsMax = 16_384;
+    private const int IterationsMin = ScramAlgorithm.IterationsMin;
+    private const int IterationsMax = ScramAlgorithm.IterationsMax;
     private const int SaltBytes = 24;
 
     public static MessageAndVersion ToRecord(string argument, IEntropy entropy)
     {
-        (sbyte mechanism, HashAlgorithmName hash, string components) = ParseMechanism(argument.Trim());
+        (ScramAlgorithm algorithm, string components) = ParseMechanism(argument.Trim());
         SortedDictionary<string, string> values = ParseComponents(components);
         string name = Take(values, "name") ?? throw Refuse("You must supply 'name' to add-scram");
         byte[]? givenSalt = TakeBase64(values, "salt");
@@ -41,19 +40,15 @@ internal static class ScramArgument
         }
 
         byte[] salt = givenSalt ?? DrawSalt(entropy);
-        int size = mechanism == 1 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes;
-        byte[] salted = password is null
-            ? saltedPassword!
-            : Rfc2898DeriveBytes.Pbkdf2(Encoding.UTF8.GetBytes(password), salt, iterations, hash, size);
-        byte[] clientKey = Hmac(mechanism, salted, "Client Key"u8);
+        byte[] salted = password is null ? saltedPassword! : algorithm.SaltPassword(password, salt, iterations);
         return new MessageAndVersion(
             new UserScramCredentialRecord
             {
                 Name = name,
-                Mechanism = mechanism,
+                Mechanism = algorithm.Code,
                 Salt = salt,
-                StoredKey = mechanism == 1 ? SHA256.HashData(clientKey) : SHA512.HashData(clientKey),
-                ServerKey = Hmac(mechanism, salted, "Server Key"u8),
+                StoredKey = algorithm.StoredKey(salted),
+                ServerKey = algorithm.ServerKey(salted),
                 Iterations = iterations,
             },
             0);
@@ -61,7 +56,7 @@ internal static class ScramArgument
 
     private static StorageFormatException Refuse(string message) => new(message);
 
-    private static (sbyte Mechanism, HashAlgorithmName Hash, string Components) ParseMechanism(string argument)
+    private static (ScramAlgorithm Algorithm, string Components) ParseMechanism(string argument)
     {
         int equals = argument.IndexOf('=', StringComparison.Ordinal);
         if (equals < 0)
@@ -81,12 +76,9 @@ internal static class ScramArgument
             throw Refuse("Expected configuration string to end with ]");
         }
 
-        return name switch
-        {
-            "SCRAM-SHA-256" => (1, HashAlgorithmName.SHA256, components[1..^1]),
-            "SCRAM-SHA-512" => (2, HashAlgorithmName.SHA512, components[1..^1]),
-            _ => throw Refuse($"The add-scram mechanism {name} is not supported."),
-        };
+        return (
+            ScramAlgorithm.Find(name) ?? throw Refuse($"The add-scram mechanism {name} is not supported."),
+            components[1..^1]);
     }
 
     private static SortedDictionary<string, string> ParseComponents(string components)
@@ -97,7 +89,7 @@ internal static class ScramArgument
             int equals = component.IndexOf('=', StringComparison.Ordinal);
             if (equals < 0)
             {
-                throw Refuse($"No equals sign found in SCRAM component: {component}");
+                throw Refuse("No equals sign found in a SCRAM component. A password cannot contain a comma here.");
             }
 
             string value = component[(equals + 1)..];
@@ -121,7 +113,7 @@ internal static class ScramArgument
         var bytes = new byte[text.Length];
         return Convert.TryFromBase64String(text, bytes, out int length)
             ? bytes[..length]
-            : throw Refuse($"Failed to decode given {key}: {text}");
+            : throw Refuse($"Failed to decode given {key}: it is not base64");
     }
 
     private static int TakeIterations(SortedDictionary<string, string> values, string argument)
@@ -153,7 +145,4 @@ internal static class ScramArgument
         entropy.Fill(salt);
         return salt;
     }
-
-    private static byte[] Hmac(sbyte mechanism, byte[] key, ReadOnlySpan<byte> text) =>
-        mechanism == 1 ? HMACSHA256.HashData(key, text) : HMACSHA512.HashData(key, text);
 }

@@ -36,6 +36,8 @@ public sealed class BrokerNode
         PeerNetwork peers = new(seams, workspaces, new PeerOptions())
         {
             ResponseRefused = new RefusedPeers(events.ClusterImpaired).Tell,
+            LoginFailed = new RefusedPeers(events.ClusterImpaired).Tell,
+            Security = listener => _node!.SecurityOf(listener),
         };
         _node = new NodeServices(configuration, seams, codecs, events, control, peers, workspaces);
     }
@@ -97,12 +99,13 @@ public sealed class BrokerNode
     /// <summary>
     /// Opens the log directories and begins to join the cluster. Blocks on the disk, but returns before clients are
     /// served: <paramref name="whenReady"/> is called on a mailbox when they are, <paramref name="whenFailed"/> if the
-    /// node has to stop. Throws <see cref="LogDirectoryException"/> if the directories cannot be used, and
-    /// <see cref="TlsException"/> if the certificates cannot.
+    /// node has to stop. Throws <see cref="LogDirectoryException"/> if the directories cannot be used,
+    /// <see cref="TlsException"/> if the certificates cannot, and <see cref="SaslException"/> for the settings of SASL.
     /// </summary>
     public void Open(Action whenReady, Action<string> whenFailed)
     {
         _node.Tls.Open();
+        _node.Sasl.Open(_node.Configuration, _node.Seams, _node.Java, _node.Events);
         _storage = NodeStorage.Open(_node);
         _opened = new KRaftNode(_node, _storage, whenReady, whenFailed);
         _opened.Start();

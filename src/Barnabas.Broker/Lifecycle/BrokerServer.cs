@@ -44,6 +44,10 @@ internal sealed class BrokerServer
         HandlerTable.AddTransactions(Handlers, shared, replicas.Topics, Groups, transactions);
         HandlerTable.AddCluster(Handlers, node, shared, source, _autoCreation);
         HandlerTable.AddTelemetry(Handlers, node, shared.Cluster, coldReads);
+        if (_configuration.IsZooKeeperMode)
+        {
+            TokenExpiry.Start(_configuration.Values, controller, shared.Cluster, node.Seams.Time, node.Control);
+        }
     }
 
     public RequestDispatcher Handlers { get; }

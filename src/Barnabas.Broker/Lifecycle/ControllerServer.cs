@@ -18,6 +18,7 @@ internal sealed class ControllerServer
         BrokerFailureDetector detector = DetectorFor(node, source.Quorum);
         source.Quorum.Activated = detector.ProbeAll;
         Handlers = HandlerTable.ForController(node, shared, source.Quorum, detector);
+        TokenExpiry.Start(node.Configuration.Values, source.Quorum, shared.Cluster, node.Seams.Time, node.Control);
     }
 
     public RequestDispatcher Handlers { get; }

@@ -24,7 +24,7 @@ internal static class HandlerTable
         AddAdministration(table, node, shared, quorum, brokers: null);
         AddBrokers(table, quorum, detector, node.Refused);
         AddQuorum(table, quorum);
-        AddSecurity(table, shared.Cluster);
+        AddSecurity(table, node, shared.Cluster, quorum);
         table.Add(new DescribeQuorumHandler(quorum, node.Seams.Time));
         table.Add(new AddRaftVoterHandler(quorum));
         table.Add(new RemoveRaftVoterHandler(quorum));
@@ -87,7 +87,7 @@ internal static class HandlerTable
         table.Add(new ListConfigResourcesHandler(cluster));
         table.Add(new DescribeClientQuotasHandler(cluster));
         AddAdministration(table, node, shared, source.Controller, new BrokerConfigCheck(node.Self, shared.Configs));
-        AddSecurity(table, cluster);
+        AddSecurity(table, node, cluster, source.Controller);
         table.Add(new ApiVersionsHandler(cluster, table, () => source.KRaftVersion));
     }
 
@@ -224,8 +224,15 @@ internal static class HandlerTable
         table.Add(new UpdateRaftVoterHandler(quorum));
     }
 
-    private static void AddSecurity(RequestDispatcher table, ClusterView cluster)
+    private static void AddSecurity(
+        RequestDispatcher table, NodeServices node, ClusterView cluster, IControllerChannel controller)
     {
+        TokenRequests tokens = new(controller, new TokenIssuer(node.Configuration.Values), node.Seams.Time);
+        table.Add(new CreateDelegationTokenHandler(tokens));
+        table.Add(new RenewDelegationTokenHandler(tokens));
+        table.Add(new ExpireDelegationTokenHandler(tokens));
+        table.Add(new DescribeDelegationTokenHandler(cluster, tokens.Issuer));
+        table.Add(new AlterUserScramCredentialsHandler(controller));
         table.Add(new DescribeUserScramCredentialsHandler(cluster));
         table.Add(new NoSaslHandler<SaslHandshakeRequest>(
             ApiKey.SaslHandshake, static error => new SaslHandshakeResponse { ErrorCode = (short)error }));
@@ -234,7 +241,7 @@ internal static class HandlerTable
             static error => new SaslAuthenticateResponse
             {
                 ErrorCode = (short)error,
-                ErrorMessage = "This listener has no authentication.",
+                ErrorMessage = "This listener has no SASL, or the client has logged in already.",
             }));
     }
 }

@@ -20,6 +20,12 @@ internal sealed class NodeListeners
     private readonly ClientQuotas _clientQuotas;
     private readonly PartialRequests _partialRequests;
     private readonly RefusalLog _refusals;
+    private readonly NodeSasl _sasl;
+    private readonly PartialRequests _loginRequests = new(new BufferPool(new BufferPoolOptions
+    {
+        BufferBytesMax = (int)(PartialRequests.LoginBytesMax / 2),
+        LimitBytes = PartialRequests.LoginBytesMax,
+    }));
     private readonly NodeTls _tls;
 
     /// <summary>
@@ -29,6 +35,7 @@ internal sealed class NodeListeners
     {
         _seams = node.Seams;
         _tls = node.Tls;
+        _sasl = node.Sasl;
         _workspaces = node.Workspaces;
         _configuration = node.Configuration;
         _counters = node.Connections;
@@ -70,6 +77,8 @@ internal sealed class NodeListeners
             {
                 Quotas = isController ? null : _clientQuotas,
                 Refusals = _refusals,
+                Sasl = _sasl.ListenerOf(endpoint.Name),
+                LoginPartials = _loginRequests,
                 // On a listener that is also for clients, brokers cannot be told from them.
                 IsProtected = endpoints.Count > 1 && endpoint.Name == _configuration.InterBrokerListenerName,
             };

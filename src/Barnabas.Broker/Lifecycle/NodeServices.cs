@@ -26,6 +26,8 @@ internal sealed record NodeServices(
 
     public NodeTls Tls { get; } = new(Configuration, Seams, Events);
 
+    public NodeSasl Sasl { get; } = new();
+
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>See <see cref="BrokerNode.Telemetry"/>.</summary>
@@ -36,4 +38,18 @@ internal sealed record NodeServices(
 
     /// <summary>See <see cref="BrokerNode.Loggers"/>.</summary>
     public IBrokerLoggers? Loggers { get; init; }
+
+    /// <summary>How connections to a kind of listener of other nodes are secured.</summary>
+    public PeerSecurity SecurityOf(PeerListener listener)
+    {
+        string? name = listener switch
+        {
+            PeerListener.Controller => Configuration.ControllerListenerNames is [var first, ..] ? first : null,
+            PeerListener.ControlPlane =>
+                ZooKeeperKeys.ControlPlaneListenerName.In(Configuration.Values)?.ToUpperInvariant(),
+            _ => null,
+        };
+        name ??= Configuration.InterBrokerListenerName;
+        return new(Tls.ConnectorFor(name), listener == PeerListener.Probe ? null : Sasl.CredentialsFor(name));
+    }
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 
 using Barnabas.Kernel;
-using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
@@ -12,8 +11,9 @@ namespace Barnabas.Broker;
 /// reactor.
 /// </summary>
 /// <remarks>
-/// States: idle → resolving → connecting → asking for versions → ready → idle … Requests wait in <c>_waiting</c> until
-/// the channel is ready. Invariant: <c>_requests</c> is the number of requests that have not ended.
+/// States: idle → resolving → connecting → asking for versions → logging in → ready → idle … Requests wait in
+/// <c>_waiting</c> until the channel is ready. Invariant: <c>_requests</c> is the number of requests that have not
+/// ended.
 /// </remarks>
 internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
 {
@@ -26,6 +26,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     private readonly AttemptTimer _attempt;
     private readonly DeadlineTimer _deadline;
     private PeerConnection? _connection;
+    private PeerAddress _target;
     private TimeSpan _backoff;
     private bool _isConnecting;
     private int _requests;
@@ -111,7 +112,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         }
 
         _addresses.OnConnected();
-        PeerConnection made = new(connection, this, _network.ReceiverFor(connection, _workspace));
+        PeerConnection made = new(connection, this, _network.ReceiverFor(connection, _workspace), _target);
         _connection = made;
         made.Begin();
         return made;
@@ -122,7 +123,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         _addresses.OnFailed(failure.IsRefused);
         if (!_isClosed && _addresses.Next() is { } next)
         {
-            Reactor.Connect(next, this);
+            ConnectTo(next);
             return;
         }
 
@@ -130,11 +131,20 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         OnUnreachable(new PeerFailure(kind, $"{this}: {failure.Reason}."));
     }
 
-    /// <summary>The first request on a new connection.</summary>
-    internal PeerRequest AskVersions(Action<ApiVersionsResponse> whenDone)
+    /// <summary>Counts a request that the connection sends by itself. Its time begins after those in flight.</summary>
+    internal PeerRequest Adopt(PeerRequest request)
     {
         Interlocked.Increment(ref _requests);
-        return new VersionsRequest(whenDone) { Deadline = Reactor.Now + VersionsRequest.HandshakeTimeout };
+        request.Deadline = _connection!.InFlight.Select(static other => other.Deadline).Append(Reactor.Now).Max()
+            + request.Timeout;
+        return request;
+    }
+
+    /// <summary>The connection has been closed, and the waiting requests were not sent.</summary>
+    internal void OnLoginFailed(string reason)
+    {
+        _network.LoginFailed?.Invoke($"This node cannot use {_target}: {reason}.");
+        EndWaiting(new PeerFailure(PeerFailureKind.Unreachable, $"{this}: {reason}."));
     }
 
     internal void OnReady()
@@ -162,7 +172,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
 
     private void SendWaiting()
     {
-        if (_connection is { IsReady: true } connection)
+        if (_connection is { } connection && connection.EnsureReady())
         {
             while (_waiting.TryDequeue(out PeerRequest? request))
             {
@@ -186,6 +196,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         }
 
         _isConnecting = true;
+        _target = address;
         _network.Resolver.Resolve(address, Reactor, OnResolved);
     }
 
@@ -198,9 +209,12 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         else
         {
             _addresses.Begin(endpoints);
-            Reactor.Connect(_addresses.Next()!, this);
+            ConnectTo(_addresses.Next()!);
         }
     }
+
+    private void ConnectTo(IPEndPoint endpoint) =>
+        Reactor.Connect(endpoint, _network.Security(_target.Listener).Tls?.Secure(_target.Host, this) ?? this);
 
     /// <summary>
     /// Waiting requests fail immediately, and their senders decide what to do; the next attempt to connect follows

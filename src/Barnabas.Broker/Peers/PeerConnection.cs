@@ -6,7 +6,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// A connection to another node: asks for the supported versions and then pipelines requests. Belongs to its reactor.
+/// A connection to another node: asks for the supported versions, logs in if the listener needs that, and then
+/// pipelines requests. Belongs to its reactor.
 /// </summary>
 /// <remarks>
 /// Invariant: <c>_inFlight</c> contains the unanswered requests in the order in which they were written.
@@ -16,26 +17,32 @@ internal sealed class PeerConnection : IConnectionHandler
     /// <summary>The first version that contains the client software (KIP-511); all KRaft nodes support it.</summary>
     private const short ApiVersionsVersion = 3;
 
+    /// <summary>After this part of its session, a login is repeated before the next request (KIP-368).</summary>
+    private const double SessionUsed = 0.8;
+
     private readonly IConnection _transport;
     private readonly PeerChannel _channel;
     private readonly FrameReceiver _frames;
     private readonly ReplyBuffer _output = new();
     private readonly Queue<PeerRequest> _inFlight = new();
+    private readonly PeerCredentials? _credentials;
+    private readonly string _host;
     private PeerVersions? _versions;
+    private PeerLogin? _login;
+    private MonotonicTime _loginDue = MonotonicTime.Never;
     private int _nextCorrelationId;
     private int _sent;
     private bool _isBlocked;
     private bool _isClosed;
 
-    public PeerConnection(IConnection transport, PeerChannel channel, FrameReceiver frames)
+    public PeerConnection(IConnection transport, PeerChannel channel, FrameReceiver frames, PeerAddress address)
     {
+        _credentials = channel.Network.Security(address.Listener).Login;
+        _host = address.Host;
         _transport = transport;
         _channel = channel;
         _frames = frames;
     }
-
-    /// <summary>True once the supported versions of the other node are known.</summary>
-    public bool IsReady => _versions is not null;
 
     public IEnumerable<PeerRequest> InFlight => _inFlight;
 
@@ -45,8 +52,55 @@ internal sealed class PeerConnection : IConnectionHandler
     /// </summary>
     public void Begin()
     {
-        Write(_channel.AskVersions(OnVersions), ApiVersionsVersion);
+        ApiVersionsRequest message = new() { ClientSoftwareName = "barnabas", ClientSoftwareVersion = "node" };
+        Write(_channel.Adopt(new SetupRequest<ApiVersionsResponse>(message, OnVersions)), ApiVersionsVersion);
         Flush();
+    }
+
+    /// <summary>
+    /// True if requests can be sent. Otherwise the channel is told when they can; if the session is about to expire,
+    /// this begins another login.
+    /// </summary>
+    public bool EnsureReady()
+    {
+        if (_login is null && _transport.Reactor.Now >= _loginDue)
+        {
+            LogIn();
+        }
+
+        return _versions is not null && _login is null && !_isClosed;
+    }
+
+    /// <summary>Sends a request of the login.</summary>
+    public void Ask<TResponse>(IApiMessage message, Action<TResponse> whenDone)
+        where TResponse : class, IMessage<TResponse>, new()
+    {
+        SetupRequest<TResponse> request = new(message, whenDone);
+        if (_versions!.Pick(request) is not { } version)
+        {
+            OnLoginFailed($"it does not support {request.Api.Name}");
+            return;
+        }
+
+        Write(_channel.Adopt(request), version);
+        Flush();
+    }
+
+    /// <param name="lifetimeMs">Zero if the session does not expire.</param>
+    public void OnLoggedIn(long lifetimeMs)
+    {
+        _login!.Release();
+        _login = null;
+        _loginDue = lifetimeMs is > 0 and < int.MaxValue * 1000L
+            ? _transport.Reactor.Now + TimeSpan.FromMilliseconds(lifetimeMs * SessionUsed)
+            : MonotonicTime.Never;
+        OnReady();
+    }
+
+    public void OnLoginFailed(string reason)
+    {
+        Close(reason);
+        _channel.OnLoginFailed(reason);
     }
 
     /// <summary>
@@ -132,6 +186,7 @@ internal sealed class PeerConnection : IConnectionHandler
         }
 
         _isClosed = true;
+        _login?.Release();
         _frames.Release();
         _transport.Close();
         _channel.OnDisconnected(this);
@@ -150,8 +205,26 @@ internal sealed class PeerConnection : IConnectionHandler
             return;
         }
 
-        _frames.FrameBytesMax = _channel.Network.Options.ResponseBytesMax;
         _versions = new PeerVersions(response);
+        if (_credentials is null)
+        {
+            OnReady();
+        }
+        else
+        {
+            LogIn();
+        }
+    }
+
+    private void LogIn()
+    {
+        _login = new PeerLogin(this, _transport.Reactor, _credentials!, _host);
+        _login.Start();
+    }
+
+    private void OnReady()
+    {
+        _frames.FrameBytesMax = _channel.Network.Options.ResponseBytesMax;
         _channel.OnReady();
     }
 

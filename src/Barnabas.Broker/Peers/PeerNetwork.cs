@@ -24,6 +24,12 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
     /// <summary>Called with a message, on a reactor, when a response is too large to be received.</summary>
     public Action<string>? ResponseRefused { get; init; }
 
+    /// <summary>Called with a message, on a reactor, for each login to another node that fails.</summary>
+    public Action<string>? LoginFailed { get; init; }
+
+    /// <summary>How connections to each kind of listener are secured. Called on reactors.</summary>
+    public Func<PeerListener, PeerSecurity> Security { get; init; } = static _ => default;
+
     /// <summary>
     /// Creates a channel, which connects when the first request is sent. Channels are distributed over the reactors.
     /// </summary>

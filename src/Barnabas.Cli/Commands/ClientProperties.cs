@@ -2,6 +2,7 @@ using System.CommandLine;
 using Barnabas.Client;
 using Barnabas.Configuration;
 using Barnabas.Platform;
+using Barnabas.Security;
 
 namespace Barnabas.Cli;
 
@@ -124,10 +125,30 @@ internal sealed class ClientProperties(Messages messages)
             }
         }
 
+        AddLoginFromJaasFile(known);
         return known;
 
         static string Describe(string key) =>
             Spelling.Closest(key, KnownProperties.Names) is { } meant ? $"{key} (did you mean {meant}?)" : key;
+    }
+
+    /// <summary>As Kafka's tools: the section KafkaClient of the file that KAFKA_OPTS names.</summary>
+    private static void AddLoginFromJaasFile(Dictionary<string, string> values)
+    {
+        try
+        {
+            if (values.GetValueOrDefault("security.protocol", "").StartsWith("SASL", StringComparison.OrdinalIgnoreCase)
+                && !values.ContainsKey("sasl.jaas.config")
+                && !values.ContainsKey("sasl.username")
+                && JavaSettings.OfProcess([]).FindSection("KafkaClient") is [var entry, ..])
+            {
+                values["sasl.jaas.config"] = entry.ToProperty();
+            }
+        }
+        catch (JaasException error)
+        {
+            throw new CommandFailure(error.Message);
+        }
     }
 
     private static bool IsKnown(string key, string value)

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text.RegularExpressions;
+using Barnabas.Security;
 
 namespace Barnabas.Client;
 
@@ -7,7 +7,7 @@ namespace Barnabas.Client;
 /// Reads the <c>sasl.*</c> properties. User name and password come from <c>sasl.jaas.config</c>, as in Java, or from
 /// <c>sasl.username</c> and <c>sasl.password</c>, as in librdkafka.
 /// </summary>
-internal static partial class SaslProperties
+internal static class SaslProperties
 {
     private const string ExtensionsKey = "sasl.oauthbearer.extensions";
     private const string JaasExtension = "extension_";
@@ -104,7 +104,7 @@ internal static partial class SaslProperties
     private static Dictionary<string, string> Extensions(OptionReader reader, string? jaas)
     {
         Dictionary<string, string> extensions = new(StringComparer.Ordinal);
-        foreach ((string name, string value) in Options(jaas))
+        foreach ((string name, string value) in JaasParser.FindOptions(jaas ?? ""))
         {
             if (name.StartsWith(JaasExtension, StringComparison.Ordinal))
             {
@@ -123,21 +123,6 @@ internal static partial class SaslProperties
         return extensions;
     }
 
-    private static string? Option(string? jaas, string name) => Options(jaas)
-        .Where(option => option.Name == name).Select(static option => option.Value).FirstOrDefault();
-
-    private static IEnumerable<(string Name, string Value)> Options(string? jaas) =>
-        JaasOption().Matches(jaas ?? "").Select(static match => (
-            match.Groups[1].Value,
-            match.Groups[2].Success ? Unescape(match.Groups[2].Value) : match.Groups[3].Value));
-
-    // As Java reads them: before any other character, a backslash is dropped.
-    private static string Unescape(string quoted) => Escape().Replace(quoted, static match =>
-        match.Groups[1].Success ? Regex.Unescape(match.Value) : match.Value[1..]);
-
-    [GeneratedRegex(@"\\(?:([abfnrtv]|[0-7]{1,3}|u[0-9A-Fa-f]{4})|.)")]
-    private static partial Regex Escape();
-
-    [GeneratedRegex("""(\w+)\s*=\s*(?:"(?<2>(?:[^"\\]|\\.)*)"|'(?<2>(?:[^'\\]|\\.)*)'|(?<3>[^\s;"]+))""")]
-    private static partial Regex JaasOption();
+    private static string? Option(string? jaas, string name) => JaasParser.FindOptions(jaas ?? "")
+        .Where(option => option.Key == name).Select(static option => option.Value).FirstOrDefault();
 }

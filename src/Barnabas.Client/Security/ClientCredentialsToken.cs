@@ -1,112 +1,21 @@
-using System.Globalization;
-using System.Net;
-using System.Net.Http.Headers;
-using System.Text;
-using System.Text.Json;
-using Barnabas.Kernel;
+using Barnabas.Security;
 
 namespace Barnabas.Client;
 
-/// <summary>
-/// Requests OAuth tokens with the client credentials grant (RFC 6749, section 4.4) and caches each for 80 % of its
-/// lifetime. Thread-safe.
-/// </summary>
+/// <summary>Tokens of a <see cref="TokenEndpoint"/>, with the exceptions of the client. Thread-safe.</summary>
 internal sealed class ClientCredentialsToken(Uri endpoint, string id, string secret, string? scope)
 {
-    private const double CachedFraction = 0.8;
-    private const int ResponseBytesMax = 1024 * 1024;
-    private const int ReasonLengthMax = 500;
-    private static readonly TimeSpan DefaultLifetime = TimeSpan.FromMinutes(5);
+    private readonly TokenEndpoint _endpoint = new(endpoint, id, secret, scope);
 
-    // For messages: without credentials and query.
-    private readonly string _name =
-        endpoint.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
-
-    private Tuple<string, long>? _cached;
-
-    /// <summary>Returns a valid token. Concurrent callers may each request one; the last is cached.</summary>
     public async ValueTask<string> GetAsync(CancellationToken cancellation)
     {
-        if (Volatile.Read(ref _cached) is { } cached && TimeProvider.System.GetTimestamp() < cached.Item2)
-        {
-            return cached.Item1;
-        }
-
-        (string token, TimeSpan lifetime) = await RequestAsync(cancellation).ConfigureAwait(false);
-        long until = TimeProvider.System.GetTimestamp()
-            + (long)(lifetime.TotalSeconds * CachedFraction * TimeProvider.System.TimestampFrequency);
-        Volatile.Write(ref _cached, Tuple.Create(token, until));
-        return token;
-    }
-
-    private async Task<(string Token, TimeSpan Lifetime)> RequestAsync(CancellationToken cancellation)
-    {
-        Dictionary<string, string> form = new() { ["grant_type"] = "client_credentials" };
-        if (scope is not null)
-        {
-            form["scope"] = scope;
-        }
-
-        using FormUrlEncodedContent content = new(form);
-        using HttpRequestMessage request = new(HttpMethod.Post, endpoint) { Content = content };
-        request.Headers.Authorization = new AuthenticationHeaderValue(
-            "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}")));
-        using HttpClient http = new()
-        {
-            Timeout = TimeSpan.FromSeconds(10),
-            MaxResponseContentBufferSize = ResponseBytesMax,
-        };
         try
         {
-            using HttpResponseMessage response = await http.SendAsync(request, cancellation).ConfigureAwait(false);
-            string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
-            if (!response.IsSuccessStatusCode)
-            {
-                throw Refusal(response.StatusCode, body);
-            }
-
-            using JsonDocument json = JsonDocument.Parse(body);
-            string? token = json.RootElement.GetProperty("access_token").GetString();
-            // Some servers send the number as a string.
-            TimeSpan lifetime = json.RootElement.TryGetProperty("expires_in", out JsonElement expires)
-                && int.TryParse(expires.ToString(), CultureInfo.InvariantCulture, out int seconds)
-                    ? TimeSpan.FromSeconds(seconds)
-                    : DefaultLifetime;
-            return (token ?? throw new JsonException("access_token is null"), lifetime);
+            return await _endpoint.GetAsync(cancellation).ConfigureAwait(false);
         }
-        catch (Exception error)
-            when (error is HttpRequestException or JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (SaslException error)
         {
-            throw new KafkaException(
-                ErrorCode.NetworkException, $"{_name} returned no token: {error.Message}", inner: error);
-        }
-    }
-
-    // A wrong id, secret or scope does not go away by retrying (RFC 6749, section 5.2).
-    private KafkaException Refusal(HttpStatusCode status, string body)
-    {
-        bool isFinal = status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
-        return new KafkaException(
-            isFinal ? ErrorCode.SaslAuthenticationFailed : ErrorCode.NetworkException,
-            $"{_name} returned no token: {(int)status} {status}{ReasonOf(body)}");
-    }
-
-    // Only the fields that are meant for it: other content might repeat the request with the secret.
-    private static string ReasonOf(string body)
-    {
-        try
-        {
-            using JsonDocument json = JsonDocument.Parse(body);
-            // Okta has names of its own.
-            IEnumerable<string> reasons = json.RootElement.EnumerateObject()
-                .Where(static one => one.Name is "error" or "error_description" or "errorCode" or "errorSummary")
-                .Select(static one => $", {one.Value}");
-            return string.Concat(
-                string.Concat(reasons).Take(ReasonLengthMax).Select(static one => char.IsControl(one) ? ' ' : one));
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            return "";
+            throw SaslExchange.Translate(error);
         }
     }
 }

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using Barnabas.Security;
 
 namespace Barnabas.Client;
 
@@ -24,18 +26,18 @@ public sealed class SaslCredentials
 
     /// <summary>PLAIN: sends user name and password in clear text. Use it only with TLS.</summary>
     public static SaslCredentials Plain(string user, string password) =>
-        new("PLAIN", _ => new PlainExchange(user, password));
+        new("PLAIN", _ => new SaslExchange(new PlainClient(user, password)));
 
     /// <summary>SCRAM: proves knowledge of the password without sending it (RFC 5802).</summary>
     /// <param name="user">The user name, or the id of a delegation token.</param>
     /// <param name="password">The password, or the HMAC of a delegation token in base64.</param>
     /// <param name="isToken">True if the credentials are those of a delegation token.</param>
     public static SaslCredentials ScramSha256(string user, string password, bool isToken = false) =>
-        new("SCRAM-SHA-256", _ => new ScramExchange(ScramMechanism.Sha256, user, password, isToken));
+        Scram(ScramAlgorithm.Sha256, user, password, isToken);
 
     /// <inheritdoc cref="ScramSha256"/>
     public static SaslCredentials ScramSha512(string user, string password, bool isToken = false) =>
-        new("SCRAM-SHA-512", _ => new ScramExchange(ScramMechanism.Sha512, user, password, isToken));
+        Scram(ScramAlgorithm.Sha512, user, password, isToken);
 
     /// <summary>OAUTHBEARER: sends a token of an identity provider (KIP-255). Use it only with TLS.</summary>
     /// <param name="token">
@@ -63,7 +65,8 @@ public sealed class SaslCredentials
             }
         }
 
-        return new("OAUTHBEARER", _ => new OAuthBearerExchange(token, copy));
+        return new("OAUTHBEARER", _ => new SaslExchange(
+            async cancellation => new OAuthBearerClient(await token(cancellation).ConfigureAwait(false), copy)));
     }
 
     /// <summary>
@@ -79,4 +82,8 @@ public sealed class SaslCredentials
 
     /// <param name="host">The name of the broker's host.</param>
     internal ISaslExchange Begin(string host) => _begin(host);
+
+    private static SaslCredentials Scram(ScramAlgorithm algorithm, string user, string password, bool isToken) =>
+        new(algorithm.Name, _ => new SaslExchange(new ScramClient(
+            algorithm, user, password, Convert.ToBase64String(RandomNumberGenerator.GetBytes(24)), isToken)));
 }

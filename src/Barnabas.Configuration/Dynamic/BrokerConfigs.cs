@@ -116,6 +116,10 @@ public sealed class BrokerConfigs
             {
                 problems.Add(problem);
             }
+            else if (SaslRules.ProblemOf(name, layer[name]) is { } ofSasl)
+            {
+                problems.Add(ofSasl);
+            }
         }
 
         // No broker accepts these, whatever its file contains.

@@ -29,7 +29,9 @@ public static class ConfigTables
         SecurityKeys.WithoutEffect,
         TlsKeys.WithEffect,
         TlsKeys.WithoutEffect,
+        SaslKeys.WithEffect,
         SaslKeys.WithoutEffect,
+        TokenKeys.WithEffect,
         TieringKeys.WithoutEffect,
         BarnabasKeys.WithEffect);
 

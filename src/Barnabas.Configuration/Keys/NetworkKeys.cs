@@ -83,11 +83,6 @@ public static class NetworkKeys
             "How long the first attempt to open a connection to another node may take."),
         Row("socket.connection.setup.timeout.max.ms", Long, "30000", Medium, Fixed,
             "How far that time grows after repeated failures."),
-        Row("connection.failed.authentication.delay.ms", Int, "100", Low, Fixed,
-            "How long the answer to a failed login is held back.",
-            AtLeast(0)),
-        Row("connections.max.reauth.ms", Long, "0", Medium, Fixed,
-            "How long a login lasts before the client must repeat it."),
         Row("num.network.threads", Int, "3", High, ClusterWide,
             "Kafka's network threads. Barnabas serves requests on the threads that receive them: see " +
             "barnabas.reactor.threads.",

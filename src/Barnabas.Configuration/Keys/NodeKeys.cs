@@ -43,8 +43,7 @@ public static class NodeKeys
             "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT",
             Low,
             PerBroker,
-            "The security protocol of each listener name, as NAME:PROTOCOL pairs. Barnabas speaks " +
-            "PLAINTEXT so far.");
+            "The security protocol of each listener name, as NAME:PROTOCOL pairs.");
 
     public static readonly ConfigKey<string?> InterBrokerListenerName =
         Key<string?>("inter.broker.listener.name", Text, null, Medium, Fixed,

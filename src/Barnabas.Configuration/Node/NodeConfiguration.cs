@@ -109,6 +109,9 @@ public sealed class NodeConfiguration
     public IReadOnlyList<string> KeysWithoutEffect =>
         [.. Values.SetKeys.Where(key => !key.HasEffect).Select(key => key.Name)];
 
+    /// <summary>The protocol of a listener of this or of other nodes; plain text if the name is unknown.</summary>
+    public SecurityProtocol ProtocolOf(string listener) => _listeners.Protocols.GetValueOrDefault(listener);
+
     /// <summary>
     /// Reads a file. Values in <paramref name="overrides"/> (<c>--override key=value</c> on the command line) take
     /// precedence over those in the file.

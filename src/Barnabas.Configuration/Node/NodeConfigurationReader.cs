@@ -65,7 +65,7 @@ internal static class NodeConfigurationReader
         }
 
         TlsRules.Check(source, parsed, listeners);
-        NotYetRules.CheckCluster(source, parsed, listeners);
+        SaslRules.Check(source, listeners);
         return Result(source.Problems.Count == 0 ? new NodeConfiguration(parsed, listeners, written) : null, source);
     }
 

@@ -17,11 +17,6 @@ internal static class NotYetRules
 
     private static readonly string[] Assignors = ["uniform", "range"];
 
-    public static void CheckCluster(NodeSource source, ConfigValues values, NodeListeners listeners)
-    {
-        CheckListeners(source, listeners);
-    }
-
     public static void CheckValues(NodeSource source, ConfigValues values)
     {
         RefuseUnlessDefault(source, values, "remote.log.storage.system.enable", "there is no remote storage yet");
@@ -40,20 +35,6 @@ internal static class NotYetRules
                 ConsumerGroupKeys.Assignors,
                 $"{ConsumerGroupKeys.Assignors.Name} contains {assignor}, but Java plug-ins are not loaded, allowed: "
                 + string.Join(", ", Assignors));
-        }
-    }
-
-    private static void CheckListeners(NodeSource source, NodeListeners listeners)
-    {
-        foreach (ListenerEndpoint listener in listeners.All)
-        {
-            if (listener.Protocol is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl)
-            {
-                source.Refuse(
-                    NodeKeys.Listeners,
-                    $"Listener {listener.Name} uses {listener.Protocol.KafkaName()}, which is not supported yet, "
-                    + "allowed: PLAINTEXT, SSL");
-            }
         }
     }
 

@@ -106,6 +106,11 @@ internal static class BrokerMetrics
         registry.Add(Bean + "connection-refused-total", "connections", connections.Refused);
         registry.Add(Bean + "expired-connections-killed-count", "connections", connections.IdleClosed);
         registry.Add(Bean + "invalid-requests-total", "connections", connections.BadFrames);
+        registry.Add(Bean + "successful-authentication-total", "logins", connections.Logins.Succeeded);
+        registry.Add(Bean + "failed-authentication-total", "logins", connections.Logins.Failed);
+        registry.Add(Bean + "successful-reauthentication-total", "logins", connections.Logins.Repeated);
+        registry.Add(Bean + "failed-reauthentication-total", "logins", connections.Logins.RepetitionsFailed);
+        registry.Add(Bean + "expired-sessions-total", "connections", connections.Logins.Expired);
     }
 
     private static void AddGroups(MetricRegistry registry, BrokerNode broker)

@@ -13,4 +13,7 @@ public sealed record NodeSeams(
 {
     /// <summary>Null if there is no TLS, as in simulations.</summary>
     public ITlsProvider? Tls { get; init; }
+
+    /// <summary>Null if there is no Kerberos, as in simulations.</summary>
+    public IKerberos? Kerberos { get; init; }
 }

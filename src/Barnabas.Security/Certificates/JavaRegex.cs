@@ -45,6 +45,11 @@ public sealed class JavaRegex
     public string ReplaceAll(string text, string replacement) =>
         _anywhere.Replace(text, match => Expand(replacement, match));
 
+    /// <summary>Replaces the first match, as <see cref="ReplaceAll"/> does each.</summary>
+    /// <exception cref="RegexMatchTimeoutException">The match takes too long.</exception>
+    public string ReplaceFirst(string text, string replacement) =>
+        _anywhere.Replace(text, match => Expand(replacement, match), count: 1);
+
     private static string? MembersOf(ReadOnlySpan<char> escape) => escape switch
     {
         "d" or "p{Digit}" => "0-9",

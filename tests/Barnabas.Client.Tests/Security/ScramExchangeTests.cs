@@ -6,7 +6,7 @@ namespace Barnabas.Client.Tests;
 /// <summary>What the client refuses from somebody who claims to be the broker.</summary>
 public sealed class ScramExchangeTests
 {
-    private readonly ScramExchange _exchange = new(ScramMechanism.Sha256, "alice", "secret", isToken: false);
+    private readonly ISaslExchange _exchange = SaslCredentials.ScramSha256("alice", "secret").Begin("host");
 
     [Theory]
     [InlineData("{0}more", "4096", true)]

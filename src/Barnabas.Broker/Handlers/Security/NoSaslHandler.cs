@@ -4,8 +4,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// SaslHandshake (17) and SaslAuthenticate (36) on a listener without authentication. Clients that expect one learn it
-/// from the error; if the connection was closed, they would connect again and again.
+/// SaslHandshake (17) and SaslAuthenticate (36) where no login is due: on a listener without SASL, or after the login.
+/// Clients learn that from the error; if the connection was closed, they would connect again and again.
 /// </summary>
 internal sealed class NoSaslHandler<TRequest>(ApiKey api, Func<ErrorCode, IApiMessage> refuse)
     : MessageHandler<TRequest>

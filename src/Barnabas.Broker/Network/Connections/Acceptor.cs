@@ -33,6 +33,12 @@ internal sealed class Acceptor(
     /// <summary>True if clients must not be able to shut out the connections of this listener.</summary>
     public bool IsProtected { get; init; }
 
+    /// <summary>Null if clients do not log in.</summary>
+    public SaslListener? Sasl { get; init; }
+
+    /// <summary>Takes the place of <see cref="Partials"/> during a login: strangers must not use that up.</summary>
+    public PartialRequests? LoginPartials { get; init; }
+
     /// <summary>Null if refusals are only counted.</summary>
     public RefusalLog? Refusals { get; init; }
 

@@ -17,6 +17,7 @@ internal sealed class Connection : IConnectionHandler
     private readonly RequestReceiver _receiver;
     private readonly PendingRequests _pending = new();
     private readonly IdleTimer _idle;
+    private readonly SaslSession? _sasl;
 
     private ReactorWorkspace _workspace;
     private OutputQueue _output;
@@ -47,6 +48,8 @@ internal sealed class Connection : IConnectionHandler
         Context = new RequestContext(KafkaPrincipal.Anonymous, acceptor.ListenerName, transport.Remote.Address);
         _idle = new IdleTimer(this, _pending, _receiver, Limits.IdleMax);
         _idle.Start();
+        _sasl = acceptor.Sasl is null ? null : new SaslSession(this, _receiver, acceptor);
+        _sasl?.Start();
     }
 
     public IReactor Reactor => _transport.Reactor;
@@ -57,6 +60,11 @@ internal sealed class Connection : IConnectionHandler
 
     /// <summary>Replaced by each authentication; its principal is anonymous before the first.</summary>
     public RequestContext Context { get; private set; }
+
+    /// <summary>True if the client has logged in, or has shown a certificate.</summary>
+    public bool IsAuthenticated { get; private set; }
+
+    public bool HasTls => _transport.Tls is not null;
 
     /// <summary>The quotas of clients; null on listeners that serve none.</summary>
     public ClientQuotas? Quotas => _acceptor.Quotas;
@@ -106,6 +114,18 @@ internal sealed class Connection : IConnectionHandler
         }
     }
 
+    public void OnSecured()
+    {
+        if (_sasl is not null)
+        {
+            _sasl.Start();
+        }
+        else if (_transport.Tls?.User is { } user)
+        {
+            Authenticate(KafkaPrincipal.User(user));
+        }
+    }
+
     public void OnWritable()
     {
         _idle.LastActivity = Reactor.Now;
@@ -128,7 +148,7 @@ internal sealed class Connection : IConnectionHandler
     public bool TryLeave()
     {
         if (IsClosed || _paused || _muting is { IsArmed: true } || _pending.Oldest is not null || _receiver.HasKept
-            || _isFlushPosted || !_output.IsEmpty)
+            || _isFlushPosted || !_output.IsEmpty || _sasl is { IsArmed: true })
         {
             return false;
         }
@@ -149,8 +169,11 @@ internal sealed class Connection : IConnectionHandler
         where T : class, new() => (T)LazyInitializer.EnsureInitialized(ref _handlerState, static () => new T());
 
     /// <summary>Later requests are made on behalf of this principal.</summary>
-    public void Authenticate(KafkaPrincipal principal) =>
+    public void Authenticate(KafkaPrincipal principal)
+    {
         Context = new RequestContext(principal, _acceptor.ListenerName, Remote.Address);
+        IsAuthenticated = true;
+    }
 
     /// <summary>Handles no more requests for a while: the client has used more than its quota (KIP-219).</summary>
     public void Mute(TimeSpan wait)
@@ -382,7 +405,8 @@ internal sealed class Connection : IConnectionHandler
                 {
                     if (_receiver.InvalidLength is { } length)
                     {
-                        CloseMalformed(Refusal.OfLength(length, Limits.RequestBytesMax));
+                        CloseMalformed(
+                            _sasl?.RefusalOfLength(length) ?? Refusal.OfLength(length, Limits.RequestBytesMax));
                     }
 
                     return false;
@@ -412,9 +436,10 @@ internal sealed class Connection : IConnectionHandler
 
     private void CloseForMemory()
     {
-        _acceptor.Partials.MakeRoom(Reactor.Now);
+        _receiver.Memory.MakeRoom(Reactor.Now);
         Counters.OutOfMemory.Increment();
-        Report(Refusal.OfRequestMemory(Limits.PartialBytesMax));
+        Report(Refusal.OfRequestMemory(
+            _receiver.Memory == _acceptor.Partials ? Limits.PartialBytesMax : PartialRequests.LoginBytesMax));
         Close();
     }
 
@@ -427,7 +452,7 @@ internal sealed class Connection : IConnectionHandler
 
     private void Handle(Span<byte> frame)
     {
-        KafkaReader reader = new(frame);
+        KafkaReader reader = new(_sasl is { ExpectsBareMessage: true } ? SaslSession.BareHeader : frame);
         if (!RequestFrame.TryRead(ref reader, out RequestFrame header)
             || !_dispatcher.Serves(header.Api.Key, header.Version))
         {
@@ -445,7 +470,10 @@ internal sealed class Connection : IConnectionHandler
         counters.Count(header.Version);
         counters.OnBegun(queued);
         request.Cost.Begin(began);
-        if (!_dispatcher.Dispatch(request, frame, reader.Position))
+        bool isWellFormed = _sasl is null || _sasl.Admits(request)
+            ? _dispatcher.Dispatch(request, frame, reader.Position)
+            : _sasl.Handle(request, frame, reader.Position);
+        if (!isWellFormed)
         {
             CloseMalformed(Refusal.OfBody(header.Api, header.Version));
         }
@@ -474,6 +502,7 @@ internal sealed class Connection : IConnectionHandler
     {
         IsClosed = true;
         Reactor.Disarm(_idle);
+        _sasl?.Release();
         if (!_handling)
         {
             _receiver.Release();

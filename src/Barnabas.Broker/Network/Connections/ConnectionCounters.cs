@@ -26,6 +26,8 @@ public sealed class ConnectionCounters(TimeProvider time)
     /// <summary>Closed because the memory for partially received requests was exhausted.</summary>
     public Counter OutOfMemory { get; } = new();
 
+    public LoginCounters Logins { get; } = new();
+
     /// <summary>
     /// The APIs that were used since the start. As in Kafka, a fetch counts for Fetch, and for FetchConsumer or
     /// FetchFollower.

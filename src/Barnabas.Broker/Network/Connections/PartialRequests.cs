@@ -20,6 +20,9 @@ internal sealed class PartialRequests(BufferPool buffers)
     /// <summary>Single bytes do not count as growth; otherwise they could keep a hundred megabytes occupied.</summary>
     public const int GrowthBytesMin = 64 * 1024;
 
+    /// <summary>The memory of all connections that are logging in, which have a pool of their own.</summary>
+    public const long LoginBytesMax = 32 << 20;
+
     /// <summary>Replaced as a whole, because listeners are opened while others are in use.</summary>
     private volatile Acceptor[] _acceptors = [];
 

@@ -26,6 +26,8 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     /// </summary>
     private const int LargeBytesPerTurn = GrowingBuffer.CopyBytesMax;
 
+    private int _frameBytesMin = FrameBytesMin;
+    private int _frameBytesMax = frameBytesMax;
     private GrowingBuffer _kept;
     private int _keptLength;
     private bool _trickles;
@@ -38,6 +40,8 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     private bool _isInSlab;
     private int _at;
     private int _end;
+
+    public PartialRequests Memory { get; private set; } = memory;
 
     /// <summary>Bytes were kept from an earlier turn. From any thread.</summary>
     public bool HasKept => KeptBytes > 0;
@@ -63,6 +67,10 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     public ApiKey? NextApi => _end - _at >= sizeof(int) + sizeof(short)
         ? (ApiKey)BinaryPrimitives.ReadInt16BigEndian(_bytes.AsSpan(_at + sizeof(int)))
         : null;
+
+    /// <summary>Changes the limits for the frames after the current one.</summary>
+    public void Limit(PartialRequests partials, int bytesMax, bool hasHeaders = true) =>
+        (Memory, _frameBytesMin, _frameBytesMax) = (partials, hasHeaders ? FrameBytesMin : 0, bytesMax);
 
     /// <summary>Receives bytes. False if the peer has closed the connection.</summary>
     public bool Receive(byte[] slab)
@@ -95,7 +103,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
 
         Span<byte> rest = _bytes.AsSpan(_at, _end - _at);
         int size = BinaryPrimitives.ReadInt32BigEndian(rest);
-        if (size < FrameBytesMin || size > frameBytesMax)
+        if (size < _frameBytesMin || size > _frameBytesMax)
         {
             InvalidLength = size;
             return false;
@@ -126,7 +134,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
             return true;
         }
 
-        if (!memory.TryRent(frameBytes, out buffer))
+        if (!Memory.TryRent(frameBytes, out buffer))
         {
             return false;
         }
@@ -152,7 +160,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
 
         if (_isInSlab)
         {
-            if (!memory.TryRent(rest.Length, out BufferLease lease))
+            if (!Memory.TryRent(rest.Length, out BufferLease lease))
             {
                 return false;
             }
@@ -224,7 +232,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
                     return true;
                 }
 
-                if (!memory.TryRentMore((int)Math.Min(total, 2L * _keptLength), out BufferLease larger))
+                if (!Memory.TryRentMore((int)Math.Min(total, 2L * _keptLength), out BufferLease larger))
                 {
                     WaitForMemory();
                     return true;
@@ -267,7 +275,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     /// <summary>Stops reading until others have released memory; meanwhile the kernel buffers what arrives.</summary>
     private void WaitForMemory()
     {
-        memory.MakeRoom(transport.Reactor.Now);
+        Memory.MakeRoom(transport.Reactor.Now);
         transport.NotifyWhenReadable(false);
         _retry ??= new RetryTimer(transport);
         transport.Reactor.Arm(_retry, PartialRequests.RetryInterval);

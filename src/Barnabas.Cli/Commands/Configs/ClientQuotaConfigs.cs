@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.Text.Json;
 using Barnabas.Client;
 
 namespace Barnabas.Cli;
 
-/// <summary>Shows and changes quotas for <c>barnabas configs</c>.</summary>
+/// <summary>Shows and changes quotas, and with them the credentials of users, for <c>barnabas configs</c>.</summary>
 /// <param name="entity">
 /// By <c>user</c>, <c>client-id</c> or <c>ip</c>, in the order of the command line: a name, null for the default,
 /// <c>*</c> for all names.
@@ -13,13 +14,16 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
     /// <summary>Stands for all names of a type.</summary>
     public const string All = "*";
 
-    public async Task<int> DescribeAsync(CancellationToken cancellation)
+    public async Task<int> DescribeAsync(Messages messages, CancellationToken cancellation)
     {
         IReadOnlyList<ClientQuota> quotas = await admin
             .DescribeClientQuotasAsync(entity, withOthers: false, cancellation).ConfigureAwait(false);
+        ILookup<string, ScramCredential> credentials =
+            (await new ScramCredentialConfigs(admin, entity).ReadAsync(messages, cancellation).ConfigureAwait(false))
+            .ToLookup(static credential => credential.User);
         if (asJson)
         {
-            PrintJson(quotas);
+            PrintJson(quotas, credentials);
             return 0;
         }
 
@@ -30,10 +34,32 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
                 .Select(static limit => $"{limit.Key}={JavaNumber.Text(limit.Value)}"))}");
         }
 
+        foreach (IGrouping<string, ScramCredential> user in credentials)
+        {
+            TextOutput.WriteLine(
+                $"SCRAM credential configs for user-principal '{user.Key}' are {ScramCredentialConfigs.Text(user)}");
+        }
+
         return 0;
     }
 
     public async Task<int> AlterAsync(IReadOnlyList<ConfigAlteration> changes, CancellationToken cancellation)
+    {
+        await (changes.Any(ScramCredentialConfigs.IsCredential)
+            ? new ScramCredentialConfigs(admin, entity).AlterAsync(changes, cancellation)
+            : AlterQuotasAsync(changes, cancellation)).ConfigureAwait(false);
+        TextOutput.WriteLine(asJson
+            ? JsonText.Of(json =>
+            {
+                json.WriteStartObject();
+                json.WriteString("altered", Describe(entity));
+                json.WriteEndObject();
+            })
+            : Completion());
+        return 0;
+    }
+
+    private async Task AlterQuotasAsync(IReadOnlyList<ConfigAlteration> changes, CancellationToken cancellation)
     {
         if (entity.Values.Contains(All))
         {
@@ -52,15 +78,6 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
         await RequireAsync(deleted, cancellation).ConfigureAwait(false);
         (await admin.AlterClientQuotasAsync(entity, limits, cancellation: cancellation).ConfigureAwait(false))
             .ThrowIfFailed();
-        TextOutput.WriteLine(asJson
-            ? JsonText.Of(json =>
-            {
-                json.WriteStartObject();
-                json.WriteString("altered", Describe(entity));
-                json.WriteEndObject();
-            })
-            : Completion());
-        return 0;
     }
 
     /// <summary>Refuses to delete quotas that the entity does not have: their names may be misspelt.</summary>
@@ -96,29 +113,58 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
             .Where(type => entity.ContainsKey(type.Item1))
             .Select(type => entity[type.Item1] is { } name ? $"{type.Item2} '{name}'" : $"the default {type.Item2}"));
 
-    private static void PrintJson(IReadOnlyList<ClientQuota> quotas) => Console.Out.WriteLine(JsonText.Of(json =>
-    {
-        json.WriteStartArray();
-        foreach (ClientQuota quota in quotas)
+    private static void PrintJson(IReadOnlyList<ClientQuota> quotas, ILookup<string, ScramCredential> credentials) =>
+        Console.Out.WriteLine(JsonText.Of(json =>
         {
-            json.WriteStartObject();
-            json.WriteStartObject("entity");
-            foreach ((string type, string? name) in quota.Entity)
+            json.WriteStartArray();
+            foreach (ClientQuota quota in quotas)
             {
-                json.WriteString(type, name);
+                WriteJson(json, quota.Entity, quota.Limits, UserOf(quota) is { } user ? credentials[user] : []);
             }
 
-            json.WriteEndObject();
-            json.WriteStartObject("quotas");
-            foreach ((string name, double limit) in quota.Limits)
+            foreach (IGrouping<string, ScramCredential> user in
+                credentials.ExceptBy(quotas.Select(UserOf), static user => user.Key))
             {
-                json.WriteNumber(name, limit);
+                WriteJson(json, [new("user", user.Key)], [], user);
             }
 
-            json.WriteEndObject();
+            json.WriteEndArray();
+        }));
+
+    private static string? UserOf(ClientQuota quota) => quota.Entity.GetValueOrDefault("user");
+
+    private static void WriteJson(
+        Utf8JsonWriter json,
+        IEnumerable<KeyValuePair<string, string?>> entity,
+        IEnumerable<KeyValuePair<string, double>> limits,
+        IEnumerable<ScramCredential> credentials)
+    {
+        json.WriteStartObject();
+        json.WriteStartObject("entity");
+        foreach ((string type, string? name) in entity)
+        {
+            json.WriteString(type, name);
+        }
+
+        json.WriteEndObject();
+        json.WriteStartObject("quotas");
+        foreach ((string name, double limit) in limits)
+        {
+            json.WriteNumber(name, limit);
+        }
+
+        json.WriteEndObject();
+        if (credentials.Any())
+        {
+            json.WriteStartObject("scramIterations");
+            foreach (ScramCredential credential in credentials)
+            {
+                json.WriteNumber(ScramCredentialConfigs.NameOf(credential), credential.Iterations);
+            }
+
             json.WriteEndObject();
         }
 
-        json.WriteEndArray();
-    }));
+        json.WriteEndObject();
+    }
 }

@@ -34,7 +34,7 @@ internal sealed class ConfigEntityOptions
         (SharedOptions.Value<string?>("--client", "id", "The quotas of a client id"),
             SharedOptions.Flag("--client-defaults", "The quotas of client ids that have none of their own"),
             "clients", "client-id"),
-        (SharedOptions.Value<string?>("--user", "name", "The quotas of a user"),
+        (SharedOptions.Value<string?>("--user", "name", "The quotas and passwords of a user"),
             SharedOptions.Flag("--user-defaults", "The quotas of users that have none of their own"), "users", "user"),
         (SharedOptions.Value<string?>("--ip", "address", "The quotas of an address"),
             SharedOptions.Flag("--ip-defaults", "The quotas of addresses that have none of their own"), "ips", "ip"),

@@ -6,7 +6,7 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Cli;
 
-/// <summary><c>barnabas configs</c>, like <c>kafka-configs</c>, without credentials.</summary>
+/// <summary><c>barnabas configs</c>, like <c>kafka-configs</c>.</summary>
 internal sealed class ConfigsCommand
 {
     private readonly ClusterOptions _cluster = new() { Controllers = SharedOptions.BootstrapController() };
@@ -29,7 +29,8 @@ internal sealed class ConfigsCommand
     public static Command Create()
     {
         ConfigsCommand options = new();
-        Command command = new("configs", "Show and change configs of topics, brokers and groups, and quotas of clients")
+        Command command = new(
+            "configs", "Show and change configs of topics, brokers and groups, quotas, and SCRAM passwords of users")
         {
             options._describe, options._alter, options._all, options._add, options._addFile, options._delete,
         };
@@ -55,7 +56,7 @@ internal sealed class ConfigsCommand
             ClientQuotaConfigs quotas = new(admin, clients, _cluster.IsJson(parsed));
             return await (parsed.GetValue(_alter)
                 ? quotas.AlterAsync(Changes(parsed, messages), cancellation)
-                : quotas.DescribeAsync(cancellation)).ConfigureAwait(false);
+                : quotas.DescribeAsync(messages, cancellation)).ConfigureAwait(false);
         }
 
         await using KafkaRequests requests = _cluster.NewRequests(parsed, messages);

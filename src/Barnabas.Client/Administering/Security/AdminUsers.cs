@@ -1,7 +1,6 @@
-using System.Security.Cryptography;
-using System.Text;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Security;
 
 namespace Barnabas.Client;
 
@@ -38,13 +37,8 @@ internal sealed class AdminUsers(AdminOptions options, AdminCalls calls)
         // Only the salted password is sent: RFC 5802, section 3, Hi().
         byte[] salt = new byte[SaltBytes];
         options.Entropy.Fill(salt);
-        bool is256 = credential.Mechanism == ScramMechanism.Sha256;
-        byte[] salted = Rfc2898DeriveBytes.Pbkdf2(
-            Encoding.UTF8.GetBytes(password),
-            salt,
-            credential.Iterations,
-            is256 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512,
-            is256 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes);
+        byte[] salted = (credential.Mechanism == ScramMechanism.Sha256 ? ScramAlgorithm.Sha256 : ScramAlgorithm.Sha512)
+            .SaltPassword(password, salt, credential.Iterations);
         AlterUserScramCredentialsRequest request = new();
         request.Upsertions.Add(new AlterUserScramCredentialsRequest.ScramCredentialUpsertion
         {
@@ -149,7 +143,8 @@ internal sealed class AdminUsers(AdminOptions options, AdminCalls calls)
             response.IssueTimestampMs,
             response.ExpiryTimestampMs,
             response.MaxTimestampMs,
-            [.. renewers]);
+            [.. renewers])
+            .RequestedBy(response.TokenRequesterPrincipalType, response.TokenRequesterPrincipalName);
     }
 
     public async Task<DateTimeOffset> RenewTokenAsync(
@@ -207,7 +202,8 @@ internal sealed class AdminUsers(AdminOptions options, AdminCalls calls)
                 token.IssueTimestamp,
                 token.ExpiryTimestamp,
                 token.MaxTimestamp,
-                [.. token.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")])),
+                [.. token.Renewers.Select(static renewer => $"{renewer.PrincipalType}:{renewer.PrincipalName}")])
+                .RequestedBy(token.TokenRequesterPrincipalType, token.TokenRequesterPrincipalName)),
         ];
     }
 

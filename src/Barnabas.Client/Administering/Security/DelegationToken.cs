@@ -15,4 +15,11 @@ public sealed record DelegationToken(
     long IssuedMs,
     long ExpiresMs,
     long MaxMs,
-    IReadOnlyList<string> Renewers);
+    IReadOnlyList<string> Renewers)
+{
+    /// <summary>The principal that has created the token; the owner, if the broker does not tell.</summary>
+    internal string Requester { get; init; } = Owner;
+
+    internal DelegationToken RequestedBy(string type, string name) =>
+        type.Length == 0 ? this : this with { Requester = $"{type}:{name}" };
+}

@@ -1,0 +1,39 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>What the handlers of delegation tokens (KIP-48) have in common.</summary>
+internal sealed class TokenRequests(IControllerChannel controller, TokenIssuer issuer, TimeProvider time)
+{
+    public TokenIssuer Issuer => issuer;
+
+    public long NowMs => time.UnixMilliseconds;
+
+    /// <summary>
+    /// Only users who have shown their own credentials manage tokens; otherwise a token could extend its own life
+    /// (I-95). Of a forwarded request, the broker has checked the connection.
+    /// </summary>
+    public static bool AreAllowed(Request request) =>
+        !request.Context.Principal.IsTokenAuthenticated && (request.IsForwarded || request.Connection.IsAuthenticated);
+
+    public static string RequesterOf(Request request) => request.Context.Principal.ToString();
+
+    public static void Refuse(Request request, ControllerCommand command, ErrorCode error)
+    {
+        command.Fail(error, null);
+        request.Reply(command.Answer);
+    }
+
+    public void Submit(Request request, ControllerCommand command)
+    {
+        if (AreAllowed(request))
+        {
+            ControllerRequests.Submit(controller, request, command, static done => done.Answer);
+        }
+        else
+        {
+            Refuse(request, command, ErrorCode.DelegationTokenRequestNotAllowed);
+        }
+    }
+}

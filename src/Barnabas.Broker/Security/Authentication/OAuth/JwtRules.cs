@@ -1,0 +1,6 @@
+namespace Barnabas.Broker;
+
+/// <summary>What a listener demands of OAuth tokens, and where it finds user and groups in them.</summary>
+/// <param name="GroupsClaim">Empty if users have no groups.</param>
+internal sealed record JwtRules(
+    string Issuer, IReadOnlyList<string> Audiences, TimeSpan ClockSkew, string SubjectClaim, string GroupsClaim);

@@ -1,0 +1,150 @@
+using System.Net;
+
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Security;
+
+namespace Barnabas.Broker;
+
+/// <summary>Sets up both sides of OAUTHBEARER at the start of a node. Throws <see cref="SaslException"/>.</summary>
+internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<string> warn)
+{
+    private const string AllowedUrls = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    private const string Extension = "extension_";
+
+    private readonly Dictionary<Uri, SigningKeys> _keys = [];
+
+    /// <summary>Blocks while it reads the keys.</summary>
+    public JwtValidator Validator(SaslSettings settings, ServerJaas jaas)
+    {
+        Uri address = AddressOf(settings, SaslKeys.JwksUrl) ?? throw Needs(settings, SaslKeys.JwksUrl, "signature");
+        JwtRules rules = new(
+            settings.Get(SaslKeys.ExpectedIssuer) is { Length: > 0 } issuer
+                ? issuer
+                : throw Needs(settings, SaslKeys.ExpectedIssuer, "issuer"),
+            settings.Get(SaslKeys.ExpectedAudience) is { Count: > 0 } audiences
+                ? audiences
+                : throw Needs(settings, SaslKeys.ExpectedAudience, "audience"),
+            TimeSpan.FromSeconds(Math.Max(0, settings.Get(SaslKeys.ClockSkewSeconds))),
+            settings.Get(SaslKeys.SubjectClaim),
+            settings.Get(SaslKeys.GroupsClaim));
+        if (!_keys.TryGetValue(address, out SigningKeys? keys))
+        {
+            keys = _keys[address] = ReadKeys(settings, address, ProviderOf(jaas));
+        }
+
+        return new JwtValidator(rules, keys, seams.Time);
+    }
+
+    /// <summary>Begins logins with tokens that this node fetches; null if it is not configured to fetch any.</summary>
+    public Func<string, ISaslClient>? Client(SaslSettings settings, ServerJaas jaas)
+    {
+        if (AddressOf(settings, SaslKeys.TokenEndpointUrl) is not { } address)
+        {
+            return null;
+        }
+
+        IdentityProvider provider = ProviderOf(jaas);
+        Dictionary<string, string> extensions = jaas.Own.SelectMany(static entry => entry.Options)
+            .Where(static option => option.Key.StartsWith(Extension, StringComparison.Ordinal))
+            .DistinctBy(static option => option.Key)
+            .ToDictionary(static option => option.Key[Extension.Length..], static option => option.Value);
+        if (address.IsFile)
+        {
+            return _ => new OAuthBearerClient(provider.Read(address).Trim(), extensions);
+        }
+
+        if ((settings.Get(SaslKeys.OAuthClientId) ?? jaas["clientId"]) is not { } id
+            || (settings.Get(SaslKeys.OAuthClientSecret) ?? jaas["clientSecret"]) is not { } secret)
+        {
+            return null;
+        }
+
+        if (settings.Find("sasl.oauthbearer.header.urlencode")?.Trim() == "true")
+        {
+            (id, secret) = (WebUtility.UrlEncode(id), WebUtility.UrlEncode(secret));
+        }
+
+        TokenEndpoint endpoint = new(address, id, secret, settings.Get(SaslKeys.OAuthScope) ?? jaas["scope"])
+        {
+            Provider = provider,
+        };
+        return _ => new OAuthBearerClient(endpoint.Get(), extensions);
+    }
+
+    private static SaslException Needs(SaslSettings settings, ConfigKey key, string what) => new(
+        $"OAUTHBEARER on listener {settings.Listener} needs {key.Name}, because the {what} of a token is always "
+        + "checked");
+
+    private static TimeSpan Period(long milliseconds) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(milliseconds, 10, int.MaxValue));
+
+    /// <summary>Kafka takes the trust store for the provider from the options of the login module.</summary>
+    private static IdentityProvider ProviderOf(ServerJaas jaas)
+    {
+        const string Location = "ssl.truststore.location";
+        try
+        {
+            return new IdentityProvider
+            {
+                Roots = jaas[Location] is { } path ? TrustStore.ReadPath(path, jaas["ssl.truststore.password"])
+                    : jaas["ssl.truststore.certificates"] is { } pem ? TrustStore.FromPem(pem)
+                    : null,
+            };
+        }
+        catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
+        {
+            throw new SaslException($"The trust store in {jaas.Source} cannot be used: {error.Message}");
+        }
+    }
+
+    private SigningKeys ReadKeys(SaslSettings settings, Uri address, IdentityProvider provider)
+    {
+        bool isStarted = !address.IsFile;
+        SigningKeys keys = new(IdentityProvider.NameOf(address), () => provider.Read(address), seams.Time, Warn);
+        keys.Refresh();
+        // A provider that is down must not keep the node from serving those who log in otherwise.
+        if (!isStarted && keys.Problem is { } problem)
+        {
+            throw new SaslException($"{SaslKeys.JwksUrl.Name}: {problem}");
+        }
+
+        isStarted = true;
+        keys.KeepFresh(
+            seams.Scheduler.CreateBlockingMailbox($"jwks-{_keys.Count}", threads: 1),
+            Period(settings.Get(SaslKeys.JwksRefreshMs)),
+            (Period(settings.Get(SaslKeys.JwksBackoffMs)), Period(settings.Get(SaslKeys.JwksBackoffMaxMs))));
+        return keys;
+
+        void Warn(string text)
+        {
+            if (isStarted)
+            {
+                warn(text);
+            }
+        }
+    }
+
+    /// <summary>Only the node's file is read, so no client can make the node read an address of its choice.</summary>
+    private Uri? AddressOf(SaslSettings settings, ConfigKey<string?> key)
+    {
+        if (settings.Get(key) is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        // Java also writes file:/path.
+        string whole = text.StartsWith("file:/", StringComparison.Ordinal)
+            ? $"file:///{text["file:".Length..].TrimStart('/')}"
+            : text;
+        if (!Uri.TryCreate(whole, UriKind.Absolute, out Uri? address)
+            || address.Scheme is not ("https" or "http" or "file"))
+        {
+            throw new SaslException($"{key.Name} must be a URL that begins with https://, http:// or file:/");
+        }
+
+        return java[AllowedUrls]?.Split(',', StringSplitOptions.TrimEntries).Contains(text) == false
+            ? throw new SaslException($"{key.Name} is not among the addresses of the system property {AllowedUrls}")
+            : address;
+    }
+}

@@ -1,0 +1,8 @@
+namespace Barnabas.Kernel;
+
+/// <summary>An error of the Kerberos library, with its explanation.</summary>
+/// <param name="isRetriable">True if another attempt with the same credentials may succeed.</param>
+public sealed class KerberosException(string message, bool isRetriable = false) : Exception(message)
+{
+    public bool IsRetriable { get; } = isRetriable;
+}

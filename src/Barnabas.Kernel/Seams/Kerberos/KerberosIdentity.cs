@@ -1,0 +1,6 @@
+namespace Barnabas.Kernel;
+
+/// <summary>Whose Kerberos credentials are used, and where they are. Null means the default of the library.</summary>
+/// <param name="Keytab">The path of a file with the keys of the principal.</param>
+/// <param name="TicketCache">Tickets that another program keeps valid; only used without a keytab.</param>
+public sealed record KerberosIdentity(string? Principal, string? Keytab, string? TicketCache = null);
