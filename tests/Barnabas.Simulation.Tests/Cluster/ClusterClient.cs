@@ -20,12 +20,14 @@ internal sealed class ClusterClient
     private readonly Dictionary<(CoordinatorType Type, string Key), int> _coordinators = [];
     private readonly SimulatedRandom _random;
     private readonly IReactor _reactor;
+    private readonly SimulatedCluster _cluster;
 
     public ClusterClient(
         IReactor reactor, SimulatedCluster cluster, string name, SimulatedRandom random, Findings findings)
     {
         _reactor = reactor;
         _random = random;
+        _cluster = cluster;
         foreach (SimulatedBroker broker in cluster.Brokers)
         {
             _brokers.Add(broker.Id, new SimulatedClient(reactor, broker.Address, name, findings));
@@ -34,6 +36,17 @@ internal sealed class ClusterClient
 
     /// <summary>Any broker, for requests that every broker can answer.</summary>
     public SimulatedClient Any => _brokers.Values.ElementAt(_random.Next(_brokers.Count));
+
+    /// <summary>
+    /// For administrative requests. In ZooKeeper mode brokers do not forward them, so it is mostly the controller.
+    /// </summary>
+    public SimulatedClient Controller =>
+        UsesZooKeeper && _cluster.Controller is { } controller && !_random.OneIn(6) ? _brokers[controller.Id] : Any;
+
+    /// <summary>The cluster then has the versions of Kafka 3.9, and the older protocol of transactions.</summary>
+    public bool UsesZooKeeper => _cluster.Ensemble is not null;
+
+    public short ProduceVersion => (short)(UsesZooKeeper ? 11 : 12);
 
     public SimulatedClient Broker(BrokerId id) => _brokers[id.Value];
 

@@ -21,5 +21,12 @@ public enum ClusterFaultKinds
     ConfigChanges = 8192,
     FeatureChanges = 16384,
     ClockJumps = 32768,
+
+    /// <summary>All kinds in KRaft mode. Those below are methods of <see cref="Tests.EnsembleFaults"/>.</summary>
     All = 65535,
+    EnsembleFaults = 1 << 16,
+    SessionFaults = 1 << 17,
+    LostWrites = 1 << 18,
+    OldTools = 1 << 19,
+    LostTrees = 1 << 20,
 }

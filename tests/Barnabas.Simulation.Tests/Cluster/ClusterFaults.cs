@@ -27,6 +27,9 @@ internal sealed class ClusterFaults(
     /// <summary>Gets a line for each fault and each repair.</summary>
     public Action<string>? Listener { get; init; }
 
+    /// <summary>Null in KRaft mode.</summary>
+    public EnsembleFaults? Ensemble { get; init; }
+
     /// <summary>Causes a fault of one of the planned kinds, or repairs earlier ones.</summary>
     public void Strike()
     {
@@ -64,6 +67,7 @@ internal sealed class ClusterFaults(
         _crashing?.Node.Disk.CrashAfter(null);
         _crashing = null;
         world.Links.HealAll();
+        Ensemble?.Heal();
         foreach (SimulatedBroker node in cluster.Nodes)
         {
             node.Node.Disk.FailNothing();
@@ -92,6 +96,7 @@ internal sealed class ClusterFaults(
         ClusterFaultKinds.Restarts => Restart(victim),
         ClusterFaultKinds.Crashes => Crash(victim),
         ClusterFaultKinds.ClockJumps => SetClock(victim),
+        _ when EnsembleFaults.Kinds.HasFlag(kind) => Ensemble!.Strike(kind, victim),
         _ => clusterOperator.Change(kind),
     };
 

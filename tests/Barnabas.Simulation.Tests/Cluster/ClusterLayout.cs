@@ -17,6 +17,9 @@ internal sealed record ClusterLayout(int Combined, int Controllers, int Brokers)
     /// <summary>The release whose features the cluster begins with; null for the newest.</summary>
     public string? Release { get; init; }
 
+    /// <summary>The size of the ensemble in ZooKeeper mode; 0 in KRaft mode.</summary>
+    public int ZooKeepers { get; init; }
+
     /// <summary>More lines for <c>server.properties</c>.</summary>
     public string Properties { get; init; } = "";
 

@@ -170,5 +170,5 @@ internal sealed class ClusterOperator(
 
     private void Send<TResponse>(IApiMessage request, short version, Action<TResponse?>? then = null)
         where TResponse : class, IMessage<TResponse>, new() => reactor.Post(new Turn(() =>
-            client.Ask<TResponse>(client.Any, request, version, then ?? (static _ => { }))));
+            client.Ask<TResponse>(client.Controller, request, version, then ?? (static _ => { }))));
 }

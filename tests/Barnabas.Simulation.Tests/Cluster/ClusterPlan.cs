@@ -60,6 +60,12 @@ internal sealed record ClusterPlan
     /// <summary>How many batches an idempotent producer may have in flight.</summary>
     public int BatchesInFlight { get; init; } = 1;
 
+    /// <summary>The size of the ensemble in ZooKeeper mode; 0 in KRaft mode.</summary>
+    public int ZooKeepers { get; init; }
+
+    /// <summary><c>inter.broker.protocol.version</c> in ZooKeeper mode.</summary>
+    public string Protocol { get; init; } = "3.9";
+
     public int Replicas => Math.Min(3, Combined + Brokers);
 
     public int MinInSync => Replicas == 3 ? 2 : 1;
@@ -70,7 +76,9 @@ internal sealed record ClusterPlan
         Directories = Directories,
         MinInSync = MinInSync,
         Release = Release,
-        Properties = $"log.flush.interval.messages={(FlushesFirst ? 1 : long.MaxValue)}",
+        ZooKeepers = ZooKeepers,
+        Properties = $"log.flush.interval.messages={(FlushesFirst ? 1 : long.MaxValue)}"
+            + (ZooKeepers > 0 ? $"\ninter.broker.protocol.version={Protocol}" : ""),
     };
 
     public static ClusterPlan Draw(SimulatedRandom random)
@@ -127,8 +135,32 @@ internal sealed record ClusterPlan
         Groups = 1,
     };
 
+    /// <summary>
+    /// The same brokers in ZooKeeper mode. What the seed drew for things that this mode lacks (voters, features, the
+    /// consumer protocol) selects the faults of the ensemble instead.
+    /// </summary>
+    public static ClusterPlan OnZooKeeper(ClusterPlan plan) => plan with
+    {
+        Combined = 0,
+        Controllers = 0,
+        Brokers = plan.Combined + plan.Brokers,
+        ZooKeepers = plan.Combined + plan.Controllers >= 3 ? 3 : 1,
+        Protocol = plan.Release is not null ? "3.3" : plan.HasDynamicVoters ? "3.6" : "3.9",
+        HasDynamicVoters = false,
+        Release = null,
+        Members = 0,
+        Faults = plan.Faults + 4,
+        Kinds = (plan.Kinds & ~(ClusterFaultKinds.VoterChanges | ClusterFaultKinds.FeatureChanges))
+            | (plan.Kinds.HasFlag(ClusterFaultKinds.VoterChanges) ? ClusterFaultKinds.EnsembleFaults : 0)
+            | (plan.Kinds.HasFlag(ClusterFaultKinds.FeatureChanges) ? ClusterFaultKinds.LostWrites : 0)
+            | (plan.Members % 2 == 1 ? ClusterFaultKinds.OldTools : 0)
+            | (plan.Members / 2 == 1 ? ClusterFaultKinds.LostTrees : 0)
+            | (plan.Faults % 4 != 0 ? ClusterFaultKinds.SessionFaults : 0),
+    };
+
     public override string ToString() =>
-        $"{Combined}+{Controllers}+{Brokers} nodes{(HasDynamicVoters ? " with dynamic voters" : "")}, "
+        $"{Combined}+{Controllers}+{Brokers} nodes{(HasDynamicVoters ? " with dynamic voters" : "")}"
+        + $"{(ZooKeepers > 0 ? $" with protocol {Protocol} on {ZooKeepers} ZooKeeper servers" : "")}, "
         + $"{Directories} directories{(FlushesFirst ? ", flushes first" : "")}"
         + $"{(DeletesRecords ? ", deletes records" : "")}, {Copiers} copiers"
         + $"{(HasRivals ? " with rivals" : "")}, {Groups} groups, {Members}+{ClassicMembers} members, "

@@ -18,7 +18,6 @@ internal sealed class ClusterProducer(
     SimulatedRandom random,
     Findings findings)
 {
-    private const short Version = 12;
     private const int RecordsMax = 3;
 
     private readonly RecordBatchBuilder _builder = new(SimulatedBroker.Codecs, 4096);
@@ -86,7 +85,7 @@ internal sealed class ClusterProducer(
         MonotonicTime sentAt = inSync.Now;
         foreach (Batch batch in sent)
         {
-            client.Ask<ProduceResponse>(leader, ToRequest(batch), Version, answer =>
+            client.Ask<ProduceResponse>(leader, ToRequest(batch), client.ProduceVersion, answer =>
             {
                 Take(batch, answer, sentAt);
                 if (--unanswered == 0)

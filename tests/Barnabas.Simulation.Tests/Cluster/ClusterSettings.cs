@@ -1,6 +1,7 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -98,7 +99,7 @@ internal sealed class ClusterSettings
         MetadataImage image = Newest();
         foreach (((ConfigResource? resource, string name), SettingLedger ledger) in _ledgers)
         {
-            ledger.Check(resource is { } of ? image.ConfigsOf(of).GetValueOrDefault(name) : $"{LevelOf(image, name)}");
+            ledger.Check(resource is { } of ? Stored(image, of).GetValueOrDefault(name) : $"{LevelOf(image, name)}");
         }
 
         if (!AreKnown)
@@ -112,6 +113,20 @@ internal sealed class ClusterSettings
     private static short LevelOf(MetadataImage image, string feature) => feature == MetadataVersion.FeatureName
         ? image.Version?.Level ?? 0
         : image.Features.GetValueOrDefault(feature);
+
+    private IReadOnlyDictionary<string, string> Stored(MetadataImage newest, ConfigResource resource)
+    {
+        if (_cluster.Ensemble is not { } ensemble)
+        {
+            return newest.ConfigsOf(resource);
+        }
+
+        string path = resource == ConfigResource.AllBrokers
+            ? $"{ZnodePaths.BrokerConfigs}/<default>"
+            : ZnodePaths.TopicConfig(resource.Name);
+        Assert.True(ConfigZnode.Decode(path, ensemble.Store.Get(path)?.Data).TryGet(out ConfigZnode? stored));
+        return stored.Values;
+    }
 
     private MetadataImage Newest() => _cluster.Nodes.Select(static node => node.Image).MaxBy(static one => one.Offset)!;
 

@@ -26,9 +26,13 @@ internal sealed class ClusterSimulation
         _cluster = new SimulatedCluster(_world, Plan, Findings);
         _users = new ClusterUsers(_world, _cluster, Plan, Findings);
         _operator = _users.NewOperator();
+        Action<string>? listener = ClusterTrace.Start(_world, _cluster, trace);
         _faults = new ClusterFaults(_world, _cluster, Plan, _operator)
         {
-            Listener = ClusterTrace.Start(_world, _cluster, trace),
+            Listener = listener,
+            Ensemble = _cluster.Ensemble is { } ensemble
+                ? new EnsembleFaults(_world, _cluster, ensemble) { Listener = listener }
+                : null,
         };
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Xunit.Abstractions;
 
 namespace Barnabas.Simulation.Tests;
@@ -40,20 +39,7 @@ public sealed class ClusterSimulationTests(ITestOutputHelper output)
     private void Run(Func<ClusterPlan, ClusterPlan> change, int usualCount)
     {
         ClusterResult[] results = SeedRunner.Run(
-            seed => new ClusterSimulation(seed, change).Run(), usualCount, Summary, output);
+            seed => new ClusterSimulation(seed, change).Run(), usualCount, ClusterResult.Summarize, output);
         Assert.True(results.Sum(static result => result.Records) > 0);
-    }
-
-    private static string Summary(ClusterResult[] results)
-    {
-        IEnumerable<string> faults = results.SelectMany(static result => result.Faults)
-            .GroupBy(static fault => fault.Key, static fault => fault.Value)
-            .OrderBy(static kind => kind.Key)
-            .Select(static kind => $"{kind.Sum()} {kind.Key}");
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{results.Sum(static r => r.Records)} records, {results.Sum(static r => r.Transactions)} transactions, "
-            + $"{results.Sum(static r => r.Commits)} commits, {string.Join(", ", faults)}, "
-            + $"{results.Sum(static r => r.VirtualTime.TotalSeconds):F0} virtual seconds");
     }
 }

@@ -1,4 +1,6 @@
+using System.Text;
 using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -19,6 +21,14 @@ internal static class ClusterTrace
             node.Listener = line => Write($"    {node.Id}: {line}");
         }
 
+        cluster.Ensemble?.Store.Committed += (_, commit) =>
+        {
+            foreach (ZnodeOperation write in commit.Operations
+                .Where(static one => one.Kind != ZnodeOperationKind.Check))
+            {
+                Write($"    session {commit.Session & 0xffff}: {write} {Encoding.UTF8.GetString(write.Data ?? [])}");
+            }
+        };
         return step => Write($"== {step}");
 
         // A timer would be an event of the run, so partitions are looked at only when there is a line anyway.

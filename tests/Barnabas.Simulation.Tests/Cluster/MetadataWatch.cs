@@ -44,7 +44,12 @@ internal sealed class MetadataWatch(SimulatedWorld world, SimulatedCluster clust
 
     private void Look(SimulatedBroker node, TopicImage topic, int number, PartitionImage partition)
     {
-        if (!_states.TryAdd((topic.Id, number, partition.PartitionEpoch), partition))
+        if (cluster.Tree is { } tree)
+        {
+            // The replicas of a partition are in another znode, and change without its epoch.
+            Require(tree.WasWritten(topic.Name, number, partition), "ZooKeeper has never had this state (I-46)");
+        }
+        else if (!_states.TryAdd((topic.Id, number, partition.PartitionEpoch), partition))
         {
             PartitionImage known = _states[(topic.Id, number, partition.PartitionEpoch)];
             bool isSame = ReferenceEquals(known, partition) || known.Equals(partition);

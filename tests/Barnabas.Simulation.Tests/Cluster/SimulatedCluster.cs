@@ -2,12 +2,18 @@ using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Raft;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>The simulated nodes, and the state of the cluster according to them.</summary>
 internal sealed class SimulatedCluster
 {
+    /// <summary>The mailbox of the controller in ZooKeeper mode.</summary>
+    public const string ControllerMailbox = "controller";
+
+    public static readonly TimeSpan ZooKeeperSession = TimeSpan.FromSeconds(6);
+
     /// <summary>The time for the cluster to recover after all faults were repaired.</summary>
     public static readonly TimeSpan RecoversWithin = TimeSpan.FromSeconds(90);
 
@@ -51,9 +57,29 @@ internal sealed class SimulatedCluster
         {
             Nodes.Add(new SimulatedBroker(world, properties, layout.Directories, place));
         }
+
+        if (layout.ZooKeepers > 0)
+        {
+            Ensemble = new SimulatedEnsemble(world, layout.ZooKeepers);
+            Tree = new TreeWatch(Ensemble.Store, findings);
+            Nodes.ForEach(node => node.Quorum = $"zookeeper.connect={Ensemble.Connect}\n"
+                + $"zookeeper.session.timeout.ms={ZooKeeperSession.TotalMilliseconds}");
+        }
     }
 
     public List<SimulatedBroker> Nodes { get; } = [];
+
+    /// <summary>Null in KRaft mode.</summary>
+    public SimulatedEnsemble? Ensemble { get; }
+
+    /// <summary>Null in KRaft mode.</summary>
+    public TreeWatch? Tree { get; }
+
+    /// <summary>The owner of <c>/controller</c>; null if there is none, and in KRaft mode.</summary>
+    public SimulatedBroker? Controller =>
+        ControllerZnode.Decode(Ensemble?.Store.Get(ZnodePaths.Controller)?.Data).TryGet(out ControllerZnode? owner)
+            ? Nodes[owner.Broker.Value - 1]
+            : null;
 
     public IEnumerable<SimulatedBroker> Brokers => Nodes.Where(static node => node.IsBroker);
 
@@ -70,7 +96,8 @@ internal sealed class SimulatedCluster
     /// True if all nodes run, and every one of them knows that all replicas are in sync and on the right brokers.
     /// </summary>
     public bool IsWhole() => Nodes.TrueForAll(node =>
-        node.Node.IsRunning && node.IsReady && (!node.IsBroker || IsWhole(node.Image)));
+        node.Node.IsRunning && node.IsReady && (!node.IsBroker || IsWhole(node.Image)))
+        && (Tree is null || Nodes.TrueForAll(node => Tree.IsSettled(node.Image)));
 
     /// <summary>The newest state that a running node knows; null without such a topic.</summary>
     public PartitionImage? Newest(string topic, int partition)
@@ -136,6 +163,7 @@ internal sealed class SimulatedCluster
                 Quorum = quorum,
                 InitialControllers = initial,
                 Release = layout.Release,
+                UsesZooKeeper = layout.ZooKeepers > 0,
                 Roles = id <= layout.Combined ? ProcessRoles.Broker | ProcessRoles.Controller
                     : id <= voters ? ProcessRoles.Controller
                     : ProcessRoles.Broker,

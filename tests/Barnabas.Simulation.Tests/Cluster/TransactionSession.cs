@@ -8,6 +8,11 @@ namespace Barnabas.Simulation.Tests;
 /// A transactional producer (KIP-890) that repeats its requests. An instance that was fenced, or that gave up, starts
 /// again like a restarted application.
 /// </summary>
+/// <remarks>
+/// In ZooKeeper mode it uses the older protocol, in which it adds partitions and groups to a transaction itself, and
+/// keeps its epoch. There a late request can become part of the next transaction, so the session raises its epoch
+/// whenever a request may still be on its way.
+/// </remarks>
 /// <param name="client">Finds leaders and coordinators.</param>
 /// <param name="id">The transactional id.</param>
 /// <param name="random">When it pauses, and when it gives up.</param>
@@ -27,18 +32,30 @@ internal sealed class TransactionSession(
     ];
 
     private readonly Dictionary<int, int> _sequences = [];
+    private bool _mayHaveLateRequests;
 
     public ProducerIdAndEpoch Producer { get; private set; }
 
-    public void Begin(Action then)
+    public void Begin(Action then) => Initialize(ProducerIdAndEpoch.None, then);
+
+    /// <summary>Makes the offsets of the group with the name of this session part of the transaction.</summary>
+    public void AddOffsets(Action then)
     {
-        InitProducerIdRequest request = new() { TransactionalId = id, TransactionTimeoutMs = TransactionTimeoutMs };
-        AskCoordinator<InitProducerIdResponse>(
-            CoordinatorType.Transaction, request, 5, () => Begin(then), static answer => answer.ErrorCode, answer =>
-            {
-                Renew(answer.ProducerId, answer.ProducerEpoch);
-                then();
-            });
+        if (!client.UsesZooKeeper)
+        {
+            then();
+            return;
+        }
+
+        AddOffsetsToTxnRequest request = new()
+        {
+            TransactionalId = id,
+            ProducerId = Producer.ProducerId,
+            ProducerEpoch = Producer.Epoch,
+            GroupId = id,
+        };
+        AskCoordinator<AddOffsetsToTxnResponse>(
+            CoordinatorType.Transaction, request, 3, () => AddOffsets(then), static one => one.ErrorCode, _ => then());
     }
 
     /// <summary>
@@ -50,8 +67,14 @@ internal sealed class TransactionSession(
     /// <param name="then">All batches are acknowledged.</param>
     public void Write(string topic, IReadOnlyList<TransactionBatch> batches, Action then)
     {
+        if (client.UsesZooKeeper && _mayHaveLateRequests)
+        {
+            Initialize(Producer, () => Write(topic, batches, then));
+            return;
+        }
+
         Number(batches);
-        Send(topic, batches, then);
+        AddPartitions(topic, batches, () => Send(topic, batches, then));
     }
 
     /// <summary>
@@ -60,6 +83,7 @@ internal sealed class TransactionSession(
     /// </summary>
     public void Abandon(string topic, IReadOnlyList<TransactionBatch> batches)
     {
+        _mayHaveLateRequests = true;
         Number(batches);
         foreach (TransactionBatch batch in batches)
         {
@@ -68,6 +92,56 @@ internal sealed class TransactionSession(
                 Send(leader, topic, batch, static () => { });
             }
         }
+    }
+
+    /// <param name="current">None to fence other instances; otherwise the request fails if this one is fenced.</param>
+    private void Initialize(ProducerIdAndEpoch current, Action then)
+    {
+        InitProducerIdRequest request = new()
+        {
+            TransactionalId = id,
+            TransactionTimeoutMs = TransactionTimeoutMs,
+            ProducerId = current.ProducerId,
+            ProducerEpoch = current.Epoch,
+        };
+        AskCoordinator<InitProducerIdResponse>(
+            CoordinatorType.Transaction,
+            request,
+            5,
+            () => Initialize(current, then),
+            static answer => answer.ErrorCode,
+            answer =>
+            {
+                Renew(answer.ProducerId, answer.ProducerEpoch);
+                then();
+            });
+    }
+
+    private void AddPartitions(string topic, IReadOnlyList<TransactionBatch> batches, Action then)
+    {
+        if (!client.UsesZooKeeper || batches.Count == 0)
+        {
+            then();
+            return;
+        }
+
+        AddPartitionsToTxnRequest request = new()
+        {
+            V3AndBelowTransactionalId = id,
+            V3AndBelowProducerId = Producer.ProducerId,
+            V3AndBelowProducerEpoch = Producer.Epoch,
+            V3AndBelowTopics =
+                [new() { Name = topic, Partitions = [.. batches.Select(static one => one.Partition).Distinct()] }],
+        };
+        AskCoordinator<AddPartitionsToTxnResponse>(
+            CoordinatorType.Transaction,
+            request,
+            3,
+            () => AddPartitions(topic, batches, then),
+            static answer => answer.ResultsByTopicV3AndBelow[0].ResultsByPartition
+                .Select(static result => result.PartitionErrorCode)
+                .FirstOrDefault(static error => error != (short)ErrorCode.OperationNotAttempted),
+            _ => then());
     }
 
     private void Number(IReadOnlyList<TransactionBatch> batches)
@@ -126,8 +200,9 @@ internal sealed class TransactionSession(
                 },
             ],
         };
-        client.Ask<ProduceResponse>(leader, request, 12, answer =>
+        client.Ask<ProduceResponse>(leader, request, client.ProduceVersion, answer =>
         {
+            _mayHaveLateRequests |= answer is null;
             ProduceResponse.PartitionProduceResponse? result = answer?.Responses[0].PartitionResponses[0];
             batch.Error = (ErrorCode?)result?.ErrorCode;
             batch.Offset = batch.Error == ErrorCode.None ? result!.BaseOffset : null;
@@ -163,12 +238,16 @@ internal sealed class TransactionSession(
         AskCoordinator<EndTxnResponse>(
             CoordinatorType.Transaction,
             request,
-            5,
+            (short)(client.UsesZooKeeper ? 4 : 5),
             () => End(commits, mayGiveUp, then),
             static answer => answer.ErrorCode,
             answer =>
             {
-                Renew(answer.ProducerId, answer.ProducerEpoch);
+                if (!client.UsesZooKeeper)
+                {
+                    Renew(answer.ProducerId, answer.ProducerEpoch);
+                }
+
                 then();
             },
             mayGiveUp);
@@ -206,6 +285,7 @@ internal sealed class TransactionSession(
     {
         Producer = new ProducerIdAndEpoch(producerId, epoch);
         _sequences.Clear();
+        _mayHaveLateRequests = false;
     }
 
     /// <param name="error">Null without a response.</param>
@@ -214,6 +294,7 @@ internal sealed class TransactionSession(
     /// <param name="mayGiveUp">True if the instance may end without a response.</param>
     private void GoOn(ErrorCode? error, Action again, Action then, bool mayGiveUp = true)
     {
+        _mayHaveLateRequests |= error is null;
         switch (error)
         {
             case ErrorCode.None:

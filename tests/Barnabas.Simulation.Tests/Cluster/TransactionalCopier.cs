@@ -74,7 +74,7 @@ internal sealed class TransactionalCopier(
         long position = records[^1].Offset + 1;
         if (!random.OneIn(8))
         {
-            Session.Write(Target, batches, () => CommitOffset(position));
+            Session.Write(Target, batches, () => Session.AddOffsets(() => CommitOffset(position)));
             return;
         }
 
@@ -117,7 +117,7 @@ internal sealed class TransactionalCopier(
         Session.AskCoordinator<TxnOffsetCommitResponse>(
             CoordinatorType.Group,
             request,
-            5,
+            (short)(client.UsesZooKeeper ? 4 : 5),
             () => CommitOffset(position),
             static answer => answer.Topics[0].Partitions[0].ErrorCode,
             _ => End(position, commits: !random.OneIn(8)));

@@ -41,7 +41,10 @@ internal sealed class SimulatedBroker
         Node = world.AddNode($"broker-{Id}", new SimulatedDiskOptions { OpenFilesMax = 16 });
         _extraProperties = extraProperties;
         Quorum = Place.Quorum;
-        Format(Place.InitialControllers);
+        if (!Place.UsesZooKeeper)
+        {
+            Format(Place.InitialControllers);
+        }
     }
 
     public ClusterPlace Place { get; }
@@ -158,11 +161,14 @@ internal sealed class SimulatedBroker
             .. IsBroker ? [$"PLAINTEXT://{Node.Address}:{Port}"] : Array.Empty<string>(),
             .. IsController ? [$"CONTROLLER://{Node.Address}:9093"] : Array.Empty<string>(),
         ];
-        string text = $"""
+        string identity = Place.UsesZooKeeper ? $"broker.id={Id}" : $"""
             process.roles={Place.Roles.ToString().ToLowerInvariant().Replace(" ", "", StringComparison.Ordinal)}
             node.id={Id}
-            {Quorum}
             controller.listener.names=CONTROLLER
+            """;
+        string text = $"""
+            {identity}
+            {Quorum}
             listeners={string.Join(',', listeners)}
             {(IsBroker ? $"advertised.listeners={listeners[0]}" : "")}
             log.dirs={string.Join(',', Directories)}
