@@ -1,4 +1,6 @@
 using System.Net;
+using Barnabas.Kernel;
+using Barnabas.Security;
 
 namespace Barnabas.ZooKeeper;
 
@@ -30,6 +32,12 @@ public sealed record ZooKeeperOptions(ZooKeeperAddress Address)
 
     /// <summary>Finds the addresses of a host name. Blocks; throws if there are none.</summary>
     public Func<string, IPAddress[]> LookUp { get; init; } = Dns.GetHostAddresses;
+
+    /// <summary>Null for connections without TLS.</summary>
+    public ITlsConnector? Tls { get; init; }
+
+    /// <summary>Begins a SASL login to a host; null for no login. It may block.</summary>
+    public Func<string, ISaslClient>? Login { get; init; }
 
     /// <summary>The ACL of a new znode, by its path.</summary>
     public Func<string, IReadOnlyList<ZnodeAcl>> AclOf { get; init; } = static _ => ZnodeAcl.Open;

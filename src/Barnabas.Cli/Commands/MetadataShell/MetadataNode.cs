@@ -19,13 +19,16 @@ internal sealed class MetadataNode
 
     public bool IsFolder => _children is not null;
 
+    /// <summary>The content of a file. A znode can be a folder and have content.</summary>
+    public string? Text => _text;
+
     /// <summary>By name; empty for a file.</summary>
     public IReadOnlyDictionary<string, MetadataNode> Children => _listed ??= List();
 
     public static MetadataNode File(string text) => new(text, null);
 
-    public static MetadataNode Folder(Func<IEnumerable<(string Name, MetadataNode Node)>> children) =>
-        new(null, children);
+    public static MetadataNode Folder(
+        Func<IEnumerable<(string Name, MetadataNode Node)>> children, string? text = null) => new(text, children);
 
     public static MetadataNode Folder(params (string Name, MetadataNode Node)[] children) => Folder(() => children);
 
@@ -45,7 +48,7 @@ internal sealed class MetadataNode
         }
     }
 
-    /// <summary>A file as a string, a folder as an object.</summary>
+    /// <summary>A file as a string, a folder as an object, in which its own content has an empty name.</summary>
     public void Write(Utf8JsonWriter json)
     {
         if (!IsFolder)
@@ -55,6 +58,11 @@ internal sealed class MetadataNode
         }
 
         json.WriteStartObject();
+        if (_text is not null)
+        {
+            json.WriteString("", _text);
+        }
+
         foreach ((string name, MetadataNode child) in Children)
         {
             json.WritePropertyName(name);

@@ -3,8 +3,8 @@ using System.CommandLine;
 namespace Barnabas.Cli;
 
 /// <summary>
-/// <c>barnabas metadata-shell</c>, like <c>kafka-metadata-shell</c>: presents the metadata in a snapshot as a file
-/// system, for a single command or for commands from standard input.
+/// <c>barnabas metadata-shell</c>, like <c>kafka-metadata-shell</c>: presents the metadata in a snapshot, or the tree
+/// in ZooKeeper, as a file system, for a single command or for commands from standard input.
 /// </summary>
 internal static class MetadataShellCommand
 {
@@ -14,7 +14,17 @@ internal static class MetadataShellCommand
         {
             Description = "A snapshot (.checkpoint) or the first segment (.log) of __cluster_metadata-0",
             HelpName = "file",
-            Required = true,
+        };
+        Option<string> zooKeeper = new("--zookeeper")
+        {
+            Description = "Browse the tree of a ZooKeeper ensemble instead: the value of zookeeper.connect",
+            HelpName = "host:port/chroot",
+        };
+        Option<FileInfo> config = new("--command-config")
+        {
+            Description = "With --zookeeper: a properties file with zookeeper.ssl.* keys or the path of a JAAS file, "
+                + "such as that of a broker",
+            HelpName = "file",
         };
         Argument<string[]> words = new("command")
         {
@@ -22,12 +32,31 @@ internal static class MetadataShellCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         Option<OutputFormat> output = SharedOptions.Output();
-        Command command = new("metadata-shell", "Walk through the metadata of a cluster") { snapshot, output, words };
+        Command command = new("metadata-shell", "Walk through the metadata of a cluster")
+        {
+            snapshot, zooKeeper, config, output, words,
+        };
+        command.Validators.Add(result =>
+        {
+            if ((result.GetResult(snapshot) is null) == (result.GetResult(zooKeeper) is null))
+            {
+                result.AddError($"Exactly one of {snapshot.Name} and {zooKeeper.Name} is required.");
+            }
+            else if (result.GetResult(config) is not null && result.GetResult(zooKeeper) is null)
+            {
+                result.AddError($"{config.Name} can only be used with {zooKeeper.Name}.");
+            }
+        });
         command.Runs(
             (parsed, _, _) =>
             {
-                MetadataNode root = MetadataTree.Of(MetadataFile.Read(parsed.GetValue(snapshot)!));
-                Run(new MetadataWalk(root, Console.Out), parsed.GetValue(words) ?? [], parsed.GetValue(output));
+                using ZooKeeperLink? link = parsed.GetValue(zooKeeper) is { } connect
+                    ? ZooKeeperLink.Open(connect, parsed.GetValue(config))
+                    : null;
+                MetadataNode? image =
+                    link is null ? MetadataTree.Of(MetadataFile.Read(parsed.GetValue(snapshot)!)) : null;
+                MetadataWalk walk = new(() => image ?? ZnodeFolders.Root(link!), Console.Out);
+                Run(walk, parsed.GetValue(words) ?? [], parsed.GetValue(output));
                 return Task.FromResult(0);
             },
             output);

@@ -2,8 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Barnabas.Cli;
 
-/// <summary>The commands of the metadata shell, over a tree that does not change.</summary>
-internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
+/// <summary>The commands of the metadata shell.</summary>
+/// <param name="root">Called for each path that a command names.</param>
+internal sealed class MetadataWalk(Func<MetadataNode> root, TextWriter output)
 {
     /// <summary>The folder that relative paths begin at; begins with a slash.</summary>
     public string Folder { get; private set; } = "/";
@@ -75,7 +76,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
         };
         foreach (string target in OrHere([.. words.Skip(1)]))
         {
-            if (!Visit("", root, PartsOf(target), print))
+            if (!Visit("", root(), PartsOf(target), print))
             {
                 throw new CommandFailure($"{target}: no such file or directory.");
             }
@@ -132,14 +133,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
 
     private void Cat(string path, MetadataNode node)
     {
-        if (node.IsFolder)
-        {
-            output.WriteLine($"cat: {path}: Is a directory");
-        }
-        else
-        {
-            node.Print(output);
-        }
+        output.WriteEscapedLine(node.Text ?? $"cat: {path}: Is a directory");
     }
 
     private static void Find(string path, MetadataNode node, Action<string, MetadataNode> print)
@@ -201,7 +195,7 @@ internal sealed class MetadataWalk(MetadataNode root, TextWriter output)
     {
         foreach (string target in targets)
         {
-            if (!Visit("", root, PartsOf(target), visit))
+            if (!Visit("", root(), PartsOf(target), visit))
             {
                 output.WriteLine($"{command}: {target}: no such file or directory.");
             }

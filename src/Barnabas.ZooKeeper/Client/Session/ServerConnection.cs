@@ -22,7 +22,13 @@ internal sealed class ServerConnection(
     private byte[] _greeting = [];
     private Action<JuteReader>? _greeted;
     private int _xid;
-    private bool _isClosed;
+
+    public event Action? Closed;
+
+    public bool IsClosed { get; private set; }
+
+    /// <summary>The login, while it is in progress.</summary>
+    public SaslExchange? Login { get; set; }
 
     public ZooKeeperServer Server => server;
 
@@ -48,7 +54,7 @@ internal sealed class ServerConnection(
 
     public void Flush()
     {
-        if (!_isClosed)
+        if (!IsClosed)
         {
             _packets?.Flush();
         }
@@ -56,13 +62,15 @@ internal sealed class ServerConnection(
 
     public void Close()
     {
-        _isClosed = true;
+        IsClosed = true;
         _transport?.Close();
+        Closed?.Invoke();
+        Closed = null;
     }
 
     public void Fail(string reason)
     {
-        if (!_isClosed)
+        if (!IsClosed)
         {
             Close();
             lost(reason);
@@ -71,7 +79,7 @@ internal sealed class ServerConnection(
 
     IConnectionHandler? IConnectionAcceptor.Accept(IConnection connection)
     {
-        if (_isClosed)
+        if (IsClosed)
         {
             return null;
         }
@@ -89,7 +97,8 @@ internal sealed class ServerConnection(
 
     void IConnectionHandler.OnClosed()
     {
-        WasTurnedAway = !_isClosed && _greeted is not null;
+        WasTurnedAway = !IsClosed && _greeted is not null;
+        Login?.OnRejected();
         Fail(WasTurnedAway
             ? "it closed the connection without an answer (no quorum, behind this client, too many connections, "
                 + "or TLS on one side only)"
@@ -98,7 +107,7 @@ internal sealed class ServerConnection(
 
     void IConnectionHandler.OnReadable()
     {
-        if (_isClosed)
+        if (IsClosed)
         {
             return;
         }
@@ -107,7 +116,7 @@ internal sealed class ServerConnection(
         _packets!.Receive();
         try
         {
-            while (!_isClosed && _packets.TryTake(
+            while (!IsClosed && _packets.TryTake(
                 _greeted is null ? options.ResponseBytesMax : GreetingBytesMax,
                 out ReadOnlyMemory<byte> packet,
                 out int length))

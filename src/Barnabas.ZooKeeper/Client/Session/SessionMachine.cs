@@ -15,6 +15,7 @@ internal sealed class SessionMachine
     private readonly ZooKeeperOptions _options;
     private readonly IReactor _reactor;
     private readonly ServerRotation _servers;
+    private readonly IMailbox? _logins;
     private readonly CallQueue _calls;
     private readonly ActionTimer _retry;
     private readonly ActionTimer _connectionDeadline;
@@ -34,6 +35,7 @@ internal sealed class SessionMachine
         _options = options;
         _reactor = reactor;
         _servers = new ServerRotation(options, seams, reactor);
+        _logins = options.Login is null ? null : seams.Scheduler.CreateBlockingMailbox("zookeeper-login", threads: 1);
         _calls = new CallQueue(options.InFlightMax);
         _abandoned = options.PreviousSession;
         _retry = new ActionTimer(Connect);
@@ -123,7 +125,7 @@ internal sealed class SessionMachine
             }
             else
             {
-                _reactor.Connect(address, connection);
+                _reactor.Connect(address, _options.Tls?.Secure(connection.Server.Host, connection) ?? connection);
             }
         });
     }
@@ -132,7 +134,7 @@ internal sealed class SessionMachine
     {
         if (_abandoned is not null && session is not null)
         {
-            _connection!.Send(ZooKeeperRequests.CloseSession, _ => OnAbandonedClosed());
+            Authenticate(() => _connection!.Send(ZooKeeperRequests.CloseSession, _ => OnAbandonedClosed()));
         }
         else if (_abandoned is not null)
         {
@@ -146,14 +148,26 @@ internal sealed class SessionMachine
         {
             _session = session;
             MonotonicTime confirmedUntil = Heartbeat.ConfirmedUntil(_reactor.Now, timeout);
-            handshake.Sync(zxid =>
+            Authenticate(() => handshake.Sync(zxid =>
             {
                 if (IsUpToDate(zxid, isProbe))
                 {
                     handshake.SetWatches(
                         _lastZxid, Watches, () => handshake.CreateChroot(() => OnReady(zxid, timeout, confirmedUntil)));
                 }
-            });
+            }));
+        }
+    }
+
+    private void Authenticate(Action done)
+    {
+        if (_options.Login is { } login)
+        {
+            new SaslExchange(_connection!, login, _logins!, _reactor, done).Start();
+        }
+        else
+        {
+            done();
         }
     }
 
