@@ -57,6 +57,7 @@ def wait_until(condition, what, seconds=120):
 class Member:
     def __init__(self, folder, number, port, servers):
         self.number, self.port, self.process = number, port, None
+        self.java_options = [*JAVA_OPTIONS]
         self.data = os.path.join(folder, "data")
         self.log = os.path.join(folder, "zookeeper.log")
         self.configuration = os.path.join(folder, "zoo.cfg")
@@ -64,10 +65,16 @@ class Member:
         pathlib.Path(self.data, "myid").write_text(f"{number}\n")
         pathlib.Path(self.configuration).write_text(CONFIGURATION.format(data=self.data, port=port) + servers)
 
+    def configure(self, settings, *java_properties):
+        """Adds lines to zoo.cfg and system properties to the JVM, for the next start."""
+        with open(self.configuration, "a", encoding="utf-8") as file:
+            file.writelines(f"{key}={value}\n" for key, value in settings.items())
+        self.java_options += [f"-D{text}" for text in java_properties]
+
     def launch(self):
         with open(self.log, "ab") as log:
             self.process = spawn(
-                ["java", *JAVA_OPTIONS, *java_options(), MAIN_CLASS, self.configuration], stdout=log, stderr=log)
+                ["java", *self.java_options, *java_options(), MAIN_CLASS, self.configuration], stdout=log, stderr=log)
 
     def kill(self):
         if self.process and self.process.poll() is None:
