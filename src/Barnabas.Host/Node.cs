@@ -36,6 +36,8 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
 
     public string? QuorumLack => _broker?.QuorumLack;
 
+    public IReadOnlyList<string> Problems => _broker?.Problems ?? [];
+
     public TlsParameters? MetricsTls =>
         _broker?.Tls.FirstOrDefault(static status => status.Name == TlsLink.Metrics)?.Parameters;
 
@@ -80,11 +82,9 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             throw new NodeOpenException(failure.Message, failure);
         }
 
-        LogDirectories directories = _broker.Gauges!.Directories;
-        foreach (LogDirectory directory in directories.All)
+        if (!configuration.IsZooKeeperMode)
         {
-            string id = directory.Id.ToString();
-            Log.DirectoryOpened(_log, directory.Path, directory.LogCount, id, directories.ClusterId);
+            LogOpened(_broker.Gauges!.Directories);
         }
 
         // May take any time, with a full disk or a long recovery.
@@ -97,6 +97,12 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         if (!ready.Task.IsCompleted)
         {
             return false;
+        }
+
+        if (configuration.IsZooKeeperMode)
+        {
+            // Empty directories get their identity from ZooKeeper.
+            LogOpened(_broker.Gauges!.Directories);
         }
 
         LogRecovery(_broker.Gauges!);
@@ -127,6 +133,15 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     }
 
     internal static int DefaultReactors(int processors) => Math.Clamp(processors - 1, 1, ReactorsDefaultMax);
+
+    private void LogOpened(LogDirectories directories)
+    {
+        foreach (LogDirectory directory in directories.All)
+        {
+            string id = directory.Id.ToString();
+            Log.DirectoryOpened(_log, directory.Path, directory.LogCount, id, directories.ClusterId);
+        }
+    }
 
     private void LogRecovery(BrokerGauges gauges)
     {

@@ -106,9 +106,17 @@ public sealed class BrokerNode
     {
         _node.Tls.Open();
         _node.Sasl.Open(_node.Configuration, _node.Seams, _node.Java, _node.Events);
-        _storage = NodeStorage.Open(_node);
-        _opened = new KRaftNode(_node, _storage, whenReady, whenFailed);
-        _opened.Start();
+        if (_node.Configuration.IsZooKeeperMode)
+        {
+            _opened = ZooKeeperNode.TryCreate(_node, whenReady, whenFailed);
+        }
+        else
+        {
+            _storage = NodeStorage.Open(_node);
+            _opened = new KRaftNode(_node, _storage, whenReady, whenFailed);
+        }
+
+        _opened?.Start();
     }
 
     /// <summary>

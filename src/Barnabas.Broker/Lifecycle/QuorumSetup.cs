@@ -14,22 +14,9 @@ internal static class QuorumSetup
     public static MetadataQuorumOptions From(NodeConfiguration configuration, string clusterId, Uuid incarnation)
     {
         QuorumSettings quorum = configuration.Quorum;
-        TopicCreationSettings topics = configuration.TopicCreation;
         return new MetadataQuorumOptions
         {
-            Controller = new ControllerOptions
-            {
-                ClusterId = clusterId,
-                NodeId = new BrokerId(configuration.NodeId),
-                BrokerIncarnation = incarnation,
-                PartitionsDefault = topics.PartitionCountDefault,
-                ReplicationFactorDefault = (short)topics.ReplicationFactorDefault,
-                BrokerSessionTimeout = quorum.BrokerSessionTimeout,
-                DelaysUnstableBrokers = quorum.NoticesDeath,
-                IdleIntervalMax = quorum.IdleRecordInterval ?? TimeSpan.Zero,
-                LeaderImbalanceCheckInterval = quorum.LeaderImbalanceCheckInterval,
-                UncleanElectionCheckInterval = quorum.UncleanElectionCheckInterval,
-            },
+            Controller = OfController(configuration, clusterId, incarnation),
             StaticVoters = configuration.Voters.Count == 0 ? null : VotersFrom(configuration),
             AbsentVoters = [.. quorum.AbsentVoters.Select(static id => new BrokerId(id))],
             OwnEndpoints = OwnEndpoints(configuration),
@@ -49,6 +36,26 @@ internal static class QuorumSetup
             SegmentBytes = quorum.SegmentBytesMax,
             SnapshotAfterBytes = quorum.SnapshotAfterBytes,
             SnapshotAfter = quorum.SnapshotAfter,
+        };
+    }
+
+    /// <inheritdoc cref="From"/>
+    public static ControllerOptions OfController(NodeConfiguration configuration, string clusterId, Uuid incarnation)
+    {
+        QuorumSettings quorum = configuration.Quorum;
+        TopicCreationSettings topics = configuration.TopicCreation;
+        return new ControllerOptions
+        {
+            ClusterId = clusterId,
+            NodeId = new BrokerId(configuration.NodeId),
+            BrokerIncarnation = incarnation,
+            PartitionsDefault = topics.PartitionCountDefault,
+            ReplicationFactorDefault = (short)topics.ReplicationFactorDefault,
+            BrokerSessionTimeout = quorum.BrokerSessionTimeout,
+            DelaysUnstableBrokers = quorum.NoticesDeath,
+            IdleIntervalMax = quorum.IdleRecordInterval ?? TimeSpan.Zero,
+            LeaderImbalanceCheckInterval = quorum.LeaderImbalanceCheckInterval,
+            UncleanElectionCheckInterval = quorum.UncleanElectionCheckInterval,
         };
     }
 

@@ -34,6 +34,9 @@ internal sealed class ReplicaLogReports
         _hasChanged = true;
     }
 
+    /// <summary>Null if the partition has a leader.</summary>
+    public BrokerHeartbeatRequest.ReplicaLog? Find(TopicIdPartition id) => _reports.GetValueOrDefault(id);
+
     public void Remove(TopicIdPartition id) => _hasChanged |= _reports.Remove(id);
 
     /// <summary>Passes the changes on, if there are any and somebody takes them.</summary>

@@ -111,7 +111,8 @@ internal sealed class MetricsServer : IDisposable
 
     // A node without controllers stays ready: taking all brokers out of service would stop the clients too.
     private static string QuorumLine(INode node) =>
-        node.QuorumLack is { } lack ? $"no controller is active: {lack}\n" : "";
+        (node.QuorumLack is { } lack ? $"no controller is active: {lack}\n" : "")
+        + string.Concat(node.Problems.Select(static problem => $"{ControlCharacters.Escape(problem)}\n"));
 
     private static Task Write(HttpContext context, int status, string contentType, string body)
     {

@@ -14,6 +14,9 @@ public interface INode
     /// </summary>
     string? QuorumLack { get; }
 
+    /// <summary>What else the operator should know about, such as trouble with ZooKeeper; one sentence each.</summary>
+    IReadOnlyList<string> Problems => [];
+
     /// <summary>The addresses on which it listens, with the actual ports. Empty until then.</summary>
     IReadOnlyList<string> Endpoints { get; }
 

@@ -131,7 +131,7 @@ internal static class StateMetrics
             "ms",
             () => broker.Image.TimestampMs is >= 0 and var last ? Math.Max(0, time.UnixMilliseconds - last) : 0);
         Add("ActiveControllerCount", "controllers", () =>
-            broker.Gauges?.Quorum is { IsActiveController: true } ? 1 : 0);
+            broker.Gauges is { IsActiveController: true } ? 1 : 0);
         Add("ActiveBrokerCount", "brokers", () => broker.Image.Brokers.Values.Count(static b => !b.Fenced));
         Add("FencedBrokerCount", "brokers", () => broker.Image.Brokers.Values.Count(static b => b.Fenced));
         Add("GlobalTopicCount", "topics", () => broker.Image.Topics.Count);

@@ -109,6 +109,33 @@ public sealed class LogDirectories
             ? MetaProperties.Parse(content, $"{path}/{MetaProperties.Name}")
             : null;
 
+    /// <summary>What those of the directories say that are formatted and can be read. Blocks.</summary>
+    /// <exception cref="LogDirectoryException">A <c>meta.properties</c> is damaged.</exception>
+    public static List<MetaProperties> ReadIdentities(IDisk disk, IEnumerable<string> paths)
+    {
+        List<MetaProperties> found = [];
+        foreach (string path in paths)
+        {
+            try
+            {
+                if (ReadMeta(disk, path) is { } meta)
+                {
+                    found.Add(meta);
+                }
+            }
+            catch (DiskException)
+            {
+                // It is reported as offline when the directories are opened.
+            }
+            catch (CheckpointFormatException damage)
+            {
+                throw new LogDirectoryException(damage.Message);
+            }
+        }
+
+        return found;
+    }
+
     /// <summary>
     /// Checks that a directory without <c>meta.properties</c> was never in use. Blocks; throws DiskException.
     /// </summary>

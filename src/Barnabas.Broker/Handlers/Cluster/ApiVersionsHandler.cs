@@ -33,7 +33,7 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
 
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
-        if (request.Version < LowestVersion || request.Version > HighestVersion)
+        if (request.Version < LowestVersion || request.Version > dispatcher.HighestVersionOf(Api))
         {
             RefuseVersion(request);
             return true;
@@ -82,7 +82,7 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
         {
             ApiKey = (short)ApiKey.ApiVersions,
             MinVersion = LowestVersion,
-            MaxVersion = HighestVersion,
+            MaxVersion = dispatcher.HighestVersionOf(Api),
         });
         request.ReplyAs(response, version: 0);
     }
@@ -96,7 +96,7 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
             {
                 ApiKey = (short)handler.Api,
                 MinVersion = handler.Api == ApiKey.Produce ? LowestProduceVersionShown : handler.LowestVersion,
-                MaxVersion = handler.HighestVersion,
+                MaxVersion = dispatcher.HighestVersionOf(handler.Api),
             });
         }
 
@@ -116,7 +116,8 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
             });
         }
 
-        MetadataImage image = cluster.Image;
+        // With ZooKeeper there are no features, and the version in the image is not one.
+        MetadataImage image = cluster.SupportedFeatures.Count > 0 ? cluster.Image : MetadataImage.Empty;
         response.FinalizedFeaturesEpoch = image.Offset;
         foreach ((string name, short level) in FinalizedFeatures(image))
         {

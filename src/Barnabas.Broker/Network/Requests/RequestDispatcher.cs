@@ -10,6 +10,7 @@ namespace Barnabas.Broker;
 internal sealed class RequestDispatcher(Authorizer? authorizer)
 {
     private readonly RequestHandler?[] _byKey = new RequestHandler?[128];
+    private readonly short[] _highestVersions = new short[128];
 
     /// <summary>The handlers in the order of their API keys, as advertised by ApiVersions.</summary>
     public IEnumerable<RequestHandler> Handlers
@@ -30,6 +31,21 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
     {
         Invariant.That(_byKey[(int)handler.Api] is null);
         _byKey[(int)handler.Api] = handler;
+        _highestVersions[(int)handler.Api] = handler.HighestVersion;
+    }
+
+    /// <summary>The highest version that is served of an API that has a handler.</summary>
+    public short HighestVersionOf(ApiKey api) => _highestVersions[(int)api];
+
+    /// <summary>Serves no more than these versions, and no API for which there is none.</summary>
+    public void Limit(Func<ApiKey, short?> highestVersion)
+    {
+        foreach (RequestHandler handler in Handlers)
+        {
+            short? limit = highestVersion(handler.Api);
+            _byKey[(int)handler.Api] = limit is null ? null : handler;
+            _highestVersions[(int)handler.Api] = Math.Min(handler.HighestVersion, limit ?? -1);
+        }
     }
 
     /// <summary>
@@ -39,7 +55,7 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
     public bool Serves(ApiKey api, short version) =>
         (uint)api < (uint)_byKey.Length
         && _byKey[(int)api] is { } handler
-        && ((version >= handler.LowestVersion && version <= handler.HighestVersion) || api == ApiKey.ApiVersions);
+        && ((version >= handler.LowestVersion && version <= HighestVersionOf(api)) || api == ApiKey.ApiVersions);
 
     /// <summary>
     /// Every request passes here with its <see cref="Request.Context"/>, from a connection or out of an envelope. The

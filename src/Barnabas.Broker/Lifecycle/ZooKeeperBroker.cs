@@ -1,0 +1,218 @@
+using System.Net;
+
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>Starts a broker in ZooKeeper mode that knows its cluster and its id. On the metadata mailbox.</summary>
+/// <remarks>
+/// Configurations and ACLs, the topics, the logs, the listeners, the registration, the candidacy for controller. The
+/// broker is ready when a controller has named it as alive. A later session repeats the first step and the last two.
+/// </remarks>
+internal sealed class ZooKeeperBroker
+{
+    private const string Topics = "topics ";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly NodeServices _node;
+    private readonly LogDirectories _directories;
+    private readonly ZooKeeperMetadataSource _source;
+    private readonly NodeFailure _failure;
+    private readonly SharedState _shared;
+    private readonly ZooKeeperReplicas _replicas;
+    private readonly ControlRequestQueue _requests;
+    private readonly CachedTopics _topics;
+    private readonly ActionTimer _retry;
+    private ZooKeeperRegistration? _registration;
+    private long _usedSession;
+
+    public ZooKeeperBroker(
+        NodeServices node, NodeStorage storage, ZooKeeperMetadataSource source, NodeFailure failure, Action whenReady)
+    {
+        (_node, _directories, _source, _failure) = (node, storage.Directories, source, failure);
+        _retry = new ActionTimer(ReadTopics);
+        _shared = new SharedState(node, _directories.ClusterId);
+        _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
+        _requests = new ControlRequestQueue(source.Brokers, source.Entities, source.Images, source.Mailbox, node.Events)
+        {
+            IsMigrating = node.Configuration.ZooKeeper!.IsMigrationEnabled,
+            ControllerChanged = OnControllerChanged,
+        };
+        _topics = new CachedTopics(
+            source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Ids, node.Self, node.Events)
+        {
+            Updated = () => _registration?.OnUpdated(ClusterView.IsAlive(source.Image, node.Self)),
+            Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
+        };
+        Runtime = new NodeRuntime(node, storage, _shared, source, _replicas.Services, failure, whenReady);
+        Gauges = new BrokerGauges(_shared.Cluster, _replicas.Services, quorum: null)
+        {
+            ZooKeeperController = source.LocalController,
+        };
+        source.Register = CreateRegistration;
+        source.Session.Ended += () => source.Mailbox.Disarm(_retry);
+        Runtime.Start(static () => { });
+    }
+
+    public NodeRuntime Runtime { get; }
+
+    public BrokerGauges Gauges { get; }
+
+    /// <summary>A session has begun.</summary>
+    public void OnSession() => _source.Start(() =>
+    {
+        // That of a session that ended while it was reading is called in the next one, too.
+        if (Runtime.IsClosing || _usedSession == _source.Session.Key!.Id)
+        {
+            return;
+        }
+
+        _usedSession = _source.Session.Key.Id;
+        if (_registration is null)
+        {
+            ReadTopics();
+        }
+        else
+        {
+            _registration.RegisterAgain();
+        }
+    });
+
+    /// <summary>Before the registration, so that these are the replicas that an earlier process had.</summary>
+    private void ReadTopics()
+    {
+        IZooKeeper tree = _source.Session.Current!;
+        TreeReader.Read(tree, TreeParts.Brokers | TreeParts.Topics, (read, problem) => TreeReader.ReadNodes(
+            tree, [_replicas.Previous.Path], read, next => OnTopics(read, problem ?? next)));
+    }
+
+    private void OnTopics(ZnodeTree tree, ZnodeProblem? problem)
+    {
+        if (problem is not null)
+        {
+            _source.Problems.Set(Topics, $"The topics cannot be read from ZooKeeper: {problem}", logsChanges: false);
+            _source.Mailbox.Arm(_retry, RetryInterval);
+        }
+        else if (_shared.Authorizer is not null && _source.Entities.MalformedAcls is { } malformed)
+        {
+            _failure.Fail($"Without all ACLs, the broker could allow what they deny. {malformed}.");
+        }
+        else if (!Runtime.IsClosing && !_failure.HasFailed)
+        {
+            _source.Problems.Clear(Topics);
+            OpenLogs(tree);
+            StartBroker();
+        }
+    }
+
+    private void OpenLogs(ZnodeTree tree)
+    {
+        TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), _node.Seams.Entropy));
+        foreach (ZnodeProblem malformed in contents.Problems)
+        {
+            _node.Events.ClusterImpaired($"A znode is malformed: {malformed}. No log is changed because of that");
+        }
+
+        _replicas.Services.Applier.Open();
+        List<TreeTopic> topics = _replicas.Ordered.Open(
+            contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)));
+        _source.Brokers.Seed(contents, tree);
+        _source.Images.Update(delta =>
+        {
+            _source.Brokers.AddChanges(delta);
+            topics.DistinctBy(static topic => topic.Id).ToList().ForEach(topic => TopicCache.Add(delta, topic));
+        });
+        PreviousProcess previous = _replicas.Previous;
+        previous.Check(tree.Find(previous.Path), _source.Image, _replicas.Orders, _replicas.Unproven);
+    }
+
+    private void StartBroker()
+    {
+        _shared.Authorizer?.OnLoaded();
+        BrokerServer broker = new(_node, _shared, _source, _replicas.Services);
+        RequestDispatcher table = broker.Handlers;
+        table.Add(new LeaderAndIsrHandler(_requests, _replicas.Ordered));
+        table.Add(new StopReplicaHandler(_requests, _replicas.Ordered, _topics));
+        table.Add(new UpdateMetadataHandler(_requests, _topics));
+        LocalCommands local = _source.Commands.Local;
+        table.Add(new CommandHandler<AlterPartitionRequest>(
+            ApiKey.AlterPartition, local, static asked => new AlterPartitionCommand(asked)));
+        table.Add(new CommandHandler<AllocateProducerIdsRequest>(
+            ApiKey.AllocateProducerIds, local, static asked => new AllocateProducerIdsCommand(asked)));
+        table.Add(new CommandHandler<ControlledShutdownRequest>(
+            ApiKey.ControlledShutdown, local, static asked => new ControlledShutdownCommand(asked)));
+        if (_requests.IsMigrating)
+        {
+            // Apache Kafka's brokers forward as soon as they have the flag, also to a controller in ZooKeeper.
+            table.Add(new EnvelopeHandler(local, _node.Self, table));
+        }
+
+        table.Limit(Kafka3Apis.HighestVersion);
+        Runtime.StartBroker(broker);
+        _source.Subscribe(_source.LocalController);
+        _source.Subscribe(
+            new ClusterChangeLogger(_node.Events, new FencingReasons(), _node.Traffic.Replication.UncleanElections));
+        LeaderlessPartitions leaderless = new(_node.Events, _source.Mailbox);
+        _source.Subscribe(leaderless);
+        leaderless.Start(_source.Image);
+    }
+
+    private ZooKeeperRegistration CreateRegistration(
+        IReadOnlyList<(string Name, IPEndPoint Local)> open, IRegistrationListener listener)
+    {
+        BrokerRegistrationRequest request =
+            RegistrationSetup.OfBroker(_node.Configuration, _directories, open, _node.Incarnation, previousEpoch: -1);
+        Endpoint[] endpoints = [.. request.Listeners.Select(static one =>
+            new Endpoint(one.Name, one.Host, one.Port, one.SecurityProtocol))];
+        BrokerMembership member = new(
+            _node.Self,
+            _source.Client,
+            _source.Session,
+            _source.Brokers,
+            _source.Controller,
+            _replicas.Previous,
+            _replicas.Notices,
+            _source.Problems,
+            _source.Mailbox);
+        TimeSpan patience = 2 * _node.Configuration.ZooKeeper!.SessionTimeout;
+        return _registration = new ZooKeeperRegistration(
+            member,
+            new Predecessor(_source.Brokers, _node.Self, _replicas.Unproven.All, patience, _source.Mailbox),
+            () => new BrokerZnode([.. endpoints], request.Rack, _node.Seams.Time.UnixMilliseconds),
+            _source.CreateQuorumMembership(request),
+            listener)
+        {
+            Registered = OnRegistered,
+            EpochsChanged = _requests.Continue,
+            Failed = _failure.Fail,
+            Patience = _node.Configuration.Quorum.RegistrationPatience,
+            Stopped = OnStopped,
+        };
+    }
+
+    private void OnRegistered(long sessionId)
+    {
+        _node.Events.ClusterChanged(
+            $"Registered in ZooKeeper as broker {_node.Self}, epoch {_source.Brokers.OwnEpoch}");
+        _topics.RemoveAbsent(_source.Session.Current!);
+        _source.LocalController.Start(sessionId);
+    }
+
+    private void OnControllerChanged()
+    {
+        ControlOrigin controller = _source.Brokers.Controller;
+        _shared.Cluster.ControllerBroker = controller.IsKRaft ? null : controller.Controller;
+        _source.Brokers.Publish();
+    }
+
+    private void OnStopped()
+    {
+        _requests.Stop();
+        _replicas.Supervision.Stop();
+    }
+}

@@ -1,0 +1,20 @@
+using Barnabas.Configuration;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>The options of a node's ZooKeeper client.</summary>
+internal static class ZooKeeperClientSetup
+{
+    /// <summary>Blocks. Throws <see cref="FormatException"/> if a setting is wrong.</summary>
+    public static ZooKeeperOptions From(NodeServices node)
+    {
+        ZooKeeperSettings settings = node.Configuration.ZooKeeper!;
+        return new ZooKeeperOptions(ZooKeeperAddress.Parse(settings.Connect))
+        {
+            SessionTimeout = settings.SessionTimeout,
+            ConnectionTimeout = settings.ConnectionTimeout,
+            LookUp = node.Peers.Options.LookUp,
+        };
+    }
+}

@@ -1,0 +1,64 @@
+using Barnabas.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>Assembles the replicas of a broker in ZooKeeper mode, and what gives them their orders.</summary>
+internal sealed class ZooKeeperReplicas
+{
+    private const string UncleanElections = "unclean.leader.election.enable";
+
+    public ZooKeeperReplicas(NodeServices node, NodeStorage storage, SharedState shared, ZooKeeperMetadataSource source)
+    {
+        LogDirectories directories = storage.Directories;
+        Orders = new ReplicaOrders(source.Images);
+        Services = new ReplicaServices(node, storage, shared, source, Orders.Applied.GetValueOrDefault);
+        Ids = new TopicIds(Services.Topics, directories);
+        Previous = new PreviousProcess(directories, node.Self);
+        Notices = new DirectoryNotices(source.Session, node.Self, source.Mailbox);
+        ReplicaPeers peers =
+            new(shared.Cluster, node.Peers, node.Configuration.InterBrokerListenerName, source.Mailbox);
+        Unproven = new UnprovenReplicas(node.Self, peers.Fetch);
+        SupervisedBroker broker = new(
+            node.Self,
+            Services.Local,
+            Services.Topics,
+            Services.Coordinators,
+            source.Brokers,
+            topic => AllowsUncleanElections(source.Image, shared.Configs, topic),
+            source.Problems,
+            source.Mailbox);
+        Supervision = new ReplicaSupervision(Orders, Unproven, broker)
+        {
+            AskAgain = Notices.Send,
+            AllProven = Previous.OnProven,
+        };
+        Ordered = new OrderedReplicas(
+            Orders, Supervision, Services.Local, Services.Reports, Ids, node.Self, source.Problems);
+        source.StoredTopicId = topic => Ids.OfOpenLogs(topic) is { IsZero: false } id ? id : null;
+        source.IsrAccepted = (id, state) => Ordered.ApplyIsr(
+            id, state.LeaderEpoch, state.PartitionEpoch, state.Isr, source.Brokers.Controller.IsKRaft);
+    }
+
+    public ReplicaServices Services { get; }
+
+    public ReplicaOrders Orders { get; }
+
+    public TopicIds Ids { get; }
+
+    public PreviousProcess Previous { get; }
+
+    public DirectoryNotices Notices { get; }
+
+    public UnprovenReplicas Unproven { get; }
+
+    public ReplicaSupervision Supervision { get; }
+
+    public OrderedReplicas Ordered { get; }
+
+    private static bool AllowsUncleanElections(MetadataImage image, LiveConfigs configs, string topic) =>
+        image.ConfigsOf(ConfigResource.Topic(topic)).TryGetValue(UncleanElections, out string? text)
+            ? bool.TryParse(text, out bool allows) && allows
+            : configs.Broker.Values[ConfigTables.Broker.Find(UncleanElections)!] is true;
+}

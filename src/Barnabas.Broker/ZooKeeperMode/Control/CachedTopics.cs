@@ -1,0 +1,109 @@
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>Applies UpdateMetadata to the image, which is what clients are told. On the metadata mailbox.</summary>
+internal sealed class CachedTopics(
+    ZooKeeperImages images,
+    ClusterBrokers brokers,
+    ReplicaOrders orders,
+    OrderedReplicas replicas,
+    TopicIds ids,
+    BrokerId self,
+    IBrokerEvents events)
+{
+    /// <summary>Called after each request.</summary>
+    public required Action Updated { get; init; }
+
+    /// <summary>Called with topics that the controller says are deleted, not with missing ones.</summary>
+    public required Action<List<DeletedTopic>> Deleted { get; init; }
+
+    public ErrorCode Apply(UpdateMetadataRequest request)
+    {
+        MetadataImage before = images.Image;
+        try
+        {
+            images.Update(delta =>
+            {
+                TopicCache.Apply(delta, request, id => orders.Given.GetValueOrDefault(id)?.State);
+                brokers.SetAlive(request.LiveBrokers);
+                brokers.AddChanges(delta);
+            });
+        }
+        catch (MetadataFaultException fault)
+        {
+            events.ClusterImpaired($"An UpdateMetadata request of controller {request.ControllerId} is refused: "
+                + fault.Message);
+            return ErrorCode.InvalidRequest;
+        }
+
+        TakeInSyncReplicas(request);
+        List<string> deleted = TopicCache.DeletedTopics(request);
+        if (deleted.Count > 0)
+        {
+            Deleted(deleted.ConvertAll(name =>
+                new DeletedTopic(name, before.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero)));
+            ForgetUnused(deleted);
+        }
+
+        Updated();
+        return ErrorCode.None;
+    }
+
+    /// <summary>Drops the configurations of those topics that are not in the image and have no replica here.</summary>
+    public void ForgetUnused(IEnumerable<string> topics)
+    {
+        MetadataImage image = images.Image;
+        List<string> unused = [.. topics.Where(name => !image.Topics.TryGet(name, out _)
+            && !image.ConfigsOf(ConfigResource.Topic(name)).IsEmpty
+            && ids.ReplicasOf(name).Count == 0)];
+        if (unused.Count > 0)
+        {
+            images.Update(delta => unused.ForEach(name => TopicCache.RemoveConfig(delta, name)));
+        }
+    }
+
+    /// <summary>
+    /// Removes the topics that were deleted while the broker was not registered, of which no controller tells it.
+    /// </summary>
+    public void RemoveAbsent(IZooKeeper tree)
+    {
+        TopicsImage known = images.Image.Topics;
+        tree.Sync(static _ => { });
+        tree.GetChildren(ZnodePaths.Topics, found =>
+        {
+            List<string> absent = [.. known.All
+                .Where(topic => found.IsOk && !TopicCache.IsNew(topic.Name, topic.Id, images.Image))
+                .Select(static topic => topic.Name)
+                .Except(found.IsOk ? found.Children : [])];
+            if (absent.Count > 0)
+            {
+                images.Update(delta => TopicCache.Remove(delta, absent));
+                ForgetUnused(absent);
+            }
+        });
+    }
+
+    /// <summary>The response to this leader's AlterPartition may have been lost.</summary>
+    private void TakeInSyncReplicas(UpdateMetadataRequest request)
+    {
+        foreach (UpdateMetadataRequest.UpdateMetadataTopicState topic in request.TopicStates)
+        {
+            foreach (UpdateMetadataRequest.UpdateMetadataPartitionState state in topic.PartitionStates)
+            {
+                TopicPartition id = new(topic.TopicName, state.PartitionIndex);
+                if (state.Leader == self.Value
+                    && orders.Given.GetValueOrDefault(id) is { } order
+                    && order.TopicId == topic.TopicId
+                    && order.State.Replicas.Select(static replica => replica.Value).SequenceEqual(state.Replicas))
+                {
+                    replicas.ApplyIsr(id, state.LeaderEpoch, state.ZkVersion, state.Isr, request.IsKRaftController);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>LeaderAndIsr (4): replicas of this broker are to lead or to follow.</summary>
+internal sealed class LeaderAndIsrHandler(ControlRequestQueue queue, OrderedReplicas replicas)
+    : ControlRequestHandler<LeaderAndIsrRequest>(queue)
+{
+    public override ApiKey Api => ApiKey.LeaderAndIsr;
+
+    public override short LowestVersion => 5;
+
+    protected override ControlOrigin OriginOf(LeaderAndIsrRequest message) => new(
+        new BrokerId(message.ControllerId), message.ControllerEpoch, message.IsKRaftController, message.BrokerEpoch);
+
+    protected override IEnumerable<(string Name, Uuid Id)> TopicsOf(LeaderAndIsrRequest message) =>
+        message.TopicStates.Select(static topic => (topic.TopicName, topic.TopicId));
+
+    protected override IApiMessage Apply(LeaderAndIsrRequest message) => replicas.Apply(message);
+
+    protected override IApiMessage Refuse(short error) => new LeaderAndIsrResponse { ErrorCode = error };
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Text;
+
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// What a broker in ZooKeeper mode can prove of its last process. Only a clean shutdown is proof, and only of the last
+/// one: a registration leaves no trace, so the broker keeps its epoch in a znode of its own, which shows a disk that is
+/// from an earlier time. On the metadata mailbox; blocks.
+/// </summary>
+internal sealed class PreviousProcess(LogDirectories directories, BrokerId self)
+{
+    /// <summary>Not empty while replicas are unproven, so that a clean shutdown does not end the doubt.</summary>
+    private const string UnprovenName = ".barnabas-unproven";
+
+    private bool _isMarked;
+
+    /// <summary>The znode with the broker's last epoch, as a bare number.</summary>
+    public string Path { get; } = $"/barnabas/brokers/{self}";
+
+    /// <summary>For the registration: the last epoch if no records were lost since, otherwise -1.</summary>
+    public long IntactEpoch { get; private set; } = -1;
+
+    /// <summary>Finds the replicas that may have lost records. To be called when the logs are open.</summary>
+    /// <param name="stored">The znode at <see cref="Path"/>.</param>
+    public void Check(Znode? stored, MetadataImage image, ReplicaOrders orders, UnprovenReplicas unproven)
+    {
+        long last = long.TryParse(stored?.Data, CultureInfo.InvariantCulture, out long parsed) ? parsed : -1;
+        _isMarked = directories.All.Any(static directory => directory.ReadFile(UnprovenName) is { Length: > 0 });
+        bool isProven = !_isMarked
+            && directories.All.All(directory => directory.WasCleanShutdown && directory.IntactBrokerEpoch >= last);
+        foreach ((TopicPartition id, PartitionImage state) in orders.Before)
+        {
+            if (state.Replicas.Length > 1
+                && state.Isr.Contains(self)
+                && directories.Find(id) is { } log
+                && (!isProven || log.IsNew || log.HasLostRecords))
+            {
+                unproven.Add(id, state);
+            }
+        }
+
+        Mark(unproven.All.Count > 0);
+        IntactEpoch = _isMarked ? -1 : PreviousBroker.IntactEpoch(directories, image, self);
+    }
+
+    /// <summary>No replica is unproven any more.</summary>
+    public void OnProven() => Mark(isUnproven: false);
+
+    /// <summary>A controller knows this process by this epoch.</summary>
+    public void OnKnown(IZooKeeper? tree, long epoch)
+    {
+        IntactEpoch = _isMarked ? -1 : epoch;
+        // If this fails, an earlier epoch stays, which only detects fewer old disks.
+        tree?.EnsurePath(Path, static _ => { });
+        byte[] data = Encoding.UTF8.GetBytes(epoch.ToString(CultureInfo.InvariantCulture));
+        tree?.SetData(Path, data, ZnodeStat.AnyVersion, static _ => { });
+    }
+
+    private void Mark(bool isUnproven)
+    {
+        if (isUnproven != _isMarked)
+        {
+            _isMarked = isUnproven;
+            foreach (LogDirectory directory in directories.All)
+            {
+                directory.WriteFile(UnprovenName, isUnproven ? "1"u8.ToArray() : []);
+            }
+        }
+    }
+}

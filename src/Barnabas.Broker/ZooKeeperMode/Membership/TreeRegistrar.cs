@@ -1,0 +1,113 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Creates the broker's znode in <c>/brokers/ids</c>, once in each session. That of another session is never deleted,
+/// because a living owner would not renew it. On the metadata mailbox.
+/// </summary>
+internal sealed class TreeRegistrar
+{
+    private const string Subject = "registration";
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+
+    private readonly TreeSession _session;
+    private readonly Predecessor _predecessor;
+    private readonly BrokerId _self;
+    private readonly IMailbox _mailbox;
+    private readonly ZooKeeperProblems _problems;
+    private readonly ActionTimer _retry;
+    private TimeSpan _pause;
+    private MonotonicTime? _takenSince;
+
+    public TreeRegistrar(
+        TreeSession session, Predecessor predecessor, BrokerId self, IMailbox mailbox, ZooKeeperProblems problems)
+    {
+        _session = session;
+        _predecessor = predecessor;
+        _self = self;
+        _mailbox = mailbox;
+        _problems = problems;
+        _retry = new ActionTimer(Look);
+        session.Ended += () => mailbox.Disarm(_retry);
+    }
+
+    public required Func<BrokerZnode> Content { get; init; }
+
+    /// <summary>Called with the broker epoch.</summary>
+    public required Action<long> Registered { get; init; }
+
+    /// <summary>Called with a message, and the time so far, while another session has the id.</summary>
+    public required Action<string, TimeSpan> Taken { get; init; }
+
+    public void Register()
+    {
+        (_pause, _takenSince) = (FirstPause, null);
+        Look();
+    }
+
+    private void Look() => _session.Current?.GetData(ZnodePaths.Broker(_self), OnFound);
+
+    private void OnFound(ZooKeeperResult found)
+    {
+        if (found.Error == ZooKeeperError.NoNode)
+        {
+            _predecessor.Check(_session.Current!, Create);
+        }
+        else if (!found.IsOk || found.Stat.EphemeralOwner == _session.Key!.Id)
+        {
+            // A creation whose reply was lost has succeeded.
+            OnCreated(found);
+        }
+        else
+        {
+            _takenSince ??= _mailbox.Now;
+            string address = BrokerZnode.Decode(found.Path, found.Data).Value?.Endpoints is [var first, ..]
+                ? $" at {first.Host}:{first.Port}"
+                : "";
+            string message = $"Another broker with broker.id={_self} is registered{address}. If its process has ended, "
+                + "ZooKeeper drops it within its session timeout; otherwise give one of the two another id";
+            _problems.Set(Subject, message);
+            Taken(message, _mailbox.Now - _takenSince.Value);
+            Retry();
+        }
+    }
+
+    private void Create(bool mayRegister)
+    {
+        if (mayRegister)
+        {
+            _session.Current!.Create(ZnodePaths.Broker(_self), Content().Encode(), ZnodeMode.Ephemeral, OnCreated);
+        }
+        else
+        {
+            Retry();
+        }
+    }
+
+    private void OnCreated(ZooKeeperResult result)
+    {
+        if (result.IsOk)
+        {
+            _problems.Clear(Subject);
+            Registered(result.Stat.Czxid);
+            return;
+        }
+
+        if (result.Error is not (ZooKeeperError.NodeExists or ZooKeeperError.OutcomeUnknown))
+        {
+            _problems.Set(Subject, $"The broker cannot register in ZooKeeper: {result}", logsChanges: false);
+        }
+
+        Retry();
+    }
+
+    private void Retry()
+    {
+        _mailbox.Arm(_retry, _pause);
+        _pause = _pause * 1.5 < PauseMax ? _pause * 1.5 : PauseMax;
+    }
+}

@@ -1,0 +1,28 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>The orders for this broker's replicas, and what was made of them. On the metadata mailbox.</summary>
+internal sealed class ReplicaOrders(ZooKeeperImages images)
+{
+    /// <summary>From control requests and the responses to AlterPartition.</summary>
+    public Dictionary<TopicPartition, ReplicaOrder> Given { get; } = [];
+
+    /// <summary>What the replicas were told: without a leader where they may not do what was ordered.</summary>
+    public Dictionary<TopicIdPartition, PartitionImage> Applied { get; } = [];
+
+    /// <summary>The states of the replicas that the broker had before this process registered.</summary>
+    public Dictionary<TopicPartition, PartitionImage> Before { get; } = [];
+
+    /// <summary>The later of the order and of what UpdateMetadata has said since.</summary>
+    public PartitionImage Latest(TopicPartition id)
+    {
+        ReplicaOrder order = Given[id];
+        return images.Image.FindPartition(new TopicIdPartition(order.TopicId, id.Partition)) is { } cached
+            && cached.PartitionEpoch > order.State.PartitionEpoch
+                ? cached
+                : order.State;
+    }
+}

@@ -1,0 +1,267 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Decides what a replica makes of its order: one that is lost, or may have lost records, does not lead. Looks at such
+/// replicas again until they are well, and tells the operator what they wait for. On the metadata mailbox.
+/// </summary>
+/// <remarks>
+/// A controller takes KAFKA_STORAGE_ERROR in the response to LeaderAndIsr as an offline replica, and elects another. A
+/// notice of a failed directory makes it ask again, which is also the way back.
+/// </remarks>
+internal sealed class ReplicaSupervision
+{
+    private const string Subject = "replicas ";
+    private const string Elect = "'barnabas leader-election --election-type unclean'";
+
+    private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan IntervalMax = TimeSpan.FromSeconds(1);
+
+    private readonly ReplicaOrders _orders;
+    private readonly UnprovenReplicas _unproven;
+    private readonly SupervisedBroker _broker;
+    private readonly ActionTimer _timer;
+
+    /// <summary>The replicas that do not do what they were told, with the reason if it is worth a warning.</summary>
+    private readonly Dictionary<TopicPartition, string?> _held = [];
+
+    /// <summary>The replicas that the controller takes as offline.</summary>
+    private readonly HashSet<TopicPartition> _offline = [];
+
+    private TimeSpan _interval = FirstInterval;
+
+    public ReplicaSupervision(ReplicaOrders orders, UnprovenReplicas unproven, SupervisedBroker broker)
+    {
+        _orders = orders;
+        _unproven = unproven;
+        _broker = broker;
+        _timer = new ActionTimer(Review);
+        unproven.Answered = Review;
+    }
+
+    /// <summary>Asks the controller to send LeaderAndIsr for all replicas again.</summary>
+    public Action? AskAgain { get; set; }
+
+    /// <summary>Called when no replica is unproven any more.</summary>
+    public Action? AllProven { get; set; }
+
+    /// <summary>Carries out a new order, and returns the error for the controller.</summary>
+    public ErrorCode Answer(TopicPartition id)
+    {
+        Carry(id);
+        _offline.Remove(id);
+        if (!IsOffline(id, _orders.Given[id].State))
+        {
+            return ErrorCode.None;
+        }
+
+        _offline.Add(id);
+        return ErrorCode.KafkaStorageError;
+    }
+
+    /// <summary>Lets a replica do as much of its order as it may.</summary>
+    public void Carry(TopicPartition id)
+    {
+        ReplicaOrder order = _orders.Given[id];
+        PartitionImage state = order.State;
+        Partition? partition = _broker.Topics.Find(id);
+        if (partition is not null
+            && (partition.TopicId != order.TopicId || partition.Leadership.PartitionEpoch > state.PartitionEpoch))
+        {
+            // It would ignore the order.
+            _orders.Applied.Remove(new TopicIdPartition(partition.TopicId, id.Partition));
+            _broker.Local.Stop(partition);
+        }
+
+        _held.Remove(id);
+        if (partition is { IsOnline: true } && Objects(partition, state, out string? reason))
+        {
+            _held[id] = reason;
+            // Without the epoch, which begins when the replica does lead.
+            state = ControlPartitions.With(state, BrokerId.None, LeaderEpoch.None);
+        }
+        else if (order.IsStopped)
+        {
+            state = ControlPartitions.With(state, BrokerId.None);
+        }
+
+        TopicIdPartition key = new(order.TopicId, id.Partition);
+        if (!_orders.Before.ContainsKey(id) || (_broker.Local.IsLost(key) && MayBeginEmpty(id, state)))
+        {
+            // It cannot be in a directory that is offline.
+            state = ControlPartitions.With(state, directory: DirectoryId.Unassigned);
+        }
+
+        _orders.Applied[key] = state;
+        _broker.Local.LeadOrFollow(id, order.TopicId, state);
+        if (_broker.Local.IsLost(key) && _broker.Topics.Find(id) is { IsOnline: false })
+        {
+            _held[id] = state.Replicas.Length == 1
+                ? "the only replica is lost. Stop the broker and bring its files back. To continue without them, "
+                    + $"set unclean.leader.election.enable=true for the topic, or run {Elect}"
+                : "the replica is lost, and is copied when another one leads. If the others were not in sync, start "
+                    + $"them and run {Elect}, which may lose the latest records";
+        }
+    }
+
+    /// <summary>To be called after the orders for a topic.</summary>
+    public void OnApplied(string topic)
+    {
+        _broker.Coordinators.OnApplied(topic);
+        _interval = FirstInterval;
+        _broker.Mailbox.Arm(_timer, _interval);
+    }
+
+    /// <summary>The replica is deleted.</summary>
+    public void Forget(TopicPartition id)
+    {
+        if (_broker.Topics.Find(id) is { } partition)
+        {
+            _orders.Applied.Remove(new TopicIdPartition(partition.TopicId, id.Partition));
+        }
+
+        _orders.Given.Remove(id);
+        _orders.Before.Remove(id);
+        _unproven.Remove(id);
+        _held.Remove(id);
+        _offline.Remove(id);
+    }
+
+    public void Stop()
+    {
+        _unproven.Answered = null;
+        _broker.Mailbox.Disarm(_timer);
+    }
+
+    private bool Objects(Partition partition, PartitionImage state, out string? reason)
+    {
+        TopicPartition id = partition.Id;
+        reason = null;
+        if (state.LeaderEpoch < partition.Log.LeaderEpochs.Latest)
+        {
+            reason = "the log has a later leader epoch than ZooKeeper, which seems to be from a backup. Raise "
+                + "leader_epoch in the state znode above the last one in the leader-epoch-checkpoint of all replicas, "
+                + "and delete /controller";
+            return true;
+        }
+
+        switch (Judge(partition, state))
+        {
+            case ReplicaStanding.Behind:
+                reason = $"the replica lacks committed records that broker {_unproven.AheadOf(id)} has. Stop this "
+                    + $"broker and bring its files back, or run {Elect}";
+                return true;
+            case ReplicaStanding.Unproven:
+                BrokerId[] down = [.. _unproven.Awaited(id, state).Where(one => !_broker.Brokers.IsRegistered(one))];
+                reason = down.Length == 0 && _interval < IntervalMax
+                    ? null
+                    : "this broker did not stop cleanly, and leads when it has compared its log with that of broker "
+                        + $"{string.Join(" and ", _unproven.Awaited(id, state))}. Start that broker. To lead without "
+                        + "it, which may lose records, set unclean.leader.election.enable=true for the topic";
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private ReplicaStanding Judge(Partition partition, PartitionImage state) => _unproven.All.Count == 0
+        ? ReplicaStanding.Trusted
+        : _unproven.Judge(
+            partition,
+            state,
+            _broker.Brokers.HasComparingController
+                || IsElectedUncleanly(partition.Id, state)
+                || _broker.AllowsUncleanElections(partition.Id.Topic));
+
+    /// <summary>The mark of an unclean election stays until the leader first changes the in-sync replicas.</summary>
+    private bool IsElectedUncleanly(TopicPartition id, PartitionImage state) =>
+        state.Leader == _broker.Self
+        && state.LeaderRecoveryState == LeaderRecoveryState.Recovering
+        && (_broker.Brokers.HasComparingController
+            || !(_orders.Before.GetValueOrDefault(id) is { LeaderRecoveryState: LeaderRecoveryState.Recovering } before
+                && before.Isr.Contains(_broker.Self)));
+
+    private bool MayBeginEmpty(TopicPartition id, PartitionImage state) =>
+        IsElectedUncleanly(id, state) || (state.Replicas.Length == 1 && _broker.AllowsUncleanElections(id.Topic));
+
+    /// <summary>Whether the controller is to take the replica as offline in this state.</summary>
+    private bool IsOffline(TopicPartition id, PartitionImage state)
+    {
+        if (_broker.Topics.Find(id) is not { HasFailed: false } partition)
+        {
+            return true;
+        }
+
+        if (partition.IsOnline)
+        {
+            return Judge(partition, state) == ReplicaStanding.Behind;
+        }
+
+        if (!_broker.Local.IsLost(new TopicIdPartition(partition.TopicId, id.Partition)))
+        {
+            return true;
+        }
+
+        // Where it can only be elected on purpose, it must stay electable. Apache Kafka's unclean election takes the
+        // first replica that is online, which must not be an empty one.
+        return state.Isr.Contains(_broker.Self)
+            ? state.Replicas.Length > 1
+            : !state.HasLeader && !_broker.Brokers.HasComparingController && !_broker.AllowsUncleanElections(id.Topic);
+    }
+
+    private void Review()
+    {
+        foreach (TopicPartition id in _unproven.All.Except(_held.Keys).ToList())
+        {
+            if (_orders.Given.ContainsKey(id) && _broker.Topics.Find(id) is { IsOnline: true } partition)
+            {
+                Judge(partition, _orders.Latest(id));
+            }
+        }
+
+        List<TopicPartition> held = [.. _held.Keys];
+        held.ForEach(Carry);
+        held.Select(static id => id.Topic).Distinct().ToList().ForEach(_broker.Coordinators.OnApplied);
+        Compare();
+        List<TopicPartition> changed = [.. held.Union(_offline)
+            .Where(id => IsOffline(id, _orders.Latest(id)) != _offline.Contains(id))];
+        if (changed.Count > 0 && !_broker.Brokers.Controller.IsKRaft)
+        {
+            AskAgain?.Invoke();
+        }
+
+        _broker.Problems.Replace(Subject, _held
+            .Where(static one => one.Value is not null)
+            .GroupBy(static one => one.Value!, static one => one.Key)
+            .ToDictionary(static ids => ids.Key, static ids => $"Not serving {PartitionNames.Of(ids)}: {ids.Key}"));
+        if (_unproven.All.Count == 0)
+        {
+            AllProven?.Invoke();
+        }
+
+        if (_held.Count + _offline.Count + _unproven.All.Count > 0)
+        {
+            _interval = _interval * 2 < IntervalMax ? _interval * 2 : IntervalMax;
+            _broker.Mailbox.Arm(_timer, _interval);
+        }
+    }
+
+    private void Compare()
+    {
+        ILookup<BrokerId, Partition> byBroker = _held.Keys
+            .Intersect(_unproven.All)
+            .Select(_broker.Topics.Find)
+            .Where(static partition => partition is { IsOnline: true, HasFailed: false })
+            .SelectMany(partition => _unproven.Awaited(partition!.Id, _orders.Given[partition.Id].State)
+                .Select(broker => (Broker: broker, Partition: partition)))
+            .ToLookup(static asked => asked.Broker, static asked => asked.Partition);
+        foreach (IGrouping<BrokerId, Partition> partitions in byBroker)
+        {
+            _unproven.Ask(partitions.Key, partitions);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Keeps the configurations, quotas, credentials, ACLs and tokens of the image equal to those in the tree: reads all of
+/// them in each new session, and single ones after a change notice. On the metadata mailbox.
+/// </summary>
+/// <remarks>One read at a time, so that an older state is never applied after a newer one.</remarks>
+internal sealed class TreeEntities
+{
+    private const string Reading = "reading";
+    private const string Malformed = "znode ";
+
+    /// <summary>Reading everything is cheaper than reading more notices than this, and then their entities.</summary>
+    private const int NoticesMax = 1000;
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly TreeSession _session;
+    private readonly ZooKeeperImages _images;
+    private readonly PasswordEncoder _passwords;
+    private readonly BrokerId _self;
+    private readonly IMailbox _mailbox;
+    private readonly ZooKeeperProblems _problems;
+    private readonly ActionTimer _retry;
+    private readonly Action<WatchEvent> _watch;
+    private readonly Dictionary<string, string> _lastNotices = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _stale = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _malformed = new(StringComparer.Ordinal);
+    private readonly List<Action> _waiting = [];
+    private bool _isAllStale = true;
+    private bool _isWatching;
+    private bool _isReading;
+
+    public TreeEntities(
+        TreeSession session,
+        ZooKeeperImages images,
+        PasswordEncoder passwords,
+        BrokerId self,
+        IMailbox mailbox,
+        ZooKeeperProblems problems)
+    {
+        _session = session;
+        _images = images;
+        _passwords = passwords;
+        _self = self;
+        _mailbox = mailbox;
+        _problems = problems;
+        _retry = new ActionTimer(Read);
+        _watch = changed => Watch(changed.Path);
+        session.Ended += () => (_isAllStale, _isWatching, _isReading) = (true, false, false);
+    }
+
+    /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
+    public string? MalformedAcls => _malformed.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
+
+    /// <summary>
+    /// Runs an action when the image has these entities as they are now, or later. That takes as long as ZooKeeper is
+    /// unavailable. The first call in a session reads all entities and sets the watches.
+    /// </summary>
+    public void Refresh(IEnumerable<string> paths, Action whenDone)
+    {
+        _stale.UnionWith(paths);
+        _waiting.Add(whenDone);
+        Read();
+    }
+
+    private static IEnumerable<IRecordMessage> KeepEverything(ConfigResource resource)
+    {
+        string prefix = resource.Type == ConfigResourceType.Broker ? "log." : "";
+        (string Key, string Value)[] configs =
+            [("retention.ms", "-1"), ("retention.bytes", "-1"), ("cleanup.policy", "delete")];
+        return configs.Select(config => ImageRecords.ConfigChange(resource, prefix + config.Key, config.Value).Message);
+    }
+
+    private void Watch(string folder) => _session.Current?.GetChildren(folder, OnNotices, _watch);
+
+    private void OnNotices(ZooKeeperResult found)
+    {
+        string folder = found.Path;
+        if (found.Error == ZooKeeperError.NoNode)
+        {
+            // It is created with the first ACL or token.
+            _lastNotices[folder] = "";
+            _session.Current!.Exists(folder, OnFolder, _watch);
+            return;
+        }
+
+        if (!found.IsOk)
+        {
+            ReadAllLater($"The change notices cannot be read from ZooKeeper: {found}");
+            return;
+        }
+
+        bool isFirst = !_lastNotices.TryGetValue(folder, out string? last);
+        List<string> unseen = isFirst ? [] : [.. found.Children.Where(name => string.CompareOrdinal(name, last) > 0)];
+        _lastNotices[folder] = found.Children.Count > 0 ? found.Children[^1] : "";
+        if (unseen.Count > NoticesMax)
+        {
+            ReadAllLater(problem: null);
+            return;
+        }
+
+        unseen.ForEach(name => _session.Current!.GetData(ZnodePaths.Child(folder, name), OnNotice));
+    }
+
+    private void OnFolder(ZooKeeperResult found)
+    {
+        if (found.IsOk)
+        {
+            Watch(found.Path);
+        }
+        else if (found.Error != ZooKeeperError.NoNode)
+        {
+            ReadAllLater($"The change notices cannot be read from ZooKeeper: {found}");
+        }
+    }
+
+    private void OnNotice(ZooKeeperResult found)
+    {
+        if (found.IsOk && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
+        {
+            _stale.Add(entity);
+            Read();
+        }
+        else
+        {
+            // It is unknown what has changed.
+            ReadAllLater(problem: null);
+        }
+    }
+
+    private void ReadAllLater(string? problem)
+    {
+        if (problem is not null)
+        {
+            _problems.Set(Reading, problem, logsChanges: false);
+        }
+
+        (_isAllStale, _isWatching) = (true, false);
+        _mailbox.Arm(_retry, problem is null ? TimeSpan.Zero : RetryInterval);
+    }
+
+    private void Read()
+    {
+        if (_isReading || _session.Current is not { } tree || !(_isAllStale || _stale.Count + _waiting.Count > 0))
+        {
+            return;
+        }
+
+        if (!_isWatching)
+        {
+            _isWatching = true;
+            _lastNotices.Clear();
+            ChangeNotices.Folders.ToList().ForEach(Watch);
+        }
+
+        List<string>? paths = _isAllStale ? null : [.. _stale];
+        int waiting = _waiting.Count;
+        _stale.Clear();
+        (_isAllStale, _isReading) = (false, true);
+        if (paths is null)
+        {
+            TreeReader.Read(tree, TreeParts.Entities, (read, problem) => OnRead(read, null, waiting, problem));
+        }
+        else
+        {
+            ZnodeTree read = new();
+            TreeReader.ReadNodes(tree, paths, read, problem => OnRead(read, paths, waiting, problem));
+        }
+    }
+
+    /// <param name="paths">Null for all.</param>
+    /// <param name="waiting">How many actions were waiting when the read began.</param>
+    private void OnRead(ZnodeTree tree, List<string>? paths, int waiting, ZnodeProblem? problem)
+    {
+        _isReading = false;
+        if (problem is not null)
+        {
+            ReadAllLater($"Configurations and ACLs cannot be read from ZooKeeper: {problem}");
+            return;
+        }
+
+        if (_isWatching)
+        {
+            _problems.Clear(Reading);
+        }
+
+        Apply(tree, paths);
+        List<Action> done = _waiting[..waiting];
+        _waiting.RemoveRange(0, waiting);
+        done.ForEach(static action => action());
+        if (!_retry.IsArmed || _isWatching)
+        {
+            Read();
+        }
+    }
+
+    private void Apply(ZnodeTree tree, List<string>? paths)
+    {
+        List<ZnodeProblem> problems = [];
+        List<IRecordMessage> records = EntityChanges.ToImage(tree, _images.Image, _passwords, paths, problems);
+        (paths ?? [.. _malformed.Keys]).ForEach(path => _malformed.Remove(path));
+        foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
+        {
+            string effect = "What it said before stays in force";
+            if (UnknownConfig(tree, problem.Path) is { } resource)
+            {
+                // With the defaults, retention could delete what this configuration keeps (I-76).
+                records.AddRange(KeepEverything(resource));
+            }
+
+            if (ResourceOf(problem.Path) is not null)
+            {
+                effect += "; if that is unknown, no records are deleted or compacted";
+            }
+
+            _malformed[problem.Path] = $"A znode is malformed: {problem}. {effect}";
+        }
+
+        _problems.Replace(Malformed, _malformed);
+        if (records.Count > 0 || paths is null)
+        {
+            _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+        }
+    }
+
+    /// <summary>The resource of a znode that cannot be parsed at all, if the image has nothing of it.</summary>
+    private ConfigResource? UnknownConfig(ZnodeTree tree, string path) =>
+        ResourceOf(path) is { } resource
+        && _images.Image.ConfigsOf(resource).IsEmpty
+        && ConfigZnode.Decode(path, tree.Find(path)?.Data).Problem is not null
+            ? resource
+            : null;
+
+    private ConfigResource? ResourceOf(string path)
+    {
+        if (ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs))
+        {
+            return ConfigResource.Topic(ZnodePaths.NameOf(path));
+        }
+
+        ConfigResource own = new(ConfigResourceType.Broker, _self.ToString());
+        return path == EntityPaths.Of(own) ? own
+            : path == EntityPaths.Of(ConfigResource.AllBrokers) ? ConfigResource.AllBrokers
+            : null;
+    }
+
+    /// <summary>Its passwords may be encrypted with another secret.</summary>
+    private bool IsOfOtherBroker(string path) =>
+        ZnodePaths.IsBelow(path, ZnodePaths.BrokerConfigs) && ResourceOf(path) is null;
+}
