@@ -17,7 +17,11 @@ from warm_up import describe, warm_up  # noqa: E402
 
 
 def main():
-    arguments = parse()
+    compare(options(__doc__).parse_args())
+
+
+def compare(arguments, make_cluster=None, command="bench/cluster/run", controller="a controller"):
+    """`make_cluster` takes the arguments of Nodes, for another kind of cluster."""
     sys.path[:0] = [HERE, arguments.kit]
     from kit.target import Failure
     from kit.tools import Tools
@@ -35,7 +39,7 @@ def main():
         targets = load_targets(arguments)
         for number in range(arguments.rounds):
             for target in in_order(targets, number):
-                cluster = Nodes(target, os.path.join(work, target.name), tools, os.path.join(PROJECT, "out", "barnabas"))
+                cluster = (make_cluster or Nodes)(target, os.path.join(work, target.name), tools, os.path.join(PROJECT, "out", "barnabas"))
                 try:
                     cluster.start()
                     for result in measure(cluster, arguments):
@@ -46,21 +50,21 @@ def main():
                     say(f"{target.name}, round {number + 1}: {failure}")
                 finally:
                     cluster.discard()
-        page.write(log, arguments.out, [target.name for target in targets], " ".join(["bench/cluster/run", *sys.argv[1:]]))
+        page.write(log, arguments.out, [target.name for target in targets], " ".join([command, *sys.argv[1:]]), controller)
         say(f"wrote {os.path.join(arguments.out, 'README.md')}")
     finally:
         shutil.rmtree(work, ignore_errors=True)
 
 
-def parse():
-    options = parser(__doc__)
+def options(description):
+    options = parser(description)
     options.add_argument("--rounds", type=int, default=2)
     options.add_argument("--seconds", type=float, default=1.5, help="of one measurement (default %(default)s)")
     options.add_argument("--warm-up", type=float, default=360, metavar="SECONDS", help="the longest warm-up (default %(default)s)")
     options.add_argument("--patience", type=float, default=14, metavar="SECONDS",
-                         help="between the failures of scenario 5; longer than the session timeout of 9 s (default %(default)s)")
+                         help="between the failures of scenario 5; longer than the session timeout (default %(default)s)")
     options.add_argument("--out", default=os.path.join(PROJECT, "out", "bench", "cluster"))
-    return options.parse_args()
+    return options
 
 
 def measure(cluster, arguments):

@@ -16,7 +16,7 @@ COLOURS = ["#8a94a6", "#0b7a75", "#c8553d", "#5b5f97"]
 ACKS_NAMES = {ACKS_ALL: "all", 1: "1", 0: "0"}
 
 
-def write(log, out, targets, command):
+def write(log, out, targets, command, controller):
     results = collections.defaultdict(list)
     with open(log) as lines:
         for line in lines:
@@ -26,7 +26,7 @@ def write(log, out, targets, command):
     charts = Charts(results, targets, out)
     sections = [
         "# A cluster of four brokers\n",
-        f"Four brokers and a controller on one machine with {os.cpu_count()} cores ({platform.machine()}), default settings, nothing flushed by "
+        f"Four brokers and {controller} on one machine with {os.cpu_count()} cores ({platform.machine()}), default settings, nothing flushed by "
         "hand. One producer sends records of 1 KiB one by one and waits for each acknowledgement, on a connection to every leader. Medians of "
         f"{max(map(len, results.values()), default=0)} alternating rounds.\n",
         f"```\n{command}\n```\n",
