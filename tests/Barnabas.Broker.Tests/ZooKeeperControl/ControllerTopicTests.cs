@@ -71,6 +71,28 @@ public sealed class ControllerTopicTests
     }
 
     [Fact]
+    public void Znodes_of_tools_that_are_too_large_to_be_written_are_named_while_the_rest_goes_on()
+    {
+        ControlRig rig = new();
+        // Long lists of brokers that do not run make a large znode of few partitions.
+        string replicas = string.Join(',', Enumerable.Range(100_000_000, 100));
+        string Topic(int partitions) => """{"version":1,"partitions":{"""
+            + string.Join(',', Enumerable.Range(0, partitions).Select(number => $"\"{number}\":[{replicas}]")) + "}}";
+        IEnumerable<string> moves = Enumerable.Range(0, 100)
+            .Select(static number => $$"""{"topic":"large","partition":{{number}},"replicas":[1]}""");
+
+        rig.Store.Put("/brokers/topics/huge", Topic(900));
+        rig.Store.Put("/brokers/topics/large", Topic(700));
+        rig.Settle();
+        rig.Store.Put(ZnodePaths.ReassignPartitions, $$"""{"version":1,"partitions":[{{string.Join(',', moves)}}]}""");
+        rig.Settle();
+
+        rig.AssertWarned("/brokers/topics/huge: the controller cannot write");
+        rig.AssertWarned("ignores the request /admin/reassign_partitions: /brokers/topics/large: ");
+        rig.Create("t", [1]);
+    }
+
+    [Fact]
     public void A_deleted_topic_can_be_created_again_at_once()
     {
         ControlRig rig = new();

@@ -31,12 +31,19 @@ internal sealed class AdminRequests(ZnodeTree tree, TermMemory memory, Action<Co
         writes.Delete(Path);
     }
 
-    public void StartReassignments()
+    public void StartReassignments(TreeWrites writes)
     {
         const string Path = ZnodePaths.ReassignPartitions;
         Znode? node = tree.Find(Path);
         if (node is not null && _running is not null && node.Data.AsSpan().SequenceEqual(_runningData))
         {
+            return;
+        }
+
+        if (node is not null && node.Mzxid == memory.UnstorableRequest?.Mzxid)
+        {
+            memory.Warn(Path, $"The controller ignores the request {Path}: {memory.UnstorableRequest.Value.Why}. "
+                + "Delete the znode, and move fewer partitions at a time");
             return;
         }
 
@@ -61,6 +68,11 @@ internal sealed class AdminRequests(ZnodeTree tree, TermMemory memory, Action<Co
                 memory.Warn(Path, $"The controller refuses a reassignment of topic {topic.Key} in {Path}: {refusal}");
             }
         }
+
+        if (node is not null && writes.Problems.Count > 0)
+        {
+            memory.UnstorableRequest = (node.Mzxid, writes.Problems[0]);
+        }
     }
 
     /// <summary>
@@ -83,8 +95,12 @@ internal sealed class AdminRequests(ZnodeTree tree, TermMemory memory, Action<Co
         }
         else if (rest.Partitions.Length < _running.Partitions.Length)
         {
-            (_running, _runningData) = (rest, rest.Encode());
-            writes.Put(ZnodePaths.ReassignPartitions, _runningData);
+            _running = rest;
+            if (rest.Encode() is { Length: <= ControlledTree.ZnodeBytesMax } data)
+            {
+                _runningData = data;
+                writes.Put(ZnodePaths.ReassignPartitions, data);
+            }
         }
     }
 

@@ -12,6 +12,9 @@ namespace Barnabas.ZooKeeper;
 /// </summary>
 public sealed class ControlledTree
 {
+    /// <summary>Data of this size fit into a multi, whatever the path. Others may have written a little more.</summary>
+    internal const int ZnodeBytesMax = ZnodeOperation.MultiBytesMax - 2048;
+
     private readonly ZnodeTree _tree;
     private readonly TermMemory _memory;
     private readonly ControlledTreeOptions _options;
@@ -90,7 +93,7 @@ public sealed class ControlledTree
 
         if (changes.Paths.Contains(ZnodePaths.ReassignPartitions))
         {
-            _requests.StartReassignments();
+            _requests.StartReassignments(_writes);
         }
 
         _requests.ElectPreferred(_writes);

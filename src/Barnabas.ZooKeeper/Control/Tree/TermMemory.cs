@@ -18,6 +18,9 @@ public sealed class TermMemory(int controllerEpoch, Action<string> warn)
     /// <summary>The registrations whose process is known to have ended.</summary>
     public HashSet<(BrokerId Id, long Epoch)> Ended { get; } = [];
 
+    /// <summary>A request of an old tool whose result ZooKeeper cannot store.</summary>
+    internal (long Mzxid, ZnodeProblem Why)? UnstorableRequest { get; set; }
+
     /// <summary>Logs a warning unless it is the last one about this subject.</summary>
     public void Warn(string subject, string text)
     {

@@ -29,7 +29,7 @@ internal sealed class TopicAdoption(ZnodeTree tree, TermMemory memory, Controlle
             List<ZnodeProblem> problems =
                 unreadable.FindAll(one => one.Path == path || ZnodePaths.IsBelow(one.Path, path));
             image.Topics.TryGet(name, out TopicImage? known);
-            TreeTopic? found = TreeTopic.Of(tree, name, problems);
+            TreeTopic? found = Writable(TreeTopic.Of(tree, name, problems), problems);
             if (found is not null && known is not null)
             {
                 AddPartitions(known, found, records, writes);
@@ -51,6 +51,27 @@ internal sealed class TopicAdoption(ZnodeTree tree, TermMemory memory, Controlle
         }
 
         return records;
+    }
+
+    /// <summary>Null if the controller would have to write the topic's znode, and it is too large for that.</summary>
+    private static TreeTopic? Writable(TreeTopic? topic, List<ZnodeProblem> problems)
+    {
+        if (topic is null || !(topic.Id.IsZero || topic.Partitions.Any(static partition => partition.IsReassigning)))
+        {
+            return topic;
+        }
+
+        // With any id.
+        int bytes = new TopicZnode(new Uuid(1, 1), [.. topic.Partitions.Select(ReplicaAssignment.Of)]).Encode().Length;
+        if (bytes <= ControlledTree.ZnodeBytesMax)
+        {
+            return topic;
+        }
+
+        problems.Add(new ZnodeProblem(
+            ZnodePaths.Topic(topic.Name),
+            $"the controller cannot write {bytes} bytes; the limit is about {ControlledTree.ZnodeBytesMax}"));
+        return null;
     }
 
     private void Report(string name, ZnodeProblem? problem, bool isKnown)
