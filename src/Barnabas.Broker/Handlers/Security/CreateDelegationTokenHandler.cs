@@ -18,7 +18,10 @@ internal sealed class CreateDelegationTokenHandler(TokenRequests tokens) : Messa
     protected override void Handle(Request request, CreateDelegationTokenRequest message)
     {
         string requester = TokenRequests.RequesterOf(request);
-        CreateDelegationTokenCommand command = new(message, tokens.Issuer, requester, tokens.NowMs);
+        CreateDelegationTokenCommand command = new(message, tokens.Issuer, requester, tokens.NowMs)
+        {
+            NamesRequester = request.Version >= TokenRequests.RequesterVersion,
+        };
         if (TokenRequests.AreAllowed(request)
             && command.Owner != requester
             && !request.Allows(Permission.User(AccessOperation.CreateTokens), command.Owner))

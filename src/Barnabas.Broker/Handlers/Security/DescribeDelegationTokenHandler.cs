@@ -36,7 +36,7 @@ internal sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenI
                 .Where(token => PartiesOf(token).Contains(requester)
                     || request.Sees(Permission.Token(AccessOperation.Describe), token.TokenId)
                     || request.Sees(Permission.User(AccessOperation.DescribeTokens), token.Owner))
-                .Select(Describe));
+                .Select(token => Describe(token, request.Version)));
         }
 
         request.Reply(response);
@@ -47,9 +47,10 @@ internal sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenI
 
     private static KafkaPrincipal PrincipalOf(string text) => KafkaPrincipal.Parse(text) ?? KafkaPrincipal.User(text);
 
-    private DescribedDelegationToken Describe(DelegationTokenRecord token)
+    private DescribedDelegationToken Describe(DelegationTokenRecord token, short version)
     {
-        (KafkaPrincipal owner, KafkaPrincipal requester) = (PrincipalOf(token.Owner), PrincipalOf(token.Requester));
+        KafkaPrincipal owner = PrincipalOf(token.Owner);
+        KafkaPrincipal requester = PrincipalOf(version >= TokenRequests.RequesterVersion ? token.Requester : ":");
         return new DescribedDelegationToken
         {
             TokenId = token.TokenId,

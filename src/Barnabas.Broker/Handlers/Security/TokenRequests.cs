@@ -6,6 +6,9 @@ namespace Barnabas.Broker;
 /// <summary>What the handlers of delegation tokens (KIP-48) have in common.</summary>
 internal sealed class TokenRequests(IControllerChannel controller, TokenIssuer issuer, TimeProvider time)
 {
+    /// <summary>The first version whose responses name the requester of a token (KIP-373).</summary>
+    public const short RequesterVersion = 3;
+
     public TokenIssuer Issuer => issuer;
 
     public long NowMs => time.UnixMilliseconds;

@@ -14,6 +14,9 @@ public sealed class CreateDelegationTokenCommand(
 
     public override ErrorCode Error => (ErrorCode)Response.ErrorCode;
 
+    /// <summary>False for a client whose version of the response has no field for the requester.</summary>
+    public bool NamesRequester { get; init; } = true;
+
     /// <summary>The principal as which the token logs in.</summary>
     public string Owner => string.IsNullOrEmpty(Request.OwnerPrincipalName)
         ? requester
@@ -53,7 +56,8 @@ public sealed class CreateDelegationTokenCommand(
     {
         Response.ErrorCode = (short)error;
         (Response.PrincipalType, Response.PrincipalName) = Split(Owner);
-        (Response.TokenRequesterPrincipalType, Response.TokenRequesterPrincipalName) = Split(requester);
+        (Response.TokenRequesterPrincipalType, Response.TokenRequesterPrincipalName) =
+            Split(NamesRequester ? requester : "");
         Response.IssueTimestampMs = token.IssueTimestamp;
         Response.ExpiryTimestampMs = token.ExpirationTimestamp;
         Response.MaxTimestampMs = token.MaxTimestamp;

@@ -1,0 +1,146 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Security;
+
+namespace Barnabas.Broker.Tests;
+
+/// <summary>I-94, and how the keys of a provider are followed.</summary>
+public sealed class JwtValidatorTests : IDisposable
+{
+    private readonly TestProvider _provider = new();
+    private readonly SteppedTime _time = new();
+    private readonly List<string> _warnings = [];
+    private readonly SigningKeys _keys;
+    private string? _keySet;
+    private int _reads;
+
+    public JwtValidatorTests()
+    {
+        _keySet = _provider.KeySet;
+        _keys = new SigningKeys("the provider", Read, _time, _warnings.Add);
+        _keys.Refresh();
+
+        string Read()
+        {
+            _reads++;
+            return _keySet ?? throw new SaslException("it is down");
+        }
+    }
+
+    public void Dispose() => _provider.Dispose();
+
+    /// <summary>CVE-2026-33557, CVE-2026-110985.</summary>
+    [Fact]
+    public void A_token_needs_the_signature_of_the_provider()
+    {
+        using TestProvider forger = new();
+        string valid = _provider.Token();
+        string ofHmac = _provider.Unsigned("HS256");
+        byte[] hmac = HMACSHA256.HashData(Encoding.UTF8.GetBytes(_provider.Key), Encoding.UTF8.GetBytes(ofHmac));
+        Assert.Equal("alice", Validate(valid).Principal?.Name);
+        AssertRefused(_provider.Unsigned("none") + ".", "not signed");
+        AssertRefused(_provider.Sign(_provider.Unsigned("nOnE")), "algorithm");
+        AssertRefused($"{ofHmac}.{Base64Url.EncodeToString(hmac)}", "algorithm");
+        AssertRefused(_provider.Unsigned("ES256") + ".", "signature");
+        AssertRefused($"{_provider.Unsigned("ES256")}.{Base64Url.EncodeToString(new byte[64])}", "signature");
+        AssertRefused(_provider.Sign(_provider.Unsigned("RS256")), "signature");
+        AssertRefused(forger.Token(), "signature");
+        AssertRefused(forger.Token(("aud", "unverified"), ("iss", "unverified"), ("exp", 1)), "signature");
+        AssertRefused($"{_provider.Unsigned("ES256", ("sub", "admin"))}.{valid.Split('.')[2]}", "signature");
+        AssertRefused("opaque", "not a JSON web token");
+        AssertRefused(valid + ".a.b", "not a JSON web token");
+    }
+
+    [Fact]
+    public void Issuer_audience_lifetime_and_subject_are_checked()
+    {
+        AssertRefused(_provider.Token(("iss", "https://other.example")), "issuer");
+        AssertRefused(_provider.Token(("iss", null)), "issuer");
+        AssertRefused(_provider.Token(("aud", "kafka/")), "audience");
+        AssertRefused(_provider.Token(("aud", null)), "audience");
+        AssertRefused(_provider.Token(("exp", TestProvider.InSeconds(-3600))), "expired");
+        AssertRefused(_provider.Token(("exp", null)), "expiry");
+        AssertRefused(_provider.Token(("nbf", TestProvider.InSeconds(600))), "not valid yet");
+        AssertRefused(_provider.Token(("sub", null)), "'sub'");
+        AssertRefused(_provider.Token(("sub", " ")), "'sub'");
+        Assert.NotNull(Validate(_provider.Token(("aud", (string[])["other", "kafka"]))).Principal);
+        Assert.NotNull(Validate(_provider.Token(("exp", TestProvider.InSeconds(-1)))).Principal);
+    }
+
+    [Fact]
+    public void Name_and_groups_come_from_nested_claims()
+    {
+        string token = _provider.Token(
+            ("https://example.com/user", new { name = "carol" }),
+            ("realm", new { roles = (object[])["dev", 7, "ops", "dev"] }),
+            ("team", "one"));
+        KafkaPrincipal principal = Validate(token, "https://example.com/user.name", "realm.roles").Principal!;
+        Assert.Equal("User:carol", principal.ToString());
+        Assert.Equal(["dev", "ops"], principal.Groups);
+        Assert.Equal(["dev", "ops"], KafkaPrincipal.Deserialize(principal.Serialize())!.Groups);
+        Assert.Equal(["one"], Validate(token, groups: "team").Principal!.Groups);
+        Assert.Empty(Validate(token, groups: "team.absent").Principal!.Groups);
+    }
+
+    [Fact]
+    public void A_new_key_is_fetched_at_once_but_made_up_ones_only_now_and_then()
+    {
+        using TestProvider next = new("two");
+        using TestProvider stranger = new("three");
+        _keySet = next.KeySet;
+        Assert.NotNull(Validate(next.Token()).Principal);
+        AssertRefused(_provider.Token(), "is not in the provider");
+        AssertRefused(stranger.Token(), "is not in the provider");
+        Assert.Equal(2, _reads);
+        _time.Ticks += SigningKeys.UnknownKeyInterval.Ticks;
+        AssertRefused(stranger.Token(), "is not in the provider");
+        Assert.Equal(3, _reads);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    [InlineData("<html>")]
+    [InlineData("[1]")]
+    [InlineData("""{"keys":[]}""")]
+    [InlineData("""{"keys":[null]}""")]
+    [InlineData("""{"keys":[{"kty":"oct","kid":"one","k":"c2VjcmV0"}]}""")]
+    [InlineData("""{"keys":[{"kty":"RSA","kid":"one","n":"AQAB","e":"AQAB"}]}""")]
+    [InlineData("""{"keys":[{"kty":"EC","kid":"one","crv":"P-256","x":"AQAB","y":"!"}]}""")]
+    public void Keys_stay_in_use_while_the_provider_returns_none(string? keySet)
+    {
+        using TestProvider next = new("two");
+        _keySet = keySet;
+        _keys.Refresh();
+        _keys.Refresh();
+        Assert.Single(_warnings);
+        Assert.NotNull(Validate(_provider.Token()).Principal);
+        Assert.True(Validate(next.Token()).Failure!.IsRetriable);
+    }
+
+    private SaslOutcome Validate(string token, string subject = "sub", string groups = "") => new JwtValidator(
+        new JwtRules(TestProvider.Issuer, [TestProvider.Audience], TimeSpan.FromSeconds(30), subject, groups),
+        _keys,
+        _time).Validate(token);
+
+    private void AssertRefused(string token, string cause)
+    {
+        SaslOutcome outcome = Validate(token);
+        Assert.Null(outcome.Principal);
+        Assert.Contains(cause, outcome.Failure!.Cause);
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        private readonly DateTimeOffset _start = System.GetUtcNow();
+
+        public long Ticks { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Ticks;
+
+        public override DateTimeOffset GetUtcNow() => _start.AddTicks(Ticks);
+    }
+}

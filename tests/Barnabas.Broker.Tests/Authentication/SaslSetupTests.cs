@@ -1,0 +1,150 @@
+using System.Net;
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Platform;
+using Barnabas.Security;
+
+namespace Barnabas.Broker.Tests;
+
+/// <summary>Which settings a node starts with, and what it says about the others.</summary>
+public sealed class SaslSetupTests : IDisposable
+{
+    private const string Package = "org.apache.kafka.common.security.";
+    private const string Plain = "sasl.enabled.mechanisms=PLAIN\nsasl.mechanism.inter.broker.protocol=PLAIN\n";
+    private const string Jaas = "listener.name.in.plain.sasl.jaas.config=";
+    private const string Module = Package + "plain.PlainLoginModule required ";
+    private const string OAuth = "sasl.enabled.mechanisms=OAUTHBEARER\n";
+    private const string Keys = "sasl.oauthbearer.jwks.endpoint.url=file:/absent/keys.json\n";
+    private const string Issuer = "sasl.oauthbearer.expected.issuer=i\n";
+    private const string Audience = "sasl.oauthbearer.expected.audience=a\n";
+
+    private readonly TestEvents _events = new();
+    private readonly PlatformSeams _platform;
+    private readonly string _file = Path.GetTempFileName();
+
+    public SaslSetupTests() =>
+        _platform = PlatformSeams.Create(new TransportOptions { Reactors = 1, OnFault = _events.OnFault });
+
+    public void Dispose()
+    {
+        _platform.Dispose();
+        File.Delete(_file);
+    }
+
+    /// <summary>CVE-2023-25194, CVE-2025-27818, CVE-2025-27817 and CVE-2026-110985 are among them.</summary>
+    [Theory]
+    [InlineData(Plain, "listener.name.in.plain.sasl.jaas.config lacks")]
+    [InlineData(Plain + Jaas + Module + "user_a=\"hunter2\"", "line 1, column")]
+    [InlineData(Plain + Jaas + Module + "user_a=top hunter2;", "need quotes")]
+    [InlineData(Plain + Jaas + "com.sun.security.auth.module.JndiLoginModule required a=hunter2;", "JndiLoginModule")]
+    [InlineData(Plain + "listener.name.in.plain.sasl.server.callback.handler.class=my.Ldap", "my.Ldap")]
+    [InlineData(Plain + "listener.name.in.principal.builder.class=my.Builder", "my.Builder")]
+    [InlineData(Plain + "sasl.login.class=my.Login", "my.Login")]
+    [InlineData(Plain + "listener.name.in.plain.connections.max.reauth.ms=soon", "in.plain.connections.max.reauth.ms")]
+    [InlineData(Plain + "java.security.auth.login.config=/absent/jaas.conf", "/absent/jaas.conf")]
+    [InlineData("sasl.enabled.mechanisms=plain", "allowed: PLAIN")]
+    [InlineData("sasl.enabled.mechanisms=", "is empty")]
+    [InlineData("sasl.enabled.mechanisms=SCRAM-SHA-256", "sasl.mechanism.inter.broker.protocol is GSSAPI")]
+    [InlineData("", "Krb5LoginModule")]
+    [InlineData(OAuth + Issuer + Audience, "needs sasl.oauthbearer.jwks.endpoint.url")]
+    [InlineData(OAuth + Keys + Audience + "sasl.oauthbearer.allow.unverified.issuer=true", "expected.issuer")]
+    [InlineData(OAuth + Keys + Issuer + "sasl.oauthbearer.allow.unverified.audience=true", "expected.audience")]
+    [InlineData(OAuth + Keys + Issuer + Audience, "/absent/keys.json cannot be read")]
+    [InlineData(OAuth + "sasl.oauthbearer.jwks.endpoint.url=ldap://a:hunter2@127.0.0.1/", "must be a URL")]
+    [InlineData(
+        OAuth + "sasl.oauthbearer.jwt.validator.class=" + Package + "oauthbearer.ClientJwtValidator", "ClientJwt")]
+    public void A_mistake_is_named_without_secrets(string properties, string expected)
+    {
+        NodeConfigurationResult result = Parse(properties);
+        string message = result.Configuration is null
+            ? Assert.Single(result.Problems).Message
+            : Assert.Throws<SaslException>(() => Open(properties)).Message;
+        Assert.Contains(expected, message);
+        Assert.DoesNotContain("hunter2", message);
+    }
+
+    /// <summary>CVE-2025-27817.</summary>
+    [Fact]
+    public void Addresses_must_be_on_the_list_if_there_is_one() => Assert.Contains(
+        "allowed.urls",
+        Assert.Throws<SaslException>(() => Open(
+            OAuth + Keys + Issuer + Audience,
+            "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:/other")).Message);
+
+    [Fact]
+    public void Classes_of_the_user_are_also_refused_at_run_time() => Assert.Contains(
+        "my.Ldap",
+        Assert.Single(BrokerConfigs.CheckLayer(
+            new Dictionary<string, string> { ["listener.name.in.plain.sasl.login.class"] = "my.Ldap" },
+            forOneBroker: true)));
+
+    [Theory]
+    [InlineData("", "", "common")]
+    [InlineData("in.KafkaServer { " + Module + "username=own password=p user_own=p; };", "", "own")]
+    [InlineData("in.KafkaServer { " + Module + "; };", Jaas + Module + "username=key password=p user_key=p;", "key")]
+    public void The_property_counts_before_the_sections_of_the_file(string section, string property, string user)
+    {
+        File.WriteAllText(_file, $"KafkaServer {{ {Module} username=common password=p user_common=p; }}; {section}");
+        NodeSasl sasl = Open(
+            $"{Plain}sasl.server.callback.handler.class={Package}plain.internals.PlainServerCallbackHandler\n"
+            + property,
+            $"-Xmx1G -Djava.security.auth.login.config={_file}");
+        byte[] login = sasl.CredentialsFor("IN")!.Begin("host").Begin();
+        Assert.Equal(user, sasl.ListenerOf("IN")!.Mechanisms.Single().Begin().Evaluate(login).Principal?.Name);
+    }
+
+    [Fact]
+    public void A_mechanism_without_its_login_module_is_not_offered()
+    {
+        File.WriteAllText(_file, $"KafkaServer {{ {Module} user_a=p; }};");
+        NodeSasl sasl = Open($"{Plain}sasl.enabled.mechanisms=GSSAPI,PLAIN\njava.security.auth.login.config={_file}");
+        Assert.Equal(["PLAIN"], sasl.ListenerOf("IN")!.Names);
+        Assert.Contains("Krb5LoginModule", Assert.Single(_events.Cluster));
+    }
+
+    [Theory]
+    [InlineData("sasl.jaas.config", "listener.name.NAME.MECHANISM")]
+    [InlineData("listener.name.in.sasl.jaas.config", "listener.name.NAME.MECHANISM")]
+    [InlineData("listener.name.IN.PLAIN.sasl.jaas.config", "lower case")]
+    [InlineData("listener.name.out.plain.sasl.jaas.config", "no listener OUT")]
+    public void A_key_with_a_wrong_prefix_is_pointed_out(string key, string expected) => Assert.Contains(
+        Parse($"{key}={Module};").Notes, note => note.Message.Contains(expected, StringComparison.Ordinal));
+
+    [Fact]
+    public void Failures_are_logged_once_for_each_address_and_within_a_limit()
+    {
+        List<string> lines = [];
+        LoginFailureLog log = new(lines.Add);
+        for (int attempt = 0; attempt < 4 * LoginFailureLog.CausesMax; attempt++)
+        {
+            Report(attempt / 2, default);
+        }
+
+        Assert.Equal(LoginFailureLog.CausesMax, lines.Count);
+        Assert.DoesNotContain('\n', lines[0]);
+        Report(0, default(MonotonicTime) + LoginFailureLog.Interval);
+        Assert.Contains($"{3 * LoginFailureLog.CausesMax} earlier failures", lines[^1]);
+
+        void Report(int address, MonotonicTime now) =>
+            log.Report(LoginFailure.Malformed, "IN", "PLAIN", new IPEndPoint(address, lines.Count), "a\nb", now);
+    }
+
+    private static NodeConfigurationResult Parse(string properties) => NodeConfiguration.Parse(PropertiesFile.Parse($"""
+        process.roles=broker
+        node.id=1
+        controller.listener.names=CONTROLLER
+        controller.quorum.voters=2@127.0.0.1:1
+        listeners=IN://127.0.0.1:0
+        inter.broker.listener.name=IN
+        listener.security.protocol.map=IN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+        {properties}
+        """));
+
+    private NodeSasl Open(string properties, string options = "")
+    {
+        NodeConfiguration configuration = Parse(properties).Configuration!;
+        NodeSasl sasl = new();
+        sasl.Open(configuration, _platform.Seams, new JavaSettings(options, configuration.Written), _events);
+        return sasl;
+    }
+}
