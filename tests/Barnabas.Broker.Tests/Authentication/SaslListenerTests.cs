@@ -177,6 +177,18 @@ public sealed class SaslListenerTests(SaslNode node) : IClassFixture<SaslNode>
                 new RenewDelegationTokenRequest { Hmac = new byte[1 << 20] }, 2).ErrorCode);
     }
 
+    [Theory]
+    [InlineData(short.MinValue)]
+    [InlineData(short.MaxValue)]
+    public void A_client_may_ask_for_versions_again_after_an_unknown_one(short version)
+    {
+        using RawConnection connection = node.Connect();
+        connection.Send(Wire.WithLength([.. Wire.Header((short)ApiKey.ApiVersions, version), 0]));
+        ApiVersionsResponse refusal = Wire.Decode<ApiVersionsResponse>(connection.Receive()!, 0);
+        Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)refusal.ErrorCode);
+        Assert.Equal(0, connection.Ask<ApiVersionsResponse>(new ApiVersionsRequest(), 0).ErrorCode);
+    }
+
     [Fact]
     public void Asking_for_versions_does_not_go_on_for_ever()
     {

@@ -27,9 +27,9 @@ public sealed class RequestCounters(ApiKeyFacts api, string? name = null)
     public long Of(int version) => _versions[version];
 
     /// <param name="version">
-    /// ApiVersions is also answered in unknown later versions; those are counted as the latest known one.
+    /// ApiVersions is also answered in unknown versions; those are counted as the nearest known one.
     /// </param>
-    internal void Count(short version) => _versions.Add(Math.Min((int)version, _versions.Width - 1), 1);
+    internal void Count(short version) => _versions.Add(Math.Clamp(version, 0, _versions.Width - 1), 1);
 
     internal void OnBegun(TimeSpan queued) => QueueTime.Record(Microseconds(queued));
 
