@@ -7,8 +7,10 @@ namespace Barnabas.Replication;
 /// caller holds <see cref="Sync"/> while it uses the partitions.
 /// </summary>
 /// <remarks>
-/// Invariant: the linked list and the dictionary contain the same partitions. A partition that returned records moves
-/// to the end, so that every partition gets its turn even if responses are smaller than the available data.
+/// A request costs only as much as it has active partitions. One about which there is nothing to say sleeps, until its
+/// log or leadership changes or a request names it: active → asleep → woken → active.
+/// The linked list contains the active ones. A partition that returned records moves to the end, so that every
+/// partition gets its turn even if responses are smaller than the available data.
 /// </remarks>
 public sealed class FetchSession
 {
@@ -20,6 +22,14 @@ public sealed class FetchSession
 
     private readonly Dictionary<FetchKey, FetchSessionPartition> _partitions = [];
     private FetchSessionPartition? _last;
+    private SessionReader _reader;
+    private int _active;
+    private bool _isClosed;
+
+    // Written by any thread, without the lock.
+    private FetchSessionPartition? _woken;
+    private int _wokenCount;
+    private PartitionWaiter? _parked;
 
     internal FetchSession(int id, bool privileged, bool usesTopicIds, MonotonicTime now)
     {
@@ -53,7 +63,10 @@ public sealed class FetchSession
 
     public int Count => _partitions.Count;
 
-    /// <summary>The first partition in reading order; continue with <see cref="After"/>.</summary>
+    /// <summary>The number of partitions that wait for <see cref="TakeWoken"/>. From any thread.</summary>
+    public int WokenCount => Volatile.Read(ref _wokenCount);
+
+    /// <summary>The first active partition in reading order; continue with <see cref="After"/>.</summary>
     public FetchSessionPartition? First { get; private set; }
 
     /// <summary>After the maximum follows 1, because 0 and -1 have special meanings.</summary>
@@ -61,15 +74,30 @@ public sealed class FetchSession
 
     public static FetchSessionPartition? After(FetchSessionPartition partition) => partition.Next;
 
+    /// <summary>The number of partitions that a request of this reader reads, beside those that it names.</summary>
+    public int CountToRead(in SessionReader reader) => reader == _reader ? _active + WokenCount : Count;
+
+    /// <summary>A request of this reader begins.</summary>
+    public void Begin(in SessionReader reader)
+    {
+        if (reader != _reader)
+        {
+            _reader = reader;
+            WakeAll();
+        }
+    }
+
+    /// <summary>Finds or adds a partition that a request names, and wakes it.</summary>
     public FetchSessionPartition GetOrAdd(FetchKey key)
     {
         if (!_partitions.TryGetValue(key, out FetchSessionPartition? partition))
         {
-            partition = new FetchSessionPartition(key);
+            partition = new FetchSessionPartition(key, this);
             _partitions.Add(key, partition);
             Append(partition);
         }
 
+        partition.Wake();
         return partition;
     }
 
@@ -77,9 +105,51 @@ public sealed class FetchSession
     {
         if (_partitions.Remove(key, out FetchSessionPartition? partition))
         {
-            Unlink(partition);
+            partition.IsForgotten = true;
+            partition.Wake();
+            if (partition.IsActive)
+            {
+                Unlink(partition);
+            }
         }
     }
+
+    /// <summary>Makes the woken partitions active, as the last ones. Returns the first of them, or null.</summary>
+    public FetchSessionPartition? TakeWoken()
+    {
+        FetchSessionPartition? before = _last;
+        FetchSessionPartition? next = Volatile.Read(ref _woken) is null ? null : Interlocked.Exchange(ref _woken, null);
+        while (next is { } woken)
+        {
+            (next, woken.NextWoken) = (woken.NextWoken, null);
+            Interlocked.Decrement(ref _wokenCount);
+            woken.StopWaiting();
+            if (!woken.IsForgotten)
+            {
+                Append(woken);
+            }
+        }
+
+        return before is null ? First : before.Next;
+    }
+
+    /// <summary>To be called for a partition that a response has omitted.</summary>
+    public void SleepIfIdle(FetchSessionPartition partition)
+    {
+        if (!_isClosed && partition.IsIdle(_reader.Isolation))
+        {
+            Unlink(partition);
+            partition.Sleep(_reader);
+        }
+    }
+
+    /// <summary>
+    /// The waiter is notified whenever a partition wakes. Check <see cref="WokenCount"/> afterwards, not before.
+    /// </summary>
+    public void Park(PartitionWaiter waiter) => Interlocked.Exchange(ref _parked, waiter);
+
+    /// <summary>Does nothing if a later request has parked. From any thread.</summary>
+    public void Unpark(PartitionWaiter waiter) => Interlocked.CompareExchange(ref _parked, null, waiter);
 
     public void MoveToEnd(FetchSessionPartition partition)
     {
@@ -90,8 +160,46 @@ public sealed class FetchSession
         }
     }
 
+    /// <summary>The session is not in the cache any more, so no partition may refer to it.</summary>
+    internal void Close()
+    {
+        lock (Sync)
+        {
+            _isClosed = true;
+            WakeAll();
+        }
+    }
+
+    /// <summary>From any thread.</summary>
+    internal void OnWoken(FetchSessionPartition partition)
+    {
+        FetchSessionPartition? top;
+        do
+        {
+            partition.NextWoken = top = Volatile.Read(ref _woken);
+        }
+        while (Interlocked.CompareExchange(ref _woken, partition, top) != top);
+
+        Interlocked.Increment(ref _wokenCount);
+        Volatile.Read(ref _parked)?.OnProgress();
+    }
+
+    private void WakeAll()
+    {
+        foreach (FetchSessionPartition partition in _partitions.Values)
+        {
+            if (!partition.IsActive)
+            {
+                partition.Wake();
+                partition.StopWaiting();
+            }
+        }
+    }
+
     private void Append(FetchSessionPartition partition)
     {
+        partition.IsActive = true;
+        _active++;
         partition.Previous = _last;
         partition.Next = null;
         if (_last is null)
@@ -108,6 +216,8 @@ public sealed class FetchSession
 
     private void Unlink(FetchSessionPartition partition)
     {
+        partition.IsActive = false;
+        _active--;
         if (partition.Previous is { } previous)
         {
             previous.Next = partition.Next;

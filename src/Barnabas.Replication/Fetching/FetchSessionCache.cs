@@ -37,17 +37,22 @@ public sealed class FetchSessionCache(int slots, IEntropy entropy)
     /// </summary>
     public FetchSession? TryCreate(int size, bool privileged, bool usesTopicIds, MonotonicTime now)
     {
+        FetchSession? evicted = null;
+        FetchSession session;
         lock (_lock)
         {
-            if (slots <= 0 || (_sessions.Count >= slots && !TryEvict(size, privileged, now)))
+            if (slots <= 0 || (_sessions.Count >= slots && (evicted = Evict(size, privileged, now)) is null))
             {
                 return null;
             }
 
-            FetchSession session = new(NewId(), privileged, usesTopicIds, now);
+            session = new(NewId(), privileged, usesTopicIds, now);
             _sessions.Add(session.Id, session);
-            return session;
         }
+
+        // Outside the lock, which is also taken under that of a session.
+        evicted?.Close();
+        return session;
     }
 
     /// <summary>
@@ -81,10 +86,14 @@ public sealed class FetchSessionCache(int slots, IEntropy entropy)
     /// <summary>Ends a session, if it exists.</summary>
     public void Remove(int id)
     {
+        FetchSession? session;
         lock (_lock)
         {
+            _sessions.TryGetValue(id, out session);
             _sessions.Remove(id);
         }
+
+        session?.Close();
     }
 
     private int NewId()
@@ -99,7 +108,7 @@ public sealed class FetchSessionCache(int slots, IEntropy entropy)
         }
     }
 
-    private bool TryEvict(int size, bool privileged, MonotonicTime now)
+    private FetchSession? Evict(int size, bool privileged, MonotonicTime now)
     {
         // Scans at most `slots` entries, and only when a session is created while the cache is full.
         FetchSession? stalest = null;
@@ -126,12 +135,12 @@ public sealed class FetchSessionCache(int slots, IEntropy entropy)
             || (smallest.IsPrivileged && !privileged)
             || (smallest.IsPrivileged == privileged && smallest.Count > size))
         {
-            return false;
+            return null;
         }
 
         _sessions.Remove(smallest.Id);
         Evictions++;
-        return true;
+        return smallest;
     }
 
     private static bool IsLessValuable(FetchSession left, FetchSession right) =>

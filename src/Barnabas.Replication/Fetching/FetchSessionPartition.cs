@@ -4,17 +4,32 @@ namespace Barnabas.Replication;
 
 /// <summary>
 /// A partition of a fetch session: what the client requested, and what the last response contained. Guarded by the
-/// session.
+/// session, except for <see cref="Wake"/> and <see cref="LastIdleFetch"/>.
 /// </summary>
-public sealed class FetchSessionPartition(FetchKey key)
+public sealed class FetchSessionPartition
 {
+    /// <summary>So that a busy partition does not go to sleep between its batches.</summary>
+    private const int IdleResponsesBeforeSleep = 3;
+
     // Differs from every real value, so that the first response contains the partition.
     private const long Untold = -2;
 
+    private readonly FetchSession _session;
     private long _toldHighWatermark = Untold;
     private long _toldLogStartOffset = Untold;
+    private int _idleResponses;
+    private PartitionLeadership? _idleUnder;
+    private Sleeper? _sleeper;
+    private bool _isAsleep;
+    private MonotonicTime _wokenAfter;
 
-    public FetchKey Key { get; } = key;
+    internal FetchSessionPartition(FetchKey key, FetchSession session)
+    {
+        Key = key;
+        _session = session;
+    }
+
+    public FetchKey Key { get; }
 
     public Offset FetchOffset { get; private set; }
 
@@ -47,6 +62,19 @@ public sealed class FetchSessionPartition(FetchKey key)
 
     internal FetchSessionPartition? Previous { get; set; }
 
+    /// <summary>It is in the session's list of partitions that are read.</summary>
+    internal bool IsActive { get; set; }
+
+    internal bool IsForgotten { get; set; }
+
+    internal FetchSessionPartition? NextWoken { get; set; }
+
+    /// <summary>
+    /// The time of the last request during which this partition slept: the fetcher had all records then. From any
+    /// thread.
+    /// </summary>
+    internal MonotonicTime LastIdleFetch => Volatile.Read(ref _isAsleep) ? _session.LastUsedAt : _wokenAfter;
+
     public void Ask(
         Offset fetchOffset,
         int maxBytes,
@@ -54,6 +82,7 @@ public sealed class FetchSessionPartition(FetchKey key)
         LeaderEpoch lastFetchedEpoch,
         Offset followerLogStart)
     {
+        _idleResponses = 0;
         FollowerLogStart = followerLogStart;
         FetchOffset = fetchOffset;
         MaxBytes = maxBytes;
@@ -78,6 +107,56 @@ public sealed class FetchSessionPartition(FetchKey key)
         // After an error the next response must contain the partition in any case.
         _toldHighWatermark = hasError ? Untold : highWatermark.Value;
         _toldLogStartOffset = logStartOffset.Value;
+        // An unchanged leadership since the previous response shows that no log was truncated around this read.
+        PartitionLeadership? leadership = Partition?.Leadership;
+        _idleResponses = must || !ReferenceEquals(leadership, _idleUnder) ? 0 : _idleResponses + 1;
+        _idleUnder = leadership;
         return must;
+    }
+
+    /// <summary>True if the last responses had nothing to say about it, and the next would not either.</summary>
+    internal bool IsIdle(FetchIsolation isolation) =>
+        _idleResponses >= IdleResponsesBeforeSleep
+        && Partition is { IsRetired: false, IsOnline: true, HasFailed: false } partition
+        && ReferenceEquals(partition.Leadership, _idleUnder)
+        && partition.ReadLimit(isolation) == FetchOffset
+        && partition.Log.HighWatermark == ToldHighWatermark
+        && partition.Log.LogStartOffset == ToldLogStartOffset;
+
+    /// <summary>Waits for progress of the partition. Wakes at once if that has changed in the meantime.</summary>
+    internal void Sleep(in SessionReader reader)
+    {
+        _wokenAfter = _session.LastUsedAt;
+        Volatile.Write(ref _isAsleep, true);
+        Partition!.Add(_sleeper ??= new Sleeper(this) { WaitsOnce = true });
+        if (!IsIdle(reader.Isolation) || (reader.Follower is { } id && !Partition.TryMarkIdle(id, this)))
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>Tells the session to read it again. From any thread.</summary>
+    internal void Wake()
+    {
+        if (Volatile.Read(ref _isAsleep))
+        {
+            _wokenAfter = _session.LastUsedAt;
+            if (Interlocked.Exchange(ref _isAsleep, false))
+            {
+                _session.OnWoken(this);
+            }
+        }
+    }
+
+    /// <summary>The session has taken it from the woken ones.</summary>
+    internal void StopWaiting()
+    {
+        _idleResponses = 0;
+        Partition!.Remove(_sleeper!);
+    }
+
+    private sealed class Sleeper(FetchSessionPartition owner) : PartitionWaiter
+    {
+        public override void OnProgress() => owner.Wake();
     }
 }

@@ -7,12 +7,16 @@ internal sealed class FollowerProgress
 {
     private Offset _endAtLastFetch = Offset.None;
     private MonotonicTime _lastFetch;
+    private MonotonicTime? _lastCaughtUp;
+
+    // Fetches of its session are not reported while the partition sleeps in it.
+    private FetchSessionPartition? _idle;
 
     /// <summary>A new leader only knows which followers are in sync; their time to catch up starts now.</summary>
     public FollowerProgress(BrokerId id, bool isInSync, MonotonicTime now)
     {
         Id = id;
-        LastCaughtUp = isInSync ? now : null;
+        _lastCaughtUp = isInSync ? now : null;
     }
 
     public BrokerId Id { get; }
@@ -26,7 +30,19 @@ internal sealed class FollowerProgress
     public Offset LogStartOffset { get; private set; } = Offset.None;
 
     /// <summary>The last time at which it had all records of the leader; null if never.</summary>
-    public MonotonicTime? LastCaughtUp { get; private set; }
+    public MonotonicTime? LastCaughtUp => _idle?.LastIdleFetch is { } idle && idle > _lastFetch ? idle : _lastCaughtUp;
+
+    /// <summary>The follower has all records, and each fetch of its session says so until the partition wakes.</summary>
+    public void MarkIdle(FetchSessionPartition sleeping)
+    {
+        TakeIdleFetches();
+        if (_idle != sleeping)
+        {
+            // Only one session is watched. If the other is still used, it will report again.
+            _idle?.Wake();
+            _idle = sleeping;
+        }
+    }
 
     /// <summary>False if the fetch comes from an earlier process of this broker.</summary>
     public bool TryAdvance(in FollowerFetch fetch, Offset leaderEnd, BrokerStandings brokers)
@@ -48,15 +64,16 @@ internal sealed class FollowerProgress
             return true;
         }
 
+        TakeIdleFetches();
         // Under steady load a follower never reaches the current end. So it also counts as caught up if it has reached
         // the end that the log had at its previous fetch.
         if (fetch.FetchOffset >= leaderEnd)
         {
-            LastCaughtUp = fetch.At;
+            _lastCaughtUp = fetch.At;
         }
         else if (_endAtLastFetch != Offset.None && fetch.FetchOffset >= _endAtLastFetch)
         {
-            LastCaughtUp = _lastFetch;
+            _lastCaughtUp = _lastFetch;
         }
 
         BrokerEpoch = fetch.BrokerEpoch;
@@ -69,4 +86,12 @@ internal sealed class FollowerProgress
 
     public bool IsCaughtUp(Offset leaderEnd, MonotonicTime now, TimeSpan lagMax) =>
         LogEndOffset == leaderEnd || (LastCaughtUp is { } moment && now - moment <= lagMax);
+
+    private void TakeIdleFetches()
+    {
+        if (_idle?.LastIdleFetch is { } idle && idle > _lastFetch)
+        {
+            _lastCaughtUp = _lastFetch = idle;
+        }
+    }
 }

@@ -69,6 +69,20 @@ internal sealed class LeaderState
         return isTaken ? ErrorCode.None : ErrorCode.NotLeaderOrFollower;
     }
 
+    /// <summary>False if the follower's fetches can still change something: it is behind, or not in sync.</summary>
+    public bool TryMarkIdle(BrokerId replica, Offset leaderEnd, FetchSessionPartition sleeping)
+    {
+        if (Find(replica) is not { } follower
+            || follower.LogEndOffset != leaderEnd
+            || !_leadership.InSyncReplicas.Contains(replica))
+        {
+            return false;
+        }
+
+        follower.MarkIdle(sleeping);
+        return true;
+    }
+
     /// <summary>See <see cref="Partition.LowWatermark"/>.</summary>
     public Offset LowWatermark(Offset logStart)
     {

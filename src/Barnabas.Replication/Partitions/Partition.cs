@@ -19,6 +19,7 @@ public sealed class Partition
     private readonly Replica _replica;
     private LeaderState? _leading;
     private Offset _epochStart;
+    private Offset _checkedLogStart;
     private volatile bool _isThrottledAsLeader;
     private volatile bool _isThrottledAsFollower;
     private long _lag;
@@ -356,10 +357,21 @@ public sealed class Partition
         return ErrorCode.None;
     }
 
+    /// <summary>True if the fetches of a follower need not be reported until the partition makes progress.</summary>
+    internal bool TryMarkIdle(BrokerId replica, FetchSessionPartition sleeping)
+    {
+        using (_replica.Enter())
+        {
+            return Log.HighWatermark == Log.LogEndOffset
+                && _leading?.TryMarkIdle(replica, Log.LogEndOffset, sleeping) == true;
+        }
+    }
+
     /// <summary>
     /// Checks for in-sync replicas that have fallen behind; to be called at least once per half of
     /// <see cref="BrokerStandings.LagMax"/>. Also commits what nothing stands in the way of any more: a follower that
-    /// was about to join has died, or <c>min.insync.replicas</c> is lower, and nobody appends or fetches.
+    /// was about to join has died, or <c>min.insync.replicas</c> is lower, and nobody appends or fetches. And
+    /// tells followers of idle partitions what retention has deleted.
     /// </summary>
     public IsrProposal? FindLaggards(MonotonicTime now)
     {
@@ -373,7 +385,8 @@ public sealed class Partition
         using (_replica.Enter())
         {
             proposal = _leading?.ProposeShrink(Log.LogEndOffset, now);
-            moved = Leadership.IsLocal && AdvanceHighWatermark(Leadership);
+            moved = (Leadership.IsLocal && AdvanceHighWatermark(Leadership)) || Log.LogStartOffset != _checkedLogStart;
+            _checkedLogStart = Log.LogStartOffset;
         }
 
         if (moved)

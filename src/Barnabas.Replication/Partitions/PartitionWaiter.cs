@@ -17,6 +17,9 @@ public abstract class PartitionWaiter
     /// <summary>The partition with which it is registered, or null. Guarded by that partition.</summary>
     public Partition? WaitsOn { get; internal set; }
 
+    /// <summary>True if it is removed from the partition's list when it is notified.</summary>
+    internal bool WaitsOnce { get; init; }
+
     /// <summary>
     /// The log end, high watermark, flushed offset or leadership of the partition has changed. Called on the thread
     /// that made the change, so it must return quickly: post a work item. May also be called without relevant changes.

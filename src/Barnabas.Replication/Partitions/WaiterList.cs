@@ -33,29 +33,10 @@ internal sealed class WaiterList(Partition owner)
     {
         lock (_lock)
         {
-            if (!ReferenceEquals(waiter.WaitsOn, owner))
+            if (ReferenceEquals(waiter.WaitsOn, owner))
             {
-                return;
+                Unlink(waiter);
             }
-
-            if (waiter.Previous is { } previous)
-            {
-                previous.Next = waiter.Next;
-            }
-            else
-            {
-                _first = waiter.Next;
-            }
-
-            if (waiter.Next is { } next)
-            {
-                next.Previous = waiter.Previous;
-            }
-
-            waiter.WaitsOn = null;
-            waiter.Next = null;
-            waiter.Previous = null;
-            _count--;
         }
     }
 
@@ -69,10 +50,38 @@ internal sealed class WaiterList(Partition owner)
 
         lock (_lock)
         {
-            for (PartitionWaiter? waiter = _first; waiter is not null; waiter = waiter.Next)
+            PartitionWaiter? next = _first;
+            while (next is { } waiter)
             {
+                next = waiter.Next;
                 waiter.OnProgress();
+                if (waiter.WaitsOnce)
+                {
+                    Unlink(waiter);
+                }
             }
         }
+    }
+
+    private void Unlink(PartitionWaiter waiter)
+    {
+        if (waiter.Previous is { } previous)
+        {
+            previous.Next = waiter.Next;
+        }
+        else
+        {
+            _first = waiter.Next;
+        }
+
+        if (waiter.Next is { } next)
+        {
+            next.Previous = waiter.Previous;
+        }
+
+        waiter.Next = null;
+        waiter.Previous = null;
+        waiter.WaitsOn = null;
+        _count--;
     }
 }

@@ -21,6 +21,7 @@ internal sealed class DirectoryCheckpoints(
 
     // Taken first, and held while all logs are examined. Opening a log does not need it.
     private readonly Lock _validating = new();
+    private readonly HighWatermarkText _highWatermarks = new();
     private bool _validatedWritten;
     private bool _hasStaleEntries;
     private bool _hasStaleCleanerEntries;
@@ -213,6 +214,12 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_offsets)
         {
+            if (_isMarked && found.HighWatermarks.Count == 0)
+            {
+                AtomicFile.Write(disk, found.Path, OffsetCheckpoint.HighWatermarks, _highWatermarks.Of(openLogs()));
+                return 1;
+            }
+
             return Write(
                 OffsetCheckpoint.HighWatermarks,
                 Collect(found.HighWatermarks, static log => log.HighWatermark),
@@ -262,12 +269,12 @@ internal sealed class DirectoryCheckpoints(
     /// First writes the indexes and epochs that a restart needs, then the positions. In this order, the page cache
     /// never contains a position without them. Returns 1 if there was something to write.
     /// </summary>
-    public int WriteValidatedPositions()
+    public int WriteValidatedPositions(IReadOnlyList<PartitionLog>? candidates = null)
     {
         lock (_validating)
         {
             var changed = new List<(PartitionLog Log, ValidatedPosition Position)>();
-            foreach (PartitionLog log in openLogs())
+            foreach (PartitionLog log in candidates ?? openLogs())
             {
                 if (UpdateIndexes(log) is { } position)
                 {
@@ -343,6 +350,17 @@ internal sealed class DirectoryCheckpoints(
         return all;
     }
 
+    /// <summary>True if the last validated position is the end of the log. Exact only under its gate.</summary>
+    internal static bool IsValidated(PartitionLog log)
+    {
+        Segment[] segments = log.Contents.Segments.All;
+        Segment active = segments[^1];
+        return log.LastValidated is { } last
+            ? (last.EndOffset, last.SegmentBase, last.Position) == (log.LogEndOffset, active.BaseOffset, active.Size)
+            // There is nothing to record for a log that has always been empty.
+            : segments.Length == 1 && active.Size == 0;
+    }
+
     /// <summary>
     /// The current end of a log, after its indexes were written to the page cache. Null if it has not changed, or if
     /// the log was closed meanwhile.
@@ -358,13 +376,7 @@ internal sealed class DirectoryCheckpoints(
             {
                 segments = log.Contents.Segments.All;
                 Segment active = segments[^1];
-                bool isKnown = log.LastValidated is { } last
-                    ? last.EndOffset == log.LogEndOffset
-                        && last.SegmentBase == active.BaseOffset
-                        && last.Position == active.Size
-                    // There is nothing to record for a log that has always been empty.
-                    : segments.Length == 1 && active.Size == 0;
-                if (isKnown || log.IsTruncating || log.OfflineReason is not null)
+                if (IsValidated(log) || log.IsTruncating || log.OfflineReason is not null)
                 {
                     return null;
                 }

@@ -280,7 +280,9 @@ public sealed class LogDirectory : IDisposable
     /// Writes up to where each log is valid, so that a restart after a crash of the process need not scan it. To be
     /// called about once a second. Blocks shortly.
     /// </summary>
-    public void WriteValidatedPositions() => _health.Guard(_checkpoints.WriteValidatedPositions);
+    /// <param name="changed">The logs that may have changed since the last call; null for all.</param>
+    public void WriteValidatedPositions(IReadOnlyList<PartitionLog>? changed = null) =>
+        _health.Guard(() => _checkpoints.WriteValidatedPositions(changed));
 
     /// <summary>
     /// Looks for missing records between the segments of recently opened logs, a few at a time. Blocks.

@@ -15,6 +15,7 @@ public sealed class LogHousekeeping
     private readonly Round[] _rounds;
     private readonly WorkItem _start;
     private volatile bool _stopped;
+    private int _logsAtLastTick;
 
     /// <param name="used">The directories that the node writes to, with that of the metadata log.</param>
     /// <param name="mailbox">A blocking mailbox with one thread, used by nobody else.</param>
@@ -51,31 +52,61 @@ public sealed class LogHousekeeping
 
     private void Tick(long nowMs)
     {
+        bool hasChanges = false;
+        int logs = 0;
         foreach (LogDirectory directory in _used)
         {
             directory.RemoveDeleted(nowMs);
-            IReadOnlyList<PartitionLog> logs = directory.OpenLogs;
-            foreach (PartitionLog log in logs)
+            List<PartitionLog> changed =
+                [.. directory.OpenLogsAndFutures.Where(static log => !log.Settled.Matches(log))];
+            List<(PartitionLog Log, LogFingerprint State)> flushed = Flush(changed, nowMs);
+            directory.SyncCreated();
+            directory.WriteBrokerEpochAgain();
+            directory.WriteValidatedPositions(changed);
+            directory.FindGaps();
+            foreach ((PartitionLog log, LogFingerprint state) in flushed)
             {
-                log.WriteOutSealedSegments();
-            }
-
-            foreach (PartitionLog log in logs)
-            {
-                log.FlushSealedSegments();
-                if (log.IsFlushDue(nowMs))
+                if (!log.NeedsFlushChecks && DirectoryCheckpoints.IsValidated(log))
                 {
-                    log.Flush();
+                    log.Settled = state;
                 }
             }
 
-            directory.SyncCreated();
-            directory.WriteBrokerEpochAgain();
-            directory.WriteValidatedPositions();
-            directory.FindGaps();
+            hasChanges |= changed.Count > 0;
+            logs += directory.LogCount;
         }
 
-        _directories.LimitIndexes();
+        if (hasChanges || logs != _logsAtLastTick)
+        {
+            _logsAtLastTick = logs;
+            _directories.LimitIndexes();
+        }
+    }
+
+    /// <summary>Returns the logs that had no failure, with their state before.</summary>
+    private static List<(PartitionLog Log, LogFingerprint State)> Flush(List<PartitionLog> changed, long nowMs)
+    {
+        List<(PartitionLog Log, LogFingerprint State)> written = [];
+        List<PartitionLog> served = changed.FindAll(static log => !log.Identity.IsFuture);
+        foreach (PartitionLog log in served)
+        {
+            LogFingerprint state = new(log);
+            if (log.WriteOutSealedSegments() == ErrorCode.None)
+            {
+                written.Add((log, state));
+            }
+        }
+
+        foreach (PartitionLog log in served)
+        {
+            log.FlushSealedSegments();
+            if (log.IsFlushDue(nowMs))
+            {
+                log.Flush();
+            }
+        }
+
+        return written;
     }
 
     private void CheckpointHighWatermarks()

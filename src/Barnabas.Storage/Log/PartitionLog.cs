@@ -176,6 +176,13 @@ public sealed class PartitionLog
     /// </summary>
     internal ValidatedPosition? LastValidated { get; set; }
 
+    /// <summary>The state for which housekeeping has nothing left to do. Only for housekeeping.</summary>
+    internal LogFingerprint Settled { get; set; }
+
+    /// <summary>True if a flush is owed, or may become due without a change of the log.</summary>
+    internal bool NeedsFlushChecks =>
+        HasRolled || Config is not { FlushMs: long.MaxValue, FlushMessages: long.MaxValue };
+
     internal LogContents Contents => _state.Contents;
 
     private LogAppender Appender => new(_state, _flusher, _services);

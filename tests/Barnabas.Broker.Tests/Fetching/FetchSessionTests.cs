@@ -91,7 +91,8 @@ public sealed class FetchSessionTests
     [Fact]
     public void A_partition_is_told_of_when_it_has_news()
     {
-        FetchSessionPartition partition = new(new FetchKey(Uuid.Zero, "t", 0));
+        FetchSessionPartition partition = new FetchSessionCache(1, _entropy).TryCreate(1, false, true, Start)!
+            .GetOrAdd(new FetchKey(Uuid.Zero, "t", 0));
         Assert.True(Tell(partition, highWatermark: 5));
         Assert.False(Tell(partition, highWatermark: 5));
         Assert.True(Tell(partition, highWatermark: 6));

@@ -31,6 +31,8 @@ internal sealed class FetchHandler(
     /// <summary>While a bulk request waits, its connection is not read from, and may have ended unnoticed.</summary>
     private const int BulkWaitMsMax = 30_000;
 
+    private readonly SessionItems _sessionItems = new(cluster, topics);
+
     public override ApiKey Api => ApiKey.Fetch;
 
     public override AccessRule Access => FetchAccess.Rule;
@@ -50,7 +52,7 @@ internal sealed class FetchHandler(
 
         request.IsFromFollower = reader.ReplicaId >= 0;
         ErrorCode error = FindSession(request, in reader, out FetchSession? session);
-        if (reader.PartitionTotal + (session?.Count ?? 0) <= PartitionsOfTurnMax || request.IsLong)
+        if (reader.PartitionTotal + CountToRead(request, in reader, session) <= PartitionsOfTurnMax || request.IsLong)
         {
             Serve(request, ref reader, session, error);
         }
@@ -61,6 +63,31 @@ internal sealed class FetchHandler(
 
         return true;
     }
+
+    private static int CountToRead(Request request, scoped in FetchRequestReader reader, FetchSession? session)
+    {
+        if (session is null)
+        {
+            return 0;
+        }
+
+        lock (session.Sync)
+        {
+            return session.CountToRead(ReaderOf(request, in reader));
+        }
+    }
+
+    private static SessionReader ReaderOf(Request request, scoped in FetchRequestReader reader)
+    {
+        BrokerId? follower = FollowerOf(request, in reader);
+        FetchIsolation isolation = follower is not null ? FetchIsolation.LogEnd
+            : reader.IsolationLevel == ReadCommitted ? FetchIsolation.Committed
+            : FetchIsolation.HighWatermark;
+        return new(isolation, follower, reader.ReplicaEpoch, request.Context, request.Authorizer?.Image.AclIndex);
+    }
+
+    private static BrokerId? FollowerOf(Request request, scoped in FetchRequestReader reader) =>
+        reader.ReplicaId >= 0 && FetchAccess.MayFollow(request) ? new BrokerId(reader.ReplicaId) : null;
 
     private void ServeInBulk(Request request, int frameBytes, int bodyStart, FetchSession? session, ErrorCode error) =>
         HandleDetached(request, frameBytes, isBulk: true, frame =>
@@ -106,14 +133,15 @@ internal sealed class FetchHandler(
 
         // A larger min.bytes could never be reached.
         job.MinBytes = Math.Min(reader.MinBytes, job.MaxBytes);
-        job.Reader = Identify(request, in reader);
+        SessionReader who = ReaderOf(request, in reader);
+        job.Reader = Identify(request, in reader, who);
         if (session is not null)
         {
-            error = ContinueSession(request, job, session, ref reader);
+            error = ContinueSession(request, job, session, ref reader, who);
         }
         else if (error == ErrorCode.None)
         {
-            BeginFull(request, job, ref reader);
+            BeginFull(request, job, ref reader, who);
         }
 
         if (error != ErrorCode.None)
@@ -127,23 +155,20 @@ internal sealed class FetchHandler(
     }
 
     /// <summary>Followers and consumers differ in how far they can read, and from which replicas.</summary>
-    private FetchReader Identify(Request request, scoped in FetchRequestReader reader)
+    private FetchReader Identify(Request request, scoped in FetchRequestReader reader, scoped in SessionReader who)
     {
-        if (reader.ReplicaId >= 0 && FetchAccess.MayFollow(request))
+        if (who.Follower is { } follower)
         {
             return new FetchReader
             {
-                Isolation = FetchIsolation.LogEnd,
-                Follower = new FetchingFollower(
-                    new BrokerId(reader.ReplicaId), reader.ReplicaEpoch, changes, quota),
+                Isolation = who.Isolation,
+                Follower = new FetchingFollower(follower, who.BrokerEpoch, changes, quota),
             };
         }
 
         return new FetchReader
         {
-            Isolation = reader.IsolationLevel == ReadCommitted
-                ? FetchIsolation.Committed
-                : FetchIsolation.HighWatermark,
+            Isolation = who.Isolation,
             MayReadFromFollower = request.Version >= FirstWithRack,
             NearReplicas = limits.PrefersSameRack && !reader.RackId.IsEmpty
                 ? new ReadReplicas(brokers.Image, System.Text.Encoding.UTF8.GetString(reader.RackId))
@@ -151,7 +176,7 @@ internal sealed class FetchHandler(
         };
     }
 
-    private void BeginFull(Request request, FetchJob job, ref FetchRequestReader reader)
+    private void BeginFull(Request request, FetchJob job, ref FetchRequestReader reader, scoped in SessionReader who)
     {
         if (reader.SessionId != 0)
         {
@@ -161,7 +186,7 @@ internal sealed class FetchHandler(
         Collect(request, job, ref reader);
         if (reader.SessionEpoch == FetchSession.InitialEpoch && job.Count > 0)
         {
-            BeginSession(request, job);
+            BeginSession(request, job, who);
         }
     }
 
@@ -185,7 +210,7 @@ internal sealed class FetchHandler(
                 item.CurrentLeaderEpoch = Epoch(asked.CurrentLeaderEpoch);
                 item.LastFetchedEpoch = Epoch(asked.LastFetchedEpoch);
                 item.FollowerLogStart = new Offset(asked.LogStartOffset);
-                SetPartition(ref item, topic, ref absent);
+                item.SetPartition(topic, ref absent);
             }
         }
 
@@ -200,7 +225,7 @@ internal sealed class FetchHandler(
     /// <summary>In a fetch any negative epoch means none.</summary>
     private static LeaderEpoch Epoch(int number) => number < 0 ? LeaderEpoch.None : new LeaderEpoch(number);
 
-    private void BeginSession(Request request, FetchJob job)
+    private void BeginSession(Request request, FetchJob job, in SessionReader who)
     {
         FetchSession? session = sessions.TryCreate(
             job.Count,
@@ -214,6 +239,7 @@ internal sealed class FetchHandler(
 
         lock (session.Sync)
         {
+            session.Begin(who);
             foreach (ref FetchItem item in job.Items)
             {
                 item.Remembered = session.GetOrAdd(item.Key);
@@ -232,10 +258,11 @@ internal sealed class FetchHandler(
     }
 
     private ErrorCode ContinueSession(
-        Request request, FetchJob job, FetchSession session, ref FetchRequestReader reader)
+        Request request, FetchJob job, FetchSession session, ref FetchRequestReader reader, scoped in SessionReader who)
     {
         lock (session.Sync)
         {
+            session.Begin(who);
             UpdateSession(request, session, ref reader);
             if (session.Count > FetchRequestReader.PartitionsMax)
             {
@@ -244,11 +271,9 @@ internal sealed class FetchHandler(
                 return ErrorCode.FetchSessionIdNotFound;
             }
 
-            for (FetchSessionPartition? asked = session.First; asked is not null; asked = FetchSession.After(asked))
-            {
-                AddFromSession(request, job, asked);
-            }
-
+            session.TakeWoken();
+            _sessionItems.Add(job, session, session.First);
+            job.HasSleeping = job.Count < session.Count;
             if (session.Count == 0)
             {
                 // A session without partitions ends here. Session id 0 in the response says so.
@@ -260,6 +285,7 @@ internal sealed class FetchHandler(
         job.Session = session;
         job.SessionEpoch = session.Epoch;
         job.IsIncremental = true;
+        job.SessionItems = _sessionItems;
         return ErrorCode.None;
     }
 
@@ -294,46 +320,6 @@ internal sealed class FetchHandler(
         }
     }
 
-    private void AddFromSession(Request request, FetchJob job, FetchSessionPartition asked)
-    {
-        ref FetchItem item = ref job.Add();
-        item.Key = asked.Key;
-        item.Remembered = asked;
-        item.FetchOffset = asked.FetchOffset;
-        item.MaxBytes = asked.MaxBytes;
-        item.CurrentLeaderEpoch = asked.CurrentLeaderEpoch;
-        item.LastFetchedEpoch = asked.LastFetchedEpoch;
-        item.FollowerLogStart = asked.FollowerLogStart;
-        if (asked.Partition is { IsRetired: false } partition)
-        {
-            item.Partition = partition;
-            if (request.Version < FirstWithTopicIds && topics.TryFind(asked.Key.Topic, out LocalTopic? named))
-            {
-                item.NameUtf8 = named.NameUtf8;
-            }
-
-            return;
-        }
-
-        LocalTopic? topic = request.Version >= FirstWithTopicIds
-            ? topics.TryFind(asked.Key.TopicId, out LocalTopic? byId) ? byId : null
-            : topics.TryFind(asked.Key.Topic, out LocalTopic? byName) ? byName : null;
-        item.NameUtf8 = topic is not null ? topic.NameUtf8 : UnknownName(job, asked.Key.Topic);
-        AbsentPartitions absent =
-            new(cluster, request.Version >= FirstWithTopicIds ? asked.Key.TopicId : null, item.NameUtf8);
-        SetPartition(ref item, topic, ref absent);
-        asked.Partition = item.Partition;
-    }
-
-    /// <summary>The partitions of an unknown topic are adjacent and share one copy of its name.</summary>
-    private static ReadOnlyMemory<byte> UnknownName(FetchJob job, string topic)
-    {
-        Span<FetchItem> items = job.Items;
-        return items.Length > 1 && ReferenceEquals(items[^2].Key.Topic, topic)
-            ? items[^2].NameUtf8
-            : System.Text.Encoding.UTF8.GetBytes(topic);
-    }
-
     private LocalTopic? Resolve(short version, scoped in FetchRequestReader reader)
     {
         LocalTopic? topic;
@@ -348,13 +334,4 @@ internal sealed class FetchHandler(
         version >= FirstWithTopicIds
             ? new FetchKey(reader.TopicId, string.Empty, 0)
             : new FetchKey(Uuid.Zero, topic?.Name ?? System.Text.Encoding.UTF8.GetString(reader.TopicName), 0);
-
-    private static void SetPartition(ref FetchItem item, LocalTopic? topic, ref AbsentPartitions absent)
-    {
-        item.Partition = topic?.Find(item.Key.Partition);
-        if (item.Partition is null)
-        {
-            item.Error = absent.ErrorOf(item.Key.Partition, out item.Elsewhere);
-        }
-    }
 }

@@ -86,6 +86,16 @@ internal struct FetchItem : INamesPartition
     public readonly bool IsOfSameTopic(in FetchItem other) =>
         Key.TopicId == other.Key.TopicId && Key.Topic == other.Key.Topic;
 
+    /// <summary>Finds the partition of the key, or else the error.</summary>
+    public void SetPartition(LocalTopic? topic, ref AbsentPartitions absent)
+    {
+        Partition = topic?.Find(Key.Partition);
+        if (Partition is null)
+        {
+            Error = absent.ErrorOf(Key.Partition, out Elsewhere);
+        }
+    }
+
     public void ReleaseRegion()
     {
         if (Region.Count > 0)

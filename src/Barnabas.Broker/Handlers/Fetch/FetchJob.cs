@@ -38,6 +38,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private readonly DeadlineTimer _deadline;
     private readonly ColdRead _coldRead;
     private readonly WarmItem _warm;
+    private readonly Waiter _sessionWaiter;
     private List<Waiter> _waiters = [];
     private FetchItem[] _items = new FetchItem[ItemsFirst];
     private int _count;
@@ -59,6 +60,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         _deadline = new DeadlineTimer(this);
         _coldRead = new ColdRead(this);
         _warm = new WarmItem(this);
+        _sessionWaiter = new Waiter(this);
     }
 
     public int MaxWaitMs { get; set; }
@@ -84,6 +86,11 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// <summary>True if unchanged partitions are omitted from the response.</summary>
     public bool IsIncremental { get; set; }
 
+    /// <summary>True if the session has more partitions, which are added when they wake.</summary>
+    public bool HasSleeping { get; set; }
+
+    public SessionItems SessionItems { get; set; } = null!;
+
     public int Count => _count;
 
     public Span<FetchItem> Items => _items.AsSpan(0, _count);
@@ -100,6 +107,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         _count = 0;
         Session = null;
         IsIncremental = false;
+        HasSleeping = false;
         Reader = default;
     }
 
@@ -133,7 +141,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
     public void Start()
     {
-        _isOverdue = MaxWaitMs <= 0 || _count == 0;
+        _isOverdue = MaxWaitMs <= 0 || (_count == 0 && !HasSleeping);
         TryComplete(mayWait: false);
     }
 
@@ -195,6 +203,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             return;
         }
 
+        AddWoken();
         Authorize();
         bool isAnswer = Read(mayWait, out bool isCold) || _isOverdue;
         if (isCold || (isAnswer && !mayWait && ColdRead.IsNeeded(Items)))
@@ -207,7 +216,11 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         {
             Send();
         }
-        else if (!_isParked)
+        else if (_isParked)
+        {
+            HurryForHighWatermark();
+        }
+        else
         {
             Park();
             // Records that were appended between the read and the parking woke nobody.
@@ -219,6 +232,34 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             {
                 HurryForHighWatermark();
             }
+        }
+    }
+
+    private void AddWoken()
+    {
+        if (!HasSleeping || Session is not { WokenCount: > 0 } session)
+        {
+            return;
+        }
+
+        int before = _count;
+        lock (session.Sync)
+        {
+            // Too many for a reactor are left to the next request, which is then handled in bulk.
+            if (session.Epoch != SessionEpoch
+                || (_count + session.WokenCount > RequestHandler.PartitionsOfTurnMax && !_request.IsLong))
+            {
+                _isOverdue = true;
+                return;
+            }
+
+            SessionItems.Add(this, session, session.TakeWoken());
+        }
+
+        _authorizedBy = null;
+        if (_isParked)
+        {
+            AddWaiters(before);
         }
     }
 
@@ -248,7 +289,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private bool Read(bool mayWait, out bool isCold)
     {
         bool urgent = false;
-        bool hasPartition = false;
+        bool hasPartition = HasSleeping;
         int left = MaxBytes;
         isCold = false;
         _found = 0;
@@ -282,6 +323,11 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// </summary>
     private bool MayHaveEnough()
     {
+        if (HasSleeping && Session!.WokenCount > 0)
+        {
+            return true;
+        }
+
         long bytes = _found;
         foreach (ref readonly FetchItem item in Items)
         {
@@ -294,9 +340,9 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         return bytes >= MinBytes;
     }
 
-    private void Park()
+    private void AddWaiters(int first)
     {
-        for (int i = 0; i < _count; i++)
+        for (int i = first; i < _count; i++)
         {
             if (_items[i].Partition is { } partition)
             {
@@ -306,6 +352,21 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
                 }
 
                 partition.Add(_waiters[_waiting++]);
+            }
+        }
+    }
+
+    private void Park()
+    {
+        AddWaiters(0);
+        if (HasSleeping)
+        {
+            lock (Session!.Sync)
+            {
+                if (Session.Epoch == SessionEpoch)
+                {
+                    Session.Park(_sessionWaiter);
+                }
             }
         }
 
@@ -393,6 +454,10 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             {
                 session.MoveToEnd(item.Remembered);
             }
+            else if (item.IsOmitted)
+            {
+                session.SleepIfIdle(item.Remembered);
+            }
         }
 
         return ErrorCode.None;
@@ -402,6 +467,11 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     {
         _mailbox.Disarm(_deadline);
         _request.Parked = null;
+        if (HasSleeping)
+        {
+            Session?.Unpark(_sessionWaiter);
+        }
+
         for (int i = 0; i < _waiting; i++)
         {
             _waiters[i].WaitsOn?.Remove(_waiters[i]);

@@ -13,7 +13,7 @@ internal abstract class RequestHandler
     /// A request about more partitions is not handled in one turn of a reactor, nor of the coordinators: each takes one
     /// to three microseconds.
     /// </summary>
-    protected const int PartitionsOfTurnMax = 1024;
+    public const int PartitionsOfTurnMax = 1024;
 
     public abstract ApiKey Api { get; }
 
