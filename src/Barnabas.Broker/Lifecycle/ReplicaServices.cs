@@ -18,6 +18,8 @@ internal sealed class ReplicaServices
     /// </summary>
     private const int FlusherThreads = 4;
 
+    private const int RecoveryThreadsMax = 64;
+
     /// <param name="orderedState">With ZooKeeper, the states that control requests have given.</param>
     public ReplicaServices(
         NodeServices node,
@@ -55,15 +57,17 @@ internal sealed class ReplicaServices
             source.Mailbox,
             node.Events);
         FetchSessions = new FetchSessionCache(configuration.Fetch.SessionsMax, seams.Entropy);
-        FlushBeforeAcknowledge flushes =
-            new(seams.Scheduler.CreateBlockingMailbox("flusher", FlusherThreads), node.Control);
+        IMailbox flusher = seams.Scheduler.CreateBlockingMailbox("flusher", FlusherThreads);
+        FlushBeforeAcknowledge flushes = new(flusher, node.Control);
         Appender = new LogAppender(flushes, seams.Time);
         Cleaner = CleanerFor(node, storage, new TombstoneHold(Topics, source, seams.Time, node.Events));
         Coordinators = new CoordinatorLeaderships(Topics);
         Configs = new ConfigApplier(
             shared.Configs, Cleaner, fetchers, storage.Services, Quotas, Directories, node.Events);
         ImageReplicaMetadata metadata = new(Brokers, shared.Configs, node.Incarnation, orderedState);
-        ReplicaLogs logs = new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, seams.Time);
+        SharedWork recovery = RecoveryOf(node, flusher, Directories.All.Count);
+        ReplicaLogs logs =
+            new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, recovery, seams.Time);
         Local = new LocalReplicas(
             metadata, Topics, logs, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);
         Applier = new MetadataApplier(shared.Cluster, metadata, Local, Topics, Configs, Coordinators)
@@ -99,6 +103,17 @@ internal sealed class ReplicaServices
     public LocalReplicas Local { get; }
 
     public MetadataApplier Applier { get; }
+
+    /// <param name="flusher">Has nothing to do while the logs are opened, so its threads help.</param>
+    private static SharedWork RecoveryOf(NodeServices node, IMailbox flusher, int directories)
+    {
+        int threads = (int)Math.Clamp(
+            (long)node.Configuration.LogUpkeep.RecoveryThreadsPerDirectory * directories, 1, RecoveryThreadsMax);
+        int helpers = threads - 1;
+        return new SharedWork(
+            helpers <= FlusherThreads ? flusher : node.Seams.Scheduler.CreateBlockingMailbox("recovery", helpers),
+            threads);
+    }
 
     private static LogCleaner CleanerFor(NodeServices node, NodeStorage storage, TombstoneHold hold)
     {

@@ -63,18 +63,27 @@ internal sealed class MetadataApplier(
             return;
         }
 
+        replicas.Recover(OwnReplicas());
+        foreach ((TopicPartition id, Uuid topicId, PartitionImage state) in OwnReplicas())
+        {
+            replicas.LeadOrFollow(id, topicId, state);
+        }
+
+        replicas.FinishStartup(IsAssigned);
+    }
+
+    private IEnumerable<(TopicPartition Id, Uuid TopicId, PartitionImage State)> OwnReplicas()
+    {
         foreach (TopicImage topic in metadata.Image.Topics.SortedByName())
         {
             for (int number = 0; number < topic.PartitionLimit; number++)
             {
-                if (topic.TryGetPartition(number, out PartitionImage? partition))
+                if (topic.TryGetPartition(number, out PartitionImage? state) && state.Replicas.Contains(cluster.Self))
                 {
-                    ApplyPartition(topic.Name, topic.Id, number, partition);
+                    yield return (new TopicPartition(topic.Name, number), topic.Id, state);
                 }
             }
         }
-
-        replicas.FinishStartup(IsAssigned);
     }
 
     /// <summary>

@@ -17,6 +17,7 @@ internal sealed class ReplicaLogs(
     BrokerStandings brokers,
     ReplicaLogReports reports,
     IBrokerEvents events,
+    SharedWork recovery,
     TimeProvider time)
 {
     private readonly LostReplicas _lost = new(directories, metadata.Self)
@@ -28,6 +29,35 @@ internal sealed class ReplicaLogs(
     private bool _isOpened;
 
     public ReplicaLogReports Reports => reports;
+
+    /// <summary>
+    /// Recovers the logs that are on the disks on several threads, so that <see cref="Open"/> finds them open. That
+    /// also tries again, and reports it, if one fails.
+    /// </summary>
+    public void Recover(
+        IEnumerable<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas, Func<bool> isStopped)
+    {
+        List<(LogDirectory Directory, TopicPartition Id, Uuid TopicId, LogConfig Config)> found = [];
+        foreach ((TopicPartition id, Uuid topicId, PartitionImage state) in _isOpened ? [] : replicas)
+        {
+            if (metadata.ConfigOf(id.Topic) is { IsTiered: false } inForce
+                && directories.DirectoryFor(id, KnownDirectory(state.DirectoryOf(metadata.Self))) is { } directory
+                && directory.Contains(id))
+            {
+                RequireValidation(id, state);
+                found.Add((directory, id, topicId, inForce.Config));
+            }
+        }
+
+        long nowMs = time.UnixMilliseconds;
+        recovery.RunAll(found, log =>
+        {
+            if (!isStopped())
+            {
+                log.Directory.Open(log.Id, log.TopicId, log.Config, nowMs);
+            }
+        });
+    }
 
     /// <summary>The partition is offline if its log cannot be opened, or must not be.</summary>
     /// <param name="isTransient">True if a later attempt may succeed.</param>
@@ -185,6 +215,8 @@ internal sealed class ReplicaLogs(
         }
     }
 
+    private static Uuid? KnownDirectory(Uuid assigned) => assigned == DirectoryId.Unassigned ? null : assigned;
+
     private bool MayCreateLog(PartitionImage state) =>
         _lost.MayCreateLog(
             metadata.HasDirectoryAssignment, state, leads: metadata.MayLead && state.Leader == metadata.Self);
@@ -201,7 +233,7 @@ internal sealed class ReplicaLogs(
     private (LogDirectory Directory, LogOpenResult Result)? OpenLog(
         TopicPartition id, Uuid topicId, Uuid assigned, LogConfig config)
     {
-        Uuid? known = assigned == DirectoryId.Unassigned ? null : assigned;
+        Uuid? known = KnownDirectory(assigned);
         LogDirectory? preferred = moves.TakePreference(id);
         while (directories.DirectoryFor(id, known, preferred) is { } directory)
         {

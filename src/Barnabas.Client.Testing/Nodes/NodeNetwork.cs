@@ -32,7 +32,7 @@ internal sealed class NodeNetwork(INetwork network, NetworkCuts cuts, int self) 
     {
         if (!_isKilled)
         {
-            Post(new Work(retry));
+            Post(new ActionItem(retry));
         }
     });
 

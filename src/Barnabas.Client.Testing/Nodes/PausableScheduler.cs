@@ -60,7 +60,7 @@ internal sealed class PausableScheduler(IScheduler scheduler, IEnumerable<IMailb
         pause.Running += threads;
         for (int i = 0; i < threads; i++)
         {
-            mailbox.Post(new Work(() => Wait(pause)));
+            mailbox.Post(new ActionItem(() => Wait(pause)));
         }
     }
 

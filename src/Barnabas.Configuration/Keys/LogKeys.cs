@@ -48,6 +48,12 @@ public static class LogKeys
             "How large one partition may grow before its oldest segments are deleted. -1: without bound. " +
             "Default of retention.bytes.");
 
+    public static readonly ConfigKey<int> NumRecoveryThreadsPerDataDir =
+        Key<int>("num.recovery.threads.per.data.dir", Int, "2", High, ClusterWide,
+            "How many threads open and recover logs at the start, for each log directory; at most 64 in all. " +
+            "Only the value in the file counts.",
+            AtLeast(1));
+
     public static readonly ConfigKey<long> LogRetentionCheckIntervalMs =
         Key<long>("log.retention.check.interval.ms", Long, "300000", Medium, Fixed,
             "How often the node looks for segments to delete.",
@@ -199,6 +205,7 @@ public static class LogKeys
         LogRetentionHours,
         LogRetentionBytes,
         LogRetentionCheckIntervalMs,
+        NumRecoveryThreadsPerDataDir,
         LogCleanupPolicy,
         LogSegmentDeleteDelayMs,
         LogIndexIntervalBytes,
@@ -236,9 +243,6 @@ public static class LogKeys
             "How long after the start the upkeep of logs begins. For tests.",
             AtLeast(0),
             isInternal: true),
-        Row("num.recovery.threads.per.data.dir", Int, "2", High, ClusterWide,
-            "How many threads check the logs of one directory after a crash.",
-            AtLeast(1)),
         Row("log.dir.failure.timeout.ms", Long, "30000", Low, Fixed,
             "How long a broker tries to report a failed directory before it stops.",
             AtLeast(1)),

@@ -18,6 +18,8 @@ public sealed record LogUpkeepSettings
     /// <summary>In bytes, for the indexes of all segments.</summary>
     public required long IndexMemoryMax { get; init; }
 
+    public int RecoveryThreadsPerDirectory { get; init; } = 1;
+
     public static LogUpkeepSettings From(ConfigValues values) => new()
     {
         RetentionCheckInterval = Durations.OfMilliseconds(LogKeys.LogRetentionCheckIntervalMs.In(values)),
@@ -28,6 +30,7 @@ public sealed record LogUpkeepSettings
         ProducerIdExpiration = Durations.OfMilliseconds(LogKeys.ProducerIdExpirationMs.In(values)),
         ProducerIdExpirationCheckInterval =
             Durations.OfMilliseconds(LogKeys.ProducerIdExpirationCheckIntervalMs.In(values)),
+        RecoveryThreadsPerDirectory = LogKeys.NumRecoveryThreadsPerDataDir.In(values),
         IndexMemoryMax = BarnabasKeys.IndexMemoryMaxBytes.In(values),
     };
 }

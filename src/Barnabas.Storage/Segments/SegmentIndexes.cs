@@ -253,6 +253,26 @@ internal sealed class SegmentIndexes(SegmentFiles files)
         _offsetsWritten += offsets;
     }
 
+    /// <summary>
+    /// Empties a file unless <paramref name="bytes"/> begin with its content, as is usual after a crash; returns its
+    /// length. On ext4, a file that is emptied and written again waits for the device when it is closed.
+    /// </summary>
+    private static int KeepPrefix(IDiskFile file, byte[] bytes)
+    {
+        long length = file.Length;
+        if (length <= bytes.Length)
+        {
+            byte[] content = new byte[length];
+            if (length == 0 || (file.Read(content, 0) == length && bytes.AsSpan().StartsWith(content)))
+            {
+                return content.Length;
+            }
+        }
+
+        file.SetLength(0);
+        return 0;
+    }
+
     private void Append(string kind, byte[] bytes, long position, bool create, bool sync)
     {
         if (bytes.Length == 0 && !create && !sync)
@@ -260,16 +280,16 @@ internal sealed class SegmentIndexes(SegmentFiles files)
             return;
         }
 
-        using IDiskFile? file =
-            files.TryOpenToWrite(kind, create ? FileOpening.CreateOrTruncate : FileOpening.CreateOrKeep);
+        using IDiskFile? file = files.TryOpenToWrite(kind, FileOpening.CreateOrKeep);
         if (file is null)
         {
             return;
         }
 
-        if (bytes.Length > 0)
+        int kept = create ? KeepPrefix(file, bytes) : 0;
+        if (bytes.Length > kept)
         {
-            file.Write(bytes, position);
+            file.Write(bytes.AsSpan(kept), position + kept);
         }
 
         // Bytes after the entries, such as Kafka's preallocated zeros, must not be read as entries.

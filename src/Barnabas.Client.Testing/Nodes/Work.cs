@@ -1,6 +1,0 @@
-namespace Barnabas.Client.Testing;
-
-internal sealed class Work(Action action) : WorkItem
-{
-    public override void Run() => action();
-}
