@@ -20,6 +20,10 @@ internal sealed class ClusterOperator(
 
     private int _topics;
     private int? _removedVoter;
+    private int _unanswered;
+
+    /// <summary>False while a request is on its way, which may change the cluster at any moment.</summary>
+    public bool IsAnswered => _unanswered == 0;
 
     /// <summary>Repeats the request until all topics exist.</summary>
     /// <param name="topics">Their names and numbers of partitions.</param>
@@ -169,6 +173,13 @@ internal sealed class ClusterOperator(
     }
 
     private void Send<TResponse>(IApiMessage request, short version, Action<TResponse?>? then = null)
-        where TResponse : class, IMessage<TResponse>, new() => reactor.Post(new Turn(() =>
-            client.Ask<TResponse>(client.Controller, request, version, then ?? (static _ => { }))));
+        where TResponse : class, IMessage<TResponse>, new()
+    {
+        _unanswered++;
+        reactor.Post(new Turn(() => client.Ask<TResponse>(client.Controller, request, version, answer =>
+        {
+            _unanswered--;
+            then?.Invoke(answer);
+        })));
+    }
 }

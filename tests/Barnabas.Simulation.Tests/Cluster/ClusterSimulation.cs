@@ -81,7 +81,7 @@ internal sealed class ClusterSimulation
         }
 
         _faults.Heal();
-        if (_cluster.Settle(_cluster.IsWhole, "recover") && _users.Finish())
+        if (_cluster.Settle(_cluster.IsWhole, "recover") && _users.Finish(_operator))
         {
             _users.Audit();
             CompareReplicas();

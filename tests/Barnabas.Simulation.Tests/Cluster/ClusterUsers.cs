@@ -139,7 +139,7 @@ internal sealed class ClusterUsers
     });
 
     /// <summary>Lets all clients complete their work; a timeout is a finding.</summary>
-    public bool Finish()
+    public bool Finish(ClusterOperator clusterOperator)
     {
         int before = Acknowledged;
         if (!_cluster.Settle(() => Acknowledged > before, "take records again"))
@@ -163,9 +163,21 @@ internal sealed class ClusterUsers
             && _cluster.Settle(() => IsBalanced(_classicMembers), "complete the last generation (I-38)")
             && _cluster.Settle(() => _settings.AreKnown, "apply the last settings")
             && (_table is null || CheckTable(_table, _slowReader!))
-            // A reassignment may have begun only after the faults ended.
-            && _cluster.Settle(_cluster.IsWhole, "complete its reassignments")
+            && FinishReassignments(clusterOperator)
             && ReadReplicas();
+    }
+
+    /// <summary>A reassignment may have been requested just when the faults ended.</summary>
+    private bool FinishReassignments(ClusterOperator clusterOperator)
+    {
+        if (!_cluster.Settle(() => clusterOperator.IsAnswered, "answer the operator"))
+        {
+            return false;
+        }
+
+        // The answer may be faster than the metadata.
+        _world.RunFor(TimeSpan.FromMilliseconds(200));
+        return _cluster.Settle(_cluster.IsWhole, "complete its reassignments");
     }
 
     private bool ReadReplicas()

@@ -3,6 +3,7 @@ using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Records;
 using Barnabas.Replication;
+using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -15,6 +16,7 @@ public sealed class TwoBrokerTests
     private readonly SimulatedBroker[] _brokers;
     private readonly SimulatedClient[] _clients;
     private readonly TimeProvider _time;
+    private TimeProvider _leaderTime = null!;
 
     public TwoBrokerTests()
     {
@@ -30,7 +32,8 @@ public sealed class TwoBrokerTests
             new(_world, Properties + "broker.rack=a\n"),
             new(_world, Properties + "broker.rack=b\n", place: second),
         ];
-        Array.ForEach(_brokers, static broker => broker.Start());
+        _brokers[0].Start(seams => _leaderTime = seams.Time);
+        _brokers[1].Start();
         Assert.True(_world.RunUntil(
             () => Array.TrueForAll(_brokers, static broker => broker.IsReady), TimeSpan.FromSeconds(30)));
         NodeSeams client = _world.AddNode("client").Start();
@@ -83,6 +86,25 @@ public sealed class TwoBrokerTests
             FetchResponse incremental = Ask<FetchResponse>(1, request, 12);
             Assert.Equal(2, Assert.Single(incremental.Responses).Partitions[0].PreferredReadReplica);
         }
+    }
+
+    [Fact]
+    public void A_follower_that_was_idle_for_long_has_its_whole_time_to_catch_up()
+    {
+        CreateTopic(partitions: 20, replicas: [1, 2]);
+        _world.RunFor(TimeSpan.FromMinutes(2));
+        TopicCounters counters = _brokers[0].Traffic.AllTopics;
+        long read = counters[TopicCount.Fetches];
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(read, counters[TopicCount.Fetches]);
+
+        Partition led = _brokers[0].Gauges.Partitions.First(static one => one.Id.Topic == "t");
+        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _time);
+        MonotonicTime now = _leaderTime.Monotonic;
+        AppendResult appended = led.AppendAsLeader(batch, AppendOrigin.Client, true, _time.UnixMilliseconds);
+        Assert.Equal(ErrorCode.None, appended.Error);
+        Assert.Null(led.FindLaggards(now + TimeSpan.FromSeconds(29)));
+        Assert.NotNull(led.FindLaggards(now + TimeSpan.FromSeconds(31)));
     }
 
     [Fact]

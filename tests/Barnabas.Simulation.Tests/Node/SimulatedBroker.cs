@@ -89,6 +89,8 @@ internal sealed class SimulatedBroker
 
     public TrafficCounters Traffic => _broker!.Traffic;
 
+    public BrokerGauges Gauges => _broker!.Gauges!;
+
     /// <summary>The log messages of this process.</summary>
     public List<string> Events { get; } = [];
 
