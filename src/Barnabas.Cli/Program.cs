@@ -26,6 +26,7 @@ internal static class Program
             ReplicaVerificationCommand.Create(),
             MetadataQuorumCommand.Create(),
             MetadataShellCommand.Create(),
+            MigrationCommand.Create(),
             ConsoleProducerCommand.Create(),
             ConsoleConsumerCommand.Create(),
             DumpLogCommand.Create(),

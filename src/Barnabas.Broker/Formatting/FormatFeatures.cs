@@ -11,6 +11,13 @@ internal static class FormatFeatures
     {
         SortedDictionary<string, short> asked = Parse(options.Features);
         version = ResolveVersion(options, asked);
+        if (options.MigratedVersion is not null && !MigrationRules.Supports(version))
+        {
+            throw new StorageFormatException(
+                $"A migration from ZooKeeper cannot use metadata.version {version}. Give the "
+                + "inter.broker.protocol.version of the brokers, from 3.6 to 3.9, as --release-version.");
+        }
+
         var levels = new SortedDictionary<string, short>(StringComparer.Ordinal)
         {
             [MetadataVersion.FeatureName] = version.Level,
@@ -89,7 +96,7 @@ internal static class FormatFeatures
                 : throw new StorageFormatException($"No MetadataVersion with feature level {level}.");
         }
 
-        if (options.ReleaseVersion is not { } release)
+        if ((options.ReleaseVersion ?? options.MigratedVersion) is not { } release)
         {
             return MetadataVersion.LatestProduction;
         }

@@ -35,6 +35,12 @@ public sealed record FormatOptions
     /// <summary><c>--release-version</c>; null for the newest.</summary>
     public string? ReleaseVersion { get; init; }
 
+    /// <summary>
+    /// The <c>inter.broker.protocol.version</c> of a controller that will migrate a cluster from ZooKeeper, which
+    /// replaces the newest release as the default; otherwise null.
+    /// </summary>
+    public string? MigratedVersion { get; init; }
+
     /// <summary><c>--feature name=level</c>, as given.</summary>
     public IReadOnlyList<string> Features { get; init; } = [];
 

@@ -10,6 +10,8 @@ internal sealed class ControllerServer
 {
     private readonly NodeServices _node;
     private readonly KRaftMetadataSource _source;
+    private readonly string _clusterId;
+    private readonly MigrationChannel _commands;
 
     public ControllerServer(NodeServices node, SharedState shared, KRaftMetadataSource source)
     {
@@ -17,11 +19,51 @@ internal sealed class ControllerServer
         _source = source;
         BrokerFailureDetector detector = DetectorFor(node, source.Quorum);
         source.Quorum.Activated = detector.ProbeAll;
-        Handlers = HandlerTable.ForController(node, shared, source.Quorum, detector);
+        _clusterId = shared.Cluster.ClusterId;
+        _commands = new MigrationChannel(source.Quorum, Migrates);
+        Handlers = HandlerTable.ForController(node, shared, source.Quorum, _commands, detector);
         TokenExpiry.Start(node.Configuration.Values, source.Quorum, shared.Cluster, node.Seams.Time, node.Control);
     }
 
     public RequestDispatcher Handlers { get; }
+
+    private bool Migrates => _node.Configuration.ZooKeeper is { IsMigrationEnabled: true };
+
+    /// <summary>
+    /// Starts the migration from ZooKeeper, if there is one. False if the configuration does not fit its state, now or
+    /// later; then <paramref name="fail"/> gets the reason. On the metadata mailbox, when the node has caught up.
+    /// </summary>
+    public bool TryStartMigration(Action<string> fail)
+    {
+        MigrationGuard guard = new(Migrates, fail);
+        if (!guard.Check(_source.Image))
+        {
+            return false;
+        }
+
+        _source.Subscribe(guard);
+        if (!Migrates)
+        {
+            return true;
+        }
+
+        try
+        {
+            _commands.Driver = MigrationSetup.DriverFor(_node, _source.Quorum, _clusterId);
+        }
+        catch (FormatException wrong)
+        {
+            fail(wrong.Message);
+            return false;
+        }
+
+        _source.Subscribe(_commands.Driver);
+        _commands.Driver.Start();
+        return true;
+    }
+
+    /// <summary>On the metadata mailbox.</summary>
+    public void Stop() => _commands.Driver?.Stop();
 
     /// <summary>Registers this controller and keeps it registered. On the metadata mailbox.</summary>
     /// <param name="endpoints">The open listeners with their actual ports.</param>

@@ -17,12 +17,16 @@ internal static class HandlerTable
     /// Listeners of controllers: for other nodes, and for tools that connect to the controllers directly (KIP-919).
     /// </summary>
     public static RequestDispatcher ForController(
-        NodeServices node, SharedState shared, MetadataQuorum quorum, BrokerFailureDetector detector)
+        NodeServices node,
+        SharedState shared,
+        MetadataQuorum quorum,
+        IControllerChannel commands,
+        BrokerFailureDetector detector)
     {
         RequestDispatcher table = new(shared.Authorizer);
         table.Add(new DescribeControllersHandler(shared.Cluster, quorum));
-        AddAdministration(table, node, shared, quorum, brokers: null);
-        AddBrokers(table, quorum, detector, node.Refused);
+        AddAdministration(table, node, shared, commands, brokers: null);
+        AddBrokers(table, commands, detector, node.Refused);
         AddQuorum(table, quorum);
         AddSecurity(table, node, shared.Cluster, quorum);
         table.Add(new DescribeQuorumHandler(quorum, node.Seams.Time));
@@ -199,7 +203,7 @@ internal static class HandlerTable
 
     /// <summary>Requests that brokers send to the controller.</summary>
     private static void AddBrokers(
-        RequestDispatcher table, MetadataQuorum quorum, BrokerFailureDetector detector, RefusedPeers refused)
+        RequestDispatcher table, IControllerChannel quorum, BrokerFailureDetector detector, RefusedPeers refused)
     {
         table.Add(new BrokerHeartbeatHandler(quorum, detector));
         table.Add(new BrokerRegistrationHandler(quorum, refused));

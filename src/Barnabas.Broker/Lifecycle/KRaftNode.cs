@@ -42,7 +42,11 @@ internal sealed class KRaftNode : IClusterNode
 
     public void Start() => Runtime.Start(JoinQuorum);
 
-    public void Close(Action whenClosed) => Runtime.Close(whenClosed);
+    public void Close(Action whenClosed)
+    {
+        Runtime.Close(whenClosed);
+        Runtime.Post(() => _controller?.Stop());
+    }
 
     /// <summary>The other controllers must be able to connect before any of them can become the leader.</summary>
     private void JoinQuorum()
@@ -55,7 +59,7 @@ internal sealed class KRaftNode : IClusterNode
 
     private void OnCaughtUp()
     {
-        if (Runtime.IsClosing)
+        if (Runtime.IsClosing || _controller?.TryStartMigration(_failure.Fail) == false)
         {
             return;
         }

@@ -49,6 +49,8 @@ internal static class QuorumSetup
             ClusterId = clusterId,
             NodeId = new BrokerId(configuration.NodeId),
             BrokerIncarnation = incarnation,
+            MigratesFromZooKeeper =
+                !configuration.IsZooKeeperMode && configuration.ZooKeeper is { IsMigrationEnabled: true },
             PartitionsDefault = topics.PartitionCountDefault,
             ReplicationFactorDefault = (short)topics.ReplicationFactorDefault,
             BrokerSessionTimeout = quorum.BrokerSessionTimeout,

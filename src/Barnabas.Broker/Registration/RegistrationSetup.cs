@@ -71,6 +71,7 @@ internal static class RegistrationSetup
         ControllerRegistrationRequest request = new()
         {
             ControllerId = configuration.NodeId,
+            ZkMigrationReady = configuration.ZooKeeper is { IsMigrationEnabled: true },
             IncarnationId = incarnation,
         };
         foreach (ListenerEndpoint advertised in configuration.AdvertisedControllerListeners)

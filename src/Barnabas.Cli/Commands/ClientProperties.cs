@@ -218,7 +218,7 @@ internal sealed class ClientProperties(Messages messages)
         };
     }
 
-    private AdminOptions ForAdmin()
+    public AdminOptions ForAdmin()
     {
         AdminOptions options = AdminOptions.From(ForClient());
         TellIgnored(options.IgnoredProperties);

@@ -114,6 +114,7 @@ internal static class StorageCommand
             IsController = node.Roles.HasFlag(ProcessRoles.Controller),
             HasStaticVoters = node.Voters.Count > 0,
             InitialControllers = voters,
+            MigratedVersion = node.IsZooKeeperMode ? null : node.ZooKeeper?.ProtocolVersion,
         });
         StorageFormatter formatter = new(new LinuxDisk(), new SystemEntropy(), TimeProvider.System);
         foreach (string line in formatter.Format(options))

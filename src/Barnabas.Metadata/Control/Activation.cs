@@ -20,6 +20,8 @@ internal static class Activation
         {
             AddBootstrap(step, bootstrap);
         }
+
+        MigrationRules.AddActivation(step);
     }
 
     private static void AddBootstrap(ControllerStep step, BootstrapMetadata bootstrap)
@@ -31,6 +33,11 @@ internal static class Activation
         }
 
         step.AddRange(bootstrap.Records);
+        if (step.Options.MigratesFromZooKeeper)
+        {
+            step.Add(new MigrationImage(ZkMigrationState.PreMigration).ToRecord());
+        }
+
         if (bootstrap.FeatureLevel(Feature.EligibleLeaderReplicasName) > 0)
         {
             // KIP-966: with eligible leader replicas, min.insync.replicas is set for the cluster, not for single

@@ -176,7 +176,9 @@ public sealed class ControllerCore
         try
         {
             step.MutationQuota = command.MutationQuota;
+            MigrationRules.RequireCommand(step, command);
             command.Decide(step);
+            MigrationRules.RequireRecords(step);
             step.RequireAppendable();
             Accept(step);
         }
@@ -209,7 +211,7 @@ public sealed class ControllerCore
     public ControllerStep Tick(MonotonicTime now)
     {
         ControllerStep step = NewStep(now);
-        if (!IsActive || Image.Version is null)
+        if (!IsActive || Image.Version is null || Image.Migration.IsFrozen)
         {
             return step;
         }
@@ -241,7 +243,7 @@ public sealed class ControllerCore
     /// <summary>The latest time at which <see cref="Tick"/> must be called again.</summary>
     public MonotonicTime NextDeadline()
     {
-        if (!IsActive)
+        if (!IsActive || Image.Migration.IsFrozen)
         {
             return MonotonicTime.Never;
         }

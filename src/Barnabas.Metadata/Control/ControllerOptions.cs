@@ -29,6 +29,9 @@ public sealed record ControllerOptions
     /// </summary>
     public Func<string, string?> TopicNameConflict { get; init; } = static _ => null;
 
+    /// <summary><c>zookeeper.metadata.migration.enable</c> on a KRaft controller.</summary>
+    public bool MigratesFromZooKeeper { get; init; }
+
     /// <summary><c>num.partitions</c>: for topics that are created without a partition count.</summary>
     public int PartitionsDefault { get; init; } = 1;
 

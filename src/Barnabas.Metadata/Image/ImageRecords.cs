@@ -84,6 +84,11 @@ public static class ImageRecords
         {
             yield return FeatureLevel(name, level);
         }
+
+        if (image.Migration != default)
+        {
+            yield return image.Migration.ToRecord();
+        }
     }
 
     private static IEnumerable<MessageAndVersion> Security(MetadataImage image)

@@ -33,6 +33,7 @@ public sealed class MetadataDelta
     private readonly SecurityDelta _security;
     private MetadataVersion? _version;
     private long _nextProducerId;
+    private MigrationImage _migration;
 
     public MetadataDelta(MetadataImage before)
     {
@@ -45,6 +46,7 @@ public sealed class MetadataDelta
         _security = new SecurityDelta(before);
         _version = before.Version;
         _nextProducerId = before.NextProducerId;
+        _migration = before.Migration;
     }
 
     public MetadataImage Before { get; }
@@ -117,8 +119,8 @@ public sealed class MetadataDelta
             case UnregisterControllerRecord controller: Replay(controller); break;
             case FeatureLevelRecord feature: Replay(feature); break;
             case ProducerIdsRecord producerIds: Replay(producerIds); break;
-            // The ZooKeeper migration is complete in every supported version; the record changes nothing.
-            case ZkMigrationStateRecord or NoOpRecord: break;
+            case ZkMigrationStateRecord migration: _migration = MigrationImage.FromRecord(migration); break;
+            case NoOpRecord: break;
             default:
                 Fault.If(!_security.TryReplay(record), $"Cannot replay {record.GetType().Name} at offset {offset}.");
                 break;
@@ -161,6 +163,7 @@ public sealed class MetadataDelta
             ScramCredentials = _security.Credentials.ToImmutable(),
             DelegationTokens = _security.Tokens.ToImmutable(),
             NextProducerId = _nextProducerId,
+            Migration = _migration,
         };
     }
 

@@ -75,6 +75,9 @@ public sealed class MetadataImage
     /// <summary>The first producer id that was not allocated yet; -1 if none ever was.</summary>
     public long NextProducerId { get; init; } = -1;
 
+    /// <summary>The state of the migration from ZooKeeper.</summary>
+    public MigrationImage Migration { get; init; }
+
     public bool HasEligibleLeaderReplicas => Features.ContainsKey(Feature.EligibleLeaderReplicasName);
 
     /// <summary>The dynamic configuration of a resource; empty if it has none.</summary>

@@ -57,13 +57,8 @@ public sealed class RegisterBrokerCommand(BrokerRegistrationRequest request)
                 $"Another incarnation of broker {id} holds a session.");
         }
 
-        if (Request.IsMigratingZkBroker)
-        {
-            throw new ControllerException(
-                ErrorCode.BrokerIdNotRegistered,
-                "Controller does not support registering ZK brokers.");
-        }
-
+        MigrationRules.RequireMode(step, Request.IsMigratingZkBroker);
+        RequireProtocolVersion(version);
         RequireDirectories(step, version, id);
         RequireFeatures(step, version);
 
@@ -106,6 +101,7 @@ public sealed class RegisterBrokerCommand(BrokerRegistrationRequest request)
         var record = new RegisterBrokerRecord
         {
             BrokerId = Request.BrokerId,
+            IsMigratingZkBroker = Request.IsMigratingZkBroker,
             IncarnationId = Request.IncarnationId,
             BrokerEpoch = epoch,
             Rack = Request.Rack,
@@ -135,6 +131,21 @@ public sealed class RegisterBrokerCommand(BrokerRegistrationRequest request)
         }
 
         return record;
+    }
+
+    /// <summary>A broker in ZooKeeper mode offers one level of metadata.version: that of its configuration.</summary>
+    private void RequireProtocolVersion(MetadataVersion version)
+    {
+        if (Request.IsMigratingZkBroker
+            && Request.Features.Find(static feature => feature.Name == MetadataVersion.FeatureName) is { } offered
+            && MetadataVersion.TryFromLevel(offered.MaxSupportedVersion, out MetadataVersion own)
+            && own != version)
+        {
+            throw new ControllerException(
+                ErrorCode.UnsupportedVersion,
+                $"The inter.broker.protocol.version of the broker is {own}, but the metadata.version of the quorum "
+                + $"is {version}. They must be equal.");
+        }
     }
 
     private void RequireDirectories(ControllerStep step, MetadataVersion version, BrokerId id)

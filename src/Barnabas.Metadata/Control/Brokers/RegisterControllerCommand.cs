@@ -28,6 +28,7 @@ public sealed class RegisterControllerCommand(ControllerRegistrationRequest requ
         {
             ControllerId = Request.ControllerId,
             IncarnationId = Request.IncarnationId,
+            ZkMigrationReady = Request.ZkMigrationReady,
         };
         foreach (ControllerRegistrationRequest.Listener listener in Request.Listeners)
         {

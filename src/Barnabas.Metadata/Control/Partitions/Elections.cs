@@ -38,7 +38,9 @@ internal static class Elections
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
             ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),
-            LeaderEpochRule = usesZooKeeper ? LeaderEpochRule.OnAnyChange : LeaderEpochRule.KRaft,
+            LeaderEpochRule = usesZooKeeper ? LeaderEpochRule.OnAnyChange
+                : step.Image.Migration.IsUnfinished ? LeaderEpochRule.OnIsrShrink
+                : LeaderEpochRule.KRaft,
         };
         if (election == Election.Unclean && !image.HasLeader)
         {

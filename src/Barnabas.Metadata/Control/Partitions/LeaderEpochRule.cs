@@ -6,6 +6,9 @@ internal enum LeaderEpochRule
     /// <summary>Only if the ISR shrinks, and only before metadata.version 3.6.</summary>
     KRaft,
 
+    /// <summary>If the ISR shrinks: during a migration, for brokers in ZooKeeper mode, as in Apache Kafka.</summary>
+    OnIsrShrink,
+
     /// <summary>
     /// For a change that the leader has asked for in ZooKeeper mode: it takes the new ISR from the response.
     /// </summary>

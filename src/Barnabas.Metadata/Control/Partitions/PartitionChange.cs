@@ -294,7 +294,7 @@ internal sealed class PartitionChange
         LeaderEpochRule.OnAnyChange => !record.ChangesNothing(),
         LeaderEpochRule.OnAssignmentChange =>
             record.Replicas is not null || record.AddingReplicas is not null || record.RemovingReplicas is not null,
-        _ => Version.RaisesLeaderEpochOnIsrShrink
+        _ => (LeaderEpochRule == LeaderEpochRule.OnIsrShrink || Version.RaisesLeaderEpochOnIsrShrink)
             && record.Isr is not null
             && !ContainsAll(PartitionImage.ToIds(record.Isr), _before.Isr),
     };

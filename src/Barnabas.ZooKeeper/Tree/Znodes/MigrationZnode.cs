@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.ZooKeeper;
 
 /// <summary>
@@ -7,6 +9,9 @@ namespace Barnabas.ZooKeeper;
 public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long MetadataOffset, int MetadataEpoch)
 {
     public static MigrationZnode NotStarted { get; } = new(-1, -1, -1, -1);
+
+    /// <summary>Only Barnabas writes this; it is also in the metadata log. Zero if absent.</summary>
+    public Uuid Id { get; init; }
 
     public bool IsCopied => MetadataOffset >= 0;
 
@@ -20,7 +25,10 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
                 json.Int("kraft_controller_id"),
                 json.Int("kraft_controller_epoch"),
                 json.Long("kraft_metadata_offset"),
-                json.Int("kraft_metadata_epoch"));
+                json.Int("kraft_metadata_epoch"))
+            {
+                Id = json.Has("barnabas_id") && Uuid.TryParse(json.Text("barnabas_id"), out Uuid id) ? id : default,
+            };
         });
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
@@ -30,5 +38,9 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
         json.WriteNumber("kraft_controller_id", ControllerId);
         json.WriteNumber("kraft_metadata_epoch", MetadataEpoch);
         json.WriteNumber("kraft_controller_epoch", ControllerEpoch);
+        if (!Id.IsZero)
+        {
+            json.WriteString("barnabas_id", Id.ToString());
+        }
     });
 }

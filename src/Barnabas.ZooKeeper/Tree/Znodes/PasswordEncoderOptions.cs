@@ -1,3 +1,5 @@
+using Barnabas.Configuration;
+
 namespace Barnabas.ZooKeeper;
 
 /// <summary>The <c>password.encoder.*</c> settings. Not a record, so that printing it shows no secret.</summary>
@@ -17,4 +19,14 @@ public sealed class PasswordEncoderOptions
     public int KeyLength { get; init; } = 128;
 
     public int Iterations { get; init; } = 4096;
+
+    public static PasswordEncoderOptions From(ConfigValues values) => new()
+    {
+        Secret = ZooKeeperKeys.PasswordEncoderSecret.In(values),
+        OldSecret = ZooKeeperKeys.PasswordEncoderOldSecret.In(values),
+        KeyFactoryAlgorithm = ZooKeeperKeys.PasswordEncoderKeyFactoryAlgorithm.In(values),
+        CipherAlgorithm = ZooKeeperKeys.PasswordEncoderCipherAlgorithm.In(values),
+        KeyLength = ZooKeeperKeys.PasswordEncoderKeyLength.In(values),
+        Iterations = ZooKeeperKeys.PasswordEncoderIterations.In(values),
+    };
 }

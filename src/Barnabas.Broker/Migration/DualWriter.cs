@@ -1,0 +1,107 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The quorum as ZooKeeper's controller, for one of its controller epochs: writes committed images to the tree, and
+/// then tells the brokers that are in ZooKeeper mode. They read configurations from the tree, so the order matters.
+/// </summary>
+internal sealed class DualWriter : IDisposable
+{
+    private readonly MigrationContext _context;
+    private readonly IZooKeeper _zooKeeper;
+    private readonly MigrationZnode _progress;
+    private readonly int _controllerEpoch;
+    private readonly int _fence;
+    private readonly BrokerChannels _channels;
+    private readonly HashSet<ZnodeProblem> _reported = [];
+
+    /// <param name="progress">What the claim has written to <c>/migration</c>.</param>
+    /// <param name="fence">The version of <c>/controller_epoch</c> after the claim.</param>
+    public DualWriter(
+        MigrationContext context,
+        IZooKeeper zooKeeper,
+        MigrationZnode progress,
+        int controllerEpoch,
+        int fence,
+        MetadataVersion version)
+    {
+        _context = context;
+        _zooKeeper = zooKeeper;
+        _progress = progress;
+        _controllerEpoch = controllerEpoch;
+        _fence = fence;
+        _channels = new BrokerChannels(
+            new ControlSender(context.Self, controllerEpoch, version)
+            {
+                IsKRaft = true,
+                ListenerName = context.ListenerName,
+            },
+            context.Peers,
+            context.Mailbox)
+        {
+            Failed = context.Events.ClusterImpaired,
+        };
+    }
+
+    public Uuid MigrationId => _progress.Id;
+
+    /// <summary>The copy of the tree; null while it must be read again.</summary>
+    public ZnodeTree? Tree { get; private set; }
+
+    /// <summary>The last image that was written; null if none was since the tree was read.</summary>
+    public MetadataImage? Written { get; private set; }
+
+    /// <summary>The brokers that have not acknowledged the last image.</summary>
+    public IEnumerable<BrokerId> Behind => _channels.Behind;
+
+    /// <summary>True if no other controller has come since the claim.</summary>
+    public bool Owns(ZnodeTree tree) => tree.Find(ZnodePaths.ControllerEpoch)?.Version == _fence
+        && ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
+
+    /// <summary>The next write compares everything with this tree; with null the tree is unknown.</summary>
+    public void Reset(ZnodeTree? tree) => (Tree, Written) = (tree, null);
+
+    /// <summary>Calls back with null, or with the reason why the tree must be read again.</summary>
+    public void Write(MetadataImage image, Action<Finding?> done)
+    {
+        var writes = new TreeWrites(Tree!, _context.Passwords);
+        // ZooKeeper's epoch, not the quorum's: after a rollback a controller must be able to exceed it.
+        writes.AddDifference(Written, image, _controllerEpoch);
+        if (!writes.IsEmpty || Written is null)
+        {
+            MigrationZnode progress = _progress with { MetadataOffset = image.Offset, MetadataEpoch = image.Epoch };
+            writes.Put(ZnodePaths.Migration, progress.Encode());
+        }
+
+        foreach (ZnodeProblem problem in writes.Problems.Where(_reported.Add))
+        {
+            _context.Events.ClusterImpaired($"Migration: a change is not written to ZooKeeper: {problem}");
+        }
+
+        var fence = ZnodeOperation.Check(ZnodePaths.ControllerEpoch, _fence);
+        MultiSequence.Run(_zooKeeper, writes.ToMultis(fence), failure =>
+        {
+            if (failure is null)
+            {
+                Written = image;
+                _channels.Update(new ControlState(image));
+            }
+
+            done(failure is null ? null : new Finding("ZooKeeper", $"a write has failed: {failure}"));
+        });
+    }
+
+    /// <summary>Finds out whether there is another controller, which an idle writer would not notice.</summary>
+    public void Verify(Action<Finding?> done) => _zooKeeper.Exists(ZnodePaths.ControllerEpoch, result => done(
+        !result.IsOk ? new Finding("ZooKeeper", $"a read has failed: {result}")
+        : result.Stat.Version != _fence ? new Finding(result.Path, "another controller has written it")
+        : null));
+
+    /// <summary>Calls back when the brokers have acknowledged the last image, or after a second.</summary>
+    public void WhenTold(Action then) => _channels.WhenTold(then);
+
+    public void Dispose() => _channels.Close();
+}

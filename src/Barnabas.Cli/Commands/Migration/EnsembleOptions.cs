@@ -1,0 +1,56 @@
+using System.CommandLine;
+using Barnabas.Configuration;
+using Barnabas.Platform;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Cli;
+
+/// <summary>The options of the subcommands of <c>barnabas migration</c> that connect to ZooKeeper.</summary>
+internal sealed class EnsembleOptions
+{
+    public Option<string?> Connect { get; } =
+        SharedOptions.Value<string?>("--zookeeper", "host:port/chroot", "The ensemble, instead of zookeeper.connect");
+
+    public Option<FileInfo?> Config { get; } = SharedOptions.File(
+        "--config", "The server.properties of a broker or controller, for zookeeper.* and password.encoder.*", "-c");
+
+    /// <summary>Reads the whole tree, and calls an action with the session still open.</summary>
+    public int WithTree(ParseResult parsed, Func<ZooKeeperLink, ZnodeTree, TreeContents, int> act)
+    {
+        Dictionary<string, string> properties = Properties(parsed);
+        string connect = parsed.GetValue(Connect)
+            ?? properties.GetValueOrDefault(ZooKeeperKeys.Connect.Name)
+            ?? throw new CommandFailure($"Give {Connect.Name}, or {Config.Name} with zookeeper.connect in it.");
+        PasswordEncoderOptions secrets = new()
+        {
+            Secret = properties.GetValueOrDefault(ZooKeeperKeys.PasswordEncoderSecret.Name),
+            OldSecret = properties.GetValueOrDefault(ZooKeeperKeys.PasswordEncoderOldSecret.Name),
+        };
+        using ZooKeeperLink link = ZooKeeperLink.Open(connect, properties);
+        (ZnodeTree tree, ZnodeProblem? problem) = link.Wait<(ZnodeTree, ZnodeProblem?)>(
+            done => TreeReader.Read(link.Calls, TreeParts.All, (read, failure) => done((read, failure))));
+        if (problem is not null)
+        {
+            throw new CommandFailure($"Cannot read from ZooKeeper: {problem}");
+        }
+
+        TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(secrets, new SystemEntropy()));
+        return TreeOwnership.OfCluster(contents, clusterId: null) is { } missing
+            ? throw new CommandFailure($"{missing}.")
+            : act(link, tree, contents);
+    }
+
+    /// <summary>With the values of config providers, if the file is the valid configuration of a node.</summary>
+    private Dictionary<string, string> Properties(ParseResult parsed)
+    {
+        if (parsed.GetValue(Config) is not { } path)
+        {
+            return [];
+        }
+
+        PropertiesFile file = InputFile.ReadProperties(path);
+        return NodeConfiguration.Parse(file, provided: new ProvidedValues()).Configuration is { } node
+            ? node.Written.ToDictionary(static entry => entry.Key, static entry => entry.Value.Trim())
+            : file.Entries.ToDictionary(static entry => entry.Key, static entry => entry.Value.Value.Trim());
+    }
+}

@@ -1,0 +1,183 @@
+using System.CommandLine;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Cli;
+
+/// <summary><c>barnabas migration</c>: prepares, watches and ends the migration from ZooKeeper to KRaft.</summary>
+internal sealed class MigrationCommand
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    private readonly Option<OutputFormat> _output = SharedOptions.Output();
+    private readonly EnsembleOptions _ensemble = new();
+
+    private readonly Option<string?> _controllers = SharedOptions.Value<string?>(
+        "--bootstrap-controller", "host:port", "The KRaft controllers: host1:port1,host2:port2");
+
+    private readonly Option<FileInfo?> _client =
+        SharedOptions.File("--command-config", "A file with properties of the admin client");
+
+    public static Command Create()
+    {
+        MigrationCommand migration = new();
+        return new Command("migration", "Migrate a cluster from ZooKeeper to KRaft, or roll the migration back")
+        {
+            migration.Check(), migration.Status(), migration.Compare(), migration.Rollback(), migration.Finish(),
+        };
+    }
+
+    private Command Check()
+    {
+        Command command = new("check", "Show what a migration would copy and what blocks it; exits with 1 if blocked")
+        {
+            _ensemble.Connect, _ensemble.Config, _output,
+        };
+        command.Runs(
+            (parsed, _, _) => Task.FromResult(_ensemble.WithTree(parsed, (_, tree, contents) =>
+            {
+                MigrationPlan plan = new(tree, contents);
+                List<Finding> blockers = [.. BrokerReadiness.NotRunning(contents, plan), .. plan.Blockers];
+                if (TreeOwnership.Leftover(contents) is { } leftover)
+                {
+                    blockers.Insert(0, leftover);
+                }
+
+                Printer(parsed).PrintCheck(contents, plan, blockers);
+                return blockers.Count == 0 ? 0 : 1;
+            })),
+            _output);
+        return command;
+    }
+
+    private Command Status() => Asking(
+        "status", "Show the phase, the brokers, and what the migration waits for", MigrationAction.Status);
+
+    private Command Compare() => Asking(
+        "compare",
+        "Compare the metadata in ZooKeeper with those of the quorum; exits with 1 if they differ",
+        MigrationAction.Compare);
+
+    private Command Finish() => Asking(
+        "finalize",
+        "End the migration for good; refuses while a broker is in ZooKeeper mode",
+        MigrationAction.Finalize);
+
+    private Command Asking(string name, string description, MigrationAction action)
+    {
+        Command command = new(name, description) { _controllers, _client, _output };
+        command.Runs(
+            async (parsed, messages, cancellation) =>
+            {
+                UpdateFeaturesResponse response =
+                    await Requests(parsed, messages).AskAsync(action, cancellation).ConfigureAwait(false);
+                if (action == MigrationAction.Compare)
+                {
+                    Printer(parsed).PrintComparison(response);
+                    return response.FindingCount == 0 ? 0 : 1;
+                }
+
+                Printer(parsed).PrintStatus(response);
+                return 0;
+            },
+            _output);
+        return command;
+    }
+
+    private Command Rollback()
+    {
+        Option<bool> alone = SharedOptions.Flag(
+            "--without-quorum",
+            "The quorum is gone: only clean up ZooKeeper. Changes that it has not written are lost");
+        Command command = new("rollback", "Write the last changes to ZooKeeper, and let the brokers elect a controller")
+        {
+            _controllers, _client, alone, _ensemble.Connect, _ensemble.Config, _output,
+        };
+        command.Runs(
+            (parsed, messages, cancellation) =>
+            {
+                if (!parsed.GetValue(alone))
+                {
+                    return RollBackAsync(parsed, messages, cancellation);
+                }
+
+                parsed.Refuse(_controllers, alone);
+                return Task.FromResult(_ensemble.WithTree(parsed, (link, tree, contents) =>
+                {
+                    Printer(parsed).PrintRelease(TryRelease(link, tree, contents, messages));
+                    return 0;
+                }));
+            },
+            _output);
+        return command;
+    }
+
+    private async Task<int> RollBackAsync(ParseResult parsed, Messages messages, CancellationToken cancellation)
+    {
+        MigrationRequests requests = Requests(parsed, messages);
+        UpdateFeaturesResponse status =
+            await requests.AskAsync(MigrationAction.Rollback, cancellation).ConfigureAwait(false);
+        MonotonicTime deadline = TimeProvider.System.Monotonic + requests.Timeout;
+        while (status.MigrationPhase == MigrationPhases.RollingBack && TimeProvider.System.Monotonic < deadline)
+        {
+            await Task.Delay(PollInterval, cancellation).ConfigureAwait(false);
+            status = await requests.AskAsync(MigrationAction.Status, cancellation).ConfigureAwait(false);
+        }
+
+        if (status.MigrationPhase != MigrationPhases.RolledBack)
+        {
+            throw new CommandFailure(
+                status.MigrationPhase == MigrationPhases.RollingBack
+                    ? "The rollback is not complete yet. The controllers continue it; see 'barnabas migration status'."
+                    : "The migration was not rolled back, because that would lose metadata.",
+                MigrationRequests.DetailsOf(status));
+        }
+
+        Printer(parsed).PrintStatus(status);
+        return 0;
+    }
+
+    /// <summary>False if there is nothing to do.</summary>
+    private static bool TryRelease(ZooKeeperLink link, ZnodeTree tree, TreeContents contents, Messages messages)
+    {
+        if (contents.Controller is not { IsKRaft: true }
+            && !tree.Contains(ZnodePaths.Migration)
+            && ControllerHandover.NextEpoch(contents) == contents.ControllerEpoch + 1)
+        {
+            return false;
+        }
+
+        if (contents.Brokers.Count == 0)
+        {
+            throw new CommandFailure(
+                "No broker runs in ZooKeeper mode, so the cluster may have moved on without ZooKeeper. If it has not, "
+                + "start the brokers in ZooKeeper mode first.");
+        }
+
+        foreach (Finding absent in BrokerReadiness.NotRunning(contents, new MigrationPlan(tree, contents)))
+        {
+            messages.Warning($"{absent.Subject} is not running in ZooKeeper mode. It must not run in KRaft mode.");
+        }
+
+        List<ZnodeOperation> release = ControllerHandover.Release(tree, contents);
+        ZooKeeperResult result = link.Wait<ZooKeeperResult>(done => link.Calls.Multi(release, done));
+        return result.IsOk ? true : throw new CommandFailure($"Cannot write to ZooKeeper: {result}. Try again.");
+    }
+
+    private MigrationPrinter Printer(ParseResult parsed) => new(parsed.GetValue(_output) == OutputFormat.Json);
+
+    private MigrationRequests Requests(ParseResult parsed, Messages messages)
+    {
+        ClientProperties properties = new(messages);
+        properties.AddFile(parsed.GetValue(_client));
+        if (parsed.GetValue(_controllers) is { } addresses)
+        {
+            properties.Set("bootstrap.controllers", addresses);
+        }
+
+        return properties.UsesControllers
+            ? new MigrationRequests(properties.ForAdmin())
+            : throw new CommandFailure($"Give {_controllers.Name} with the address of a KRaft controller.");
+    }
+}

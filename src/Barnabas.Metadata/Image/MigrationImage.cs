@@ -1,0 +1,35 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Metadata;
+
+/// <summary>The state of the migration from ZooKeeper.</summary>
+/// <param name="Id">Also in <c>/migration</c>, to tell attempts apart; zero if Apache Kafka made the copy.</param>
+public readonly record struct MigrationImage(
+    ZkMigrationState State, RollbackState Rollback = default, Uuid Id = default)
+{
+    /// <summary>True from the first start of the quorum until the migration is finalized.</summary>
+    public bool IsUnfinished => State is ZkMigrationState.PreMigration or ZkMigrationState.Migration;
+
+    /// <summary>True if the metadata must not change.</summary>
+    public bool IsFrozen => Rollback != RollbackState.None;
+
+    public static MigrationImage FromRecord(ZkMigrationStateRecord record)
+    {
+        var migration = new MigrationImage(
+            (ZkMigrationState)record.ZkMigrationState, (RollbackState)record.RollbackState, record.MigrationId);
+        Fault.If(
+            !Enum.IsDefined(migration.State) || !Enum.IsDefined(migration.Rollback),
+            $"Unknown state {record.ZkMigrationState}/{record.RollbackState} of the migration from ZooKeeper.");
+        return migration;
+    }
+
+    public MessageAndVersion ToRecord() => new(
+        new ZkMigrationStateRecord
+        {
+            ZkMigrationState = (sbyte)State,
+            RollbackState = (sbyte)Rollback,
+            MigrationId = Id,
+        },
+        0);
+}

@@ -1,0 +1,41 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>Which brokers the copy waits for, and why.</summary>
+public static class BrokerReadiness
+{
+    /// <summary>The brokers that have replicas, but no session in ZooKeeper.</summary>
+    public static IEnumerable<Finding> NotRunning(TreeContents contents, MigrationPlan plan) => plan.AssignedBrokers
+        .Where(assigned => !contents.Brokers.ContainsKey(assigned.Key))
+        .Select(static assigned => new Finding(
+            $"broker {assigned.Key}",
+            $"it is not running, but has replicas, for example of {assigned.Value}; start it, or reassign them"));
+
+    /// <summary>The brokers that have a session in ZooKeeper, but are not active in the quorum.</summary>
+    /// <param name="listener">The listener to which the controller would send its requests.</param>
+    /// <param name="refusals">Why the quorum has last refused to register a broker.</param>
+    public static IEnumerable<Finding> NotRegistered(
+        TreeContents contents, MetadataImage image, string listener, IReadOnlyDictionary<BrokerId, string> refusals)
+    {
+        foreach (BrokerId id in contents.Brokers.Keys)
+        {
+            string? reason = image.Brokers.GetValueOrDefault(id) switch
+            {
+                { IsActive: true } broker when broker.FindEndpoint(listener) is null =>
+                    $"it has no listener {listener}; set inter.broker.listener.name on the controllers",
+                { IsActive: true } => null,
+                _ when refusals.TryGetValue(id, out string? refusal) => $"its registration was refused: {refusal}",
+                null => $"it has not registered with the quorum; restart it with {MigrationRules.Flag}=true and the "
+                    + "addresses of the controllers",
+                { Fenced: true } => "it has registered with the quorum, but is starting, or has stopped its heartbeats",
+                _ => "it is shutting down",
+            };
+            if (reason is not null)
+            {
+                yield return new Finding($"broker {id}", reason);
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// The multis that pass the role of the controller from the brokers to a quorum and back. Both write
+/// <c>/controller_epoch</c> on condition of its version, which fences the controller before. They change the tree.
+/// </summary>
+public static class ControllerHandover
+{
+    /// <summary>Replaces <c>/controller</c> with a persistent znode, which no broker can win.</summary>
+    public static List<ZnodeOperation> Claim(
+        ZnodeTree tree, TreeContents contents, ControllerZnode controller, MigrationZnode migration)
+    {
+        var plan = new WritePlan(tree);
+        plan.Put(ZnodePaths.ControllerEpoch, new ControllerEpochZnode(NextEpoch(contents)).Encode());
+        plan.Delete(ZnodePaths.Controller);
+        plan.Put(ZnodePaths.Controller, controller.Encode());
+        plan.Put(ZnodePaths.Migration, migration.Encode());
+        return plan.ToMultis([]).Single();
+    }
+
+    /// <summary>Removes what a quorum has left, so that the brokers elect a controller.</summary>
+    public static List<ZnodeOperation> Release(ZnodeTree tree, TreeContents contents)
+    {
+        var plan = new WritePlan(tree);
+        plan.Put(ZnodePaths.ControllerEpoch, new ControllerEpochZnode(NextEpoch(contents)).Encode());
+        plan.Delete(ZnodePaths.Controller);
+        plan.Delete(ZnodePaths.Migration);
+        return plan.ToMultis([]).Single();
+    }
+
+    /// <summary>
+    /// Above the epochs in all states too. Apache Kafka's quorum writes its own epoch into them, and a controller with
+    /// a lower one elects no leaders (KAFKA-20488).
+    /// </summary>
+    public static int NextEpoch(TreeContents contents) =>
+        1 + contents.Topics.Values.Select(static one => one.ControllerEpochMax).Append(contents.ControllerEpoch).Max();
+}

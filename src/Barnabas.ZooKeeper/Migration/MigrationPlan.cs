@@ -1,0 +1,119 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>What a migration would copy from a tree, and what in the tree blocks it.</summary>
+public sealed class MigrationPlan
+{
+    private readonly TreeContents _contents;
+    private readonly List<TreeTopic> _topics;
+    private readonly List<IRecordMessage> _entities;
+
+    public MigrationPlan(ZnodeTree tree, TreeContents contents)
+    {
+        _contents = contents;
+        _topics = [.. contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name))];
+        HashSet<string> copied = new(
+            tree.Children(ZnodePaths.Topics).Except(contents.TopicsToDelete), StringComparer.Ordinal);
+        _entities = contents.Entities.FindAll(record =>
+            record is not ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } config
+            || copied.Contains(config.ResourceName));
+        Blockers.AddRange(contents.Problems
+            .Where(problem => TopicOf(problem.Path) is not { } topic || copied.Contains(topic))
+            .Select(Finding.Of));
+        _topics.ForEach(Check);
+        if (tree.Contains(ZnodePaths.ReassignPartitions))
+        {
+            Blockers.Add(new Finding(
+                ZnodePaths.ReassignPartitions,
+                "a reassignment that an old tool has started is not complete; wait until the znode is gone"));
+        }
+
+        AddNotes();
+    }
+
+    /// <summary>What must be repaired in the tree first. See <see cref="BrokerReadiness"/> for the brokers.</summary>
+    public List<Finding> Blockers { get; } = [];
+
+    /// <summary>What is not copied, or means something else afterwards.</summary>
+    public List<Finding> Notes { get; } = [];
+
+    /// <summary>The brokers that have replicas, each with one of its partitions.</summary>
+    public SortedDictionary<BrokerId, TopicPartition> AssignedBrokers { get; } = [];
+
+    /// <summary>The numbers of things to copy, by their names in the plural.</summary>
+    public List<(string What, int Count)> Counts =>
+    [
+        ("topics", _topics.Count),
+        ("partitions", _topics.Sum(static topic => topic.Partitions.Length)),
+        ("configs", _entities.Count(static record => record is ConfigRecord)),
+        ("quotas", _entities.Count(static record => record is ClientQuotaRecord)),
+        ("credentials", _entities.Count(static record => record is UserScramCredentialRecord)),
+        ("acls", _entities.Count(static record => record is AccessControlEntryRecord)),
+        ("tokens", _entities.Count(static record => record is DelegationTokenRecord)),
+    ];
+
+    public string Summary => string.Join(", ", Counts.Select(static one => $"{one.Count} {one.What}"));
+
+    /// <summary>The records of the copy, which assume that all assigned brokers are running.</summary>
+    public List<MessageAndVersion> Records(MetadataVersion version) =>
+    [
+        .. _topics.SelectMany(topic => (topic with { Partitions = [.. topic.Partitions.Select(WithLeader)] })
+            .Records(version)),
+        .. _entities.Select(static record => new MessageAndVersion(record, 0)),
+        .. _contents.ProducerIdRecords(),
+    ];
+
+    /// <summary>The election that ZooKeeper's controller was about to make; nothing would trigger it later.</summary>
+    private static PartitionImage WithLeader(PartitionImage partition) => partition.HasLeader
+        ? partition
+        : partition.With(new PartitionChangeRecord { Leader = partition.Replicas.First(partition.Isr.Contains).Value });
+
+    private static string? TopicOf(string path) =>
+        path.Split('/') is ["", "brokers" or "config", "topics", var topic, ..] ? topic : null;
+
+    private void Check(TreeTopic topic)
+    {
+        if (topic.Id.IsZero)
+        {
+            Blockers.Add(new Finding(
+                ZnodePaths.Topic(topic.Name),
+                "the topic has no id, because an old tool has written the znode; put the id from the "
+                + "partition.metadata of its logs back as topic_id"));
+        }
+
+        foreach ((int number, PartitionImage partition) in topic.Partitions.Index())
+        {
+            foreach (BrokerId replica in partition.Replicas)
+            {
+                AssignedBrokers.TryAdd(replica, new TopicPartition(topic.Name, number));
+            }
+
+            if (!partition.Replicas.Any(partition.Isr.Contains))
+            {
+                Blockers.Add(new Finding(
+                    ZnodePaths.PartitionState(topic.Name, number),
+                    "the partition has no in-sync replica; start its brokers, or elect a leader"));
+            }
+        }
+    }
+
+    private void AddNotes()
+    {
+        Notes.AddRange(_contents.TopicsToDelete.Select(static topic => new Finding(
+            ZnodePaths.DeleteTopic(topic),
+            "the topic is being deleted and is not copied; brokers set its remaining logs aside")));
+        foreach (ConfigRecord config in _entities.OfType<ConfigRecord>())
+        {
+            if (config.ResourceType == (sbyte)ConfigResourceType.Topic && ConfigTables.Topic.Find(config.Name) is null)
+            {
+                Notes.Add(new Finding(
+                    ZnodePaths.TopicConfig(config.ResourceName),
+                    $"{config.Name} is copied, but does not exist in Kafka 4; remove it before the migration"));
+            }
+        }
+    }
+}
