@@ -1,0 +1,103 @@
+"""KRaft controllers that migrate a cluster from ZooKeeper, and `barnabas migration` against them."""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+
+from ensemble import distinct_ports, wait_until
+from judge import Wrong
+from node import Node, Place, barnabas, run
+
+FLAG = "zookeeper.metadata.migration.enable"
+PROTOCOLS = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"
+FIRST_ID = 3001
+
+
+def tool(*arguments):
+    return subprocess.run([*barnabas(), *arguments], capture_output=True, text=True, timeout=180, check=False)
+
+
+def succeed(*arguments):
+    """The output of a command of `barnabas` that must succeed."""
+    done = tool(*arguments)
+    if done.returncode != 0:
+        raise Wrong(f"{' '.join(arguments)} ended with {done.returncode}: {done.stdout}{done.stderr}")
+    return done.stdout
+
+
+class Quorum:
+    """As a context manager it kills the controllers in the end."""
+
+    def __init__(self, cluster, size=3, settings=None):
+        self.cluster = cluster
+        places = [Place("127.0.0.1", port, port) for port in distinct_ports(size)]
+        self.nodes = [Node(os.path.join(cluster.folder, f"controller-{FIRST_ID + index}"), 0, places, index + 1)
+                      for index in range(size)]
+        self.address = ",".join(node.address for node in self.nodes)
+        self.voters = ",".join(f"{FIRST_ID + index}@{node.address}" for index, node in enumerate(self.nodes))
+        for index, node in enumerate(self.nodes):
+            properties = {
+                "process.roles": "controller", "node.id": FIRST_ID + index, "log.dirs": node.data,
+                "listeners": f"CONTROLLER://{node.address}", "inter.broker.listener.name": "PLAINTEXT",
+                "default.replication.factor": 3, "min.insync.replicas": 2,
+                "zookeeper.connect": cluster.ensemble.connect, FLAG: "true", **self.addresses(), **(settings or {})}
+            pathlib.Path(node.properties).write_text("".join(f"{key}={value}\n" for key, value in properties.items()))
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        for node in self.nodes:
+            node.kill()
+
+    def addresses(self):
+        """The properties with which a broker finds the controllers."""
+        return {"controller.quorum.voters": self.voters, "controller.listener.names": "CONTROLLER",
+                "listener.security.protocol.map": PROTOCOLS}
+
+    def start(self):
+        """Starts a new quorum."""
+        cluster_id = self.cluster.ensemble.get("/cluster/id")["id"]
+        for node in self.nodes:
+            shutil.rmtree(node.data, ignore_errors=True)
+            run([*barnabas(), "storage", "format", "-t", cluster_id, "-c", node.properties], node.log_path("format"))
+        for node in self.nodes:
+            node.launch("barnabas")
+
+    def stop(self):
+        for node in self.nodes:
+            node.stop()
+
+    def owner(self):
+        """The controller that /controller names."""
+        return self.nodes[self.cluster.ensemble.get("/controller")["brokerid"] - FIRST_ID]
+
+    def ask(self, action):
+        return json.loads(succeed("migration", action, "--bootstrap-controller", self.address, "--output", "json"))
+
+    def expect_refusal(self, action, reason):
+        done = tool("migration", action, "--bootstrap-controller", self.address)
+        if done.returncode != 1 or reason not in done.stderr:
+            raise Wrong(f"{action} was not refused with '{reason}': {done.stdout}{done.stderr}")
+
+    def wait_for(self, phase):
+        wait_until(lambda: self.ask("status")["phase"] == phase, f"the phase {phase}")
+
+    def join(self, broker):
+        """Configures a broker for ZooKeeper mode with the flag."""
+        broker.configure({
+            "process.roles": None, "node.id": None, "broker.id": broker.number, FLAG: "true", **self.addresses(),
+            "zookeeper.connect": self.cluster.ensemble.connect, "inter.broker.protocol.version": "3.9"})
+
+    @staticmethod
+    def leave(broker):
+        broker.configure({FLAG: None, "controller.quorum.voters": None, "controller.listener.names": None})
+
+    @staticmethod
+    def convert(broker):
+        """Configures a broker for KRaft mode."""
+        broker.configure({
+            "process.roles": "broker", "node.id": broker.number, "broker.id": None, FLAG: None,
+            "zookeeper.connect": None, "inter.broker.protocol.version": None})
