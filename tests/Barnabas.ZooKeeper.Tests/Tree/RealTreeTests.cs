@@ -24,12 +24,14 @@ public class RealTreeTests
         Assert.Equal(1, partition.PartitionEpoch);
         Assert.Equal(
             "org.apache.kafka.common.security.scram.ScramLoginModule required;",
-            image.ConfigsOf(new(ConfigResourceType.Broker, "1"))["listener.name.secure.scram-sha-256.sasl.jaas.config"]);
+            image.ConfigsOf(new(ConfigResourceType.Broker, "1"))[
+                "listener.name.secure.scram-sha-256.sasl.jaas.config"]);
         Assert.Equal("604800000", image.ConfigsOf(ConfigResource.AllBrokers)["log.retention.ms"]);
         Assert.Equal(200, image.ClientQuotas[new([new("user", null)], "request_percentage")]);
         Assert.Equal(
             2097152,
-            image.ClientQuotas[new([new("user", "CN=bob smith,O=a/b*"), new("client-id", "app 1")], "consumer_byte_rate")]);
+            image.ClientQuotas[
+                new([new("user", "CN=bob smith,O=a/b*"), new("client-id", "app 1")], "consumer_byte_rate")]);
         Assert.Equal((5, 4), (image.ClientQuotas.Count, image.Acls.Count));
         Assert.Equal(4096, image.ScramCredentials[new ScramCredentialKey(1, "alice")].Iterations);
         Assert.Equal(["User:bob"], image.DelegationTokens.Values.Single().Renewers);
@@ -46,7 +48,8 @@ public class RealTreeTests
         List<Znode> nodes = [.. written.Subtree("/").Where(static node => node.Data is not null)];
         Assert.Equal(34, nodes.Count);
         // An encrypted password has a random salt, and the image does not say which broker took the last block.
-        foreach (Znode node in nodes.Where(static node => node.Path is not ("/config/brokers/1" or ZnodePaths.ProducerIdBlock)))
+        foreach (Znode node in nodes.Where(
+            static node => node.Path is not ("/config/brokers/1" or ZnodePaths.ProducerIdBlock)))
         {
             AssertSameJson(real.Find(node.Path)!.Data, node.Data);
         }
@@ -58,7 +61,8 @@ public class RealTreeTests
         ZnodeTree tree = Stage(2);
         foreach (string notice in ChangeNotices.Folders.SelectMany(tree.ChildPaths))
         {
-            (string prefix, byte[] data) = ChangeNotices.For(ChangeNotices.Decode(notice, tree.Find(notice)!.Data).Value!);
+            (string prefix, byte[] data) =
+                ChangeNotices.For(ChangeNotices.Decode(notice, tree.Find(notice)!.Data).Value!);
             Assert.Equal(notice[..^10], prefix);
             Assert.Equal(tree.Find(notice)!.Data, data);
         }

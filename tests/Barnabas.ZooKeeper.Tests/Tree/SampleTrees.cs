@@ -5,7 +5,7 @@ using Barnabas.Platform;
 
 namespace Barnabas.ZooKeeper.Tests;
 
-/// <summary>Trees as text: a line has a path, optionally the properties of the znode in brackets, and the data.</summary>
+/// <summary>Trees as text: a line has a path, optionally its properties in brackets, and the data.</summary>
 internal static partial class SampleTrees
 {
     public const string Own = """

@@ -84,7 +84,8 @@ public class TreeRecordsTests
     {
         Random random = new(1);
         int problems = 0;
-        foreach (Znode node in SampleTrees.Parse(SampleTrees.Own).Subtree("/").Where(static one => one.Data is not null))
+        ZnodeTree whole = SampleTrees.Parse(SampleTrees.Own);
+        foreach (Znode node in whole.Subtree("/").Where(static one => one.Data is not null))
         {
             for (int round = 0; round < 60; round++)
             {
@@ -128,7 +129,8 @@ public class TreeRecordsTests
     [InlineData("/kafka-acl-changes/x", "QUEUE:a")]
     [InlineData("/delegation_token/token_changes/x", "")]
     public void A_notice_for_no_entity_is_malformed(string path, string text) =>
-        Assert.Equal(new(path, "the notice names no entity"), ChangeNotices.Decode(path, Encoding.UTF8.GetBytes(text)).Problem);
+        Assert.Equal(
+            new(path, "the notice names no entity"), ChangeNotices.Decode(path, Encoding.UTF8.GetBytes(text)).Problem);
 
     [Theory]
     [InlineData("AES/CBC/PKCS5Padding")]

@@ -100,7 +100,8 @@ public class TreeWritesTests
         Assert.Null(Store.Get("/brokers/topics/prices/partitions/1"));
         Assert.DoesNotContain("hidden", Store.Get("/config/brokers/7")!.Text);
         Assert.Single(Store.Children(ZnodePaths.TokenChanges));
-        Assert.DoesNotContain("hidden", string.Concat(MetadataComparison.Between(Read(), before, SampleTrees.Encoder())));
+        Assert.DoesNotContain(
+            "hidden", string.Concat(MetadataComparison.Between(Read(), before, SampleTrees.Encoder())));
     }
 
     [Fact]
@@ -187,11 +188,12 @@ public class TreeWritesTests
         return Assert.Single(results);
     }
 
-    private ZnodeTree Read() => Await<ZnodeTree>(done => TreeReader.Read(_client.Calls, TreeParts.All, (tree, problem) =>
-    {
-        Assert.Null(problem);
-        done(tree);
-    }));
+    private ZnodeTree Read() => Await<ZnodeTree>(done =>
+        TreeReader.Read(_client.Calls, TreeParts.All, (tree, problem) =>
+        {
+            Assert.Null(problem);
+            done(tree);
+        }));
 
     private ZooKeeperResult? Run(List<List<ZnodeOperation>> multis) =>
         Await<ZooKeeperResult?>(done => MultiSequence.Run(_client.Calls, multis, done));
