@@ -1,0 +1,122 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Records;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Brokers in ZooKeeper mode, their ensemble, and a client that waits for each response.</summary>
+internal sealed class BrokerRig
+{
+    public const string Topic = "t";
+
+    private readonly SimulatedClient[] _clients;
+    private readonly TimeProvider _time;
+
+    public BrokerRig(int brokers, string properties = "", int directories = 1)
+    {
+        Brokers = [.. Enumerable.Range(1, brokers).Select(id => new SimulatedBroker(
+            World,
+            properties,
+            directories,
+            new ClusterPlace { Id = id, Quorum = "", Roles = ProcessRoles.Broker, UsesZooKeeper = true }))];
+        Ensemble = new SimulatedEnsemble(World, servers: 1);
+        Array.ForEach(Brokers, broker => broker.Quorum = $"zookeeper.connect={Ensemble.Connect}");
+        NodeSeams client = World.AddNode("client").Start();
+        _time = client.Time;
+        Findings findings = new(World);
+        _clients = Array.ConvertAll(Brokers, broker => new SimulatedClient(
+            client.Network.Reactors[0], broker.Address, $"client-{broker.Id}", findings));
+    }
+
+    public SimulatedWorld World { get; } = new(1);
+
+    public SimulatedBroker[] Brokers { get; }
+
+    public SimulatedEnsemble Ensemble { get; }
+
+    public EnsembleStore Tree => Ensemble.Store;
+
+    public SimulatedBroker this[int id] => Brokers[id - 1];
+
+    /// <summary>Starts the brokers in turn, so that the first is the controller.</summary>
+    public BrokerRig Start()
+    {
+        foreach (SimulatedBroker broker in Brokers)
+        {
+            broker.Start();
+            Await(() => broker.IsReady);
+        }
+
+        World.RunFor(TimeSpan.FromMilliseconds(100));
+        return this;
+    }
+
+    public void Await(Func<bool> condition, int seconds = 30) => Assert.True(
+        World.RunUntil(condition, TimeSpan.FromSeconds(seconds)),
+        string.Join('\n', Brokers.SelectMany(static broker =>
+            broker.Events.Append(broker.Failure).Select(line => $"{broker.Id}: {line}"))));
+
+    public void AwaitLine(int broker, string text) =>
+        Await(() => this[broker].Events.Exists(line => line.Contains(text, StringComparison.Ordinal)));
+
+    /// <summary>The broker epoch; -1 if the broker is not registered.</summary>
+    public long EpochOf(int broker) => Tree.Get($"/brokers/ids/{broker}")?.Stat.Czxid ?? -1;
+
+    /// <summary>The names in the first log directory that belong to the topic.</summary>
+    public List<string> FoldersOf(int broker) => [.. this[broker].Node.Disk.List(SimulatedBroker.FirstDirectory)
+        .Where(static name => name.StartsWith($"{Topic}-", StringComparison.Ordinal))];
+
+    public long LogBytes(int broker)
+    {
+        using IDiskFile file = this[broker].Node.Disk.Open(
+            $"{SimulatedBroker.FirstDirectory}/{Topic}-0/00000000000000000000.log", FileOpening.Read);
+        return file.Length;
+    }
+
+    public ErrorCode CreateTopic(int broker, params List<List<int>> partitions)
+    {
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = Topic, NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.AddRange(partitions.Select(static (replicas, number) =>
+            new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = number, BrokerIds = replicas }));
+        short error = Ask<CreateTopicsResponse>(broker, new CreateTopicsRequest { Topics = [topic] }, 7).Topics[0]
+            .ErrorCode;
+        World.RunFor(TimeSpan.FromSeconds(1));
+        return (ErrorCode)error;
+    }
+
+    public ErrorCode Produce(int broker, int partition = 0)
+    {
+        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _time);
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
+        request.TopicData.Add(new() { Name = Topic, PartitionData = [new() { Index = partition, Records = batch }] });
+        return (ErrorCode)Ask<ProduceResponse>(broker, request, 9).Responses[0].PartitionResponses[0].ErrorCode;
+    }
+
+    /// <param name="timestamp">-1 for the end, -2 for the start.</param>
+    public long Offset(int broker, long timestamp)
+    {
+        ListOffsetsRequest request = new() { ReplicaId = -1 };
+        request.Topics.Add(new() { Name = Topic, Partitions = [new() { Timestamp = timestamp }] });
+        return Ask<ListOffsetsResponse>(broker, request, 6).Topics[0].Partitions[0].Offset;
+    }
+
+    /// <summary>Writes the configuration of the topic as an old tool does.</summary>
+    public void Configure(string json)
+    {
+        Tree.Put($"/config/topics/{Topic}", json);
+        Tree.Put(
+            $"/config/changes/config_change_{Tree.Children("/config/changes").Count:d10}",
+            $$"""{"version":2,"entity_path":"topics/{{Topic}}"}""");
+    }
+
+    public TResponse Ask<TResponse>(int broker, IApiMessage request, short version)
+        where TResponse : class, IMessage<TResponse>, new()
+    {
+        SimulatedClient client = _clients[broker - 1];
+        TResponse? answer = null;
+        client.Reactor.Post(new Turn(() => client.Send<TResponse>(request, version, told => answer = told)));
+        Await(() => answer is not null);
+        return answer!;
+    }
+}

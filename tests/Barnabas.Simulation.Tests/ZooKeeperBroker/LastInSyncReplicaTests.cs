@@ -1,0 +1,115 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// Both brokers of a partition have stopped, the leader last. A controller like Apache Kafka's elects it again,
+/// whatever has happened to its disk meanwhile (I-77).
+/// </summary>
+public sealed class LastInSyncReplicaTests
+{
+    private const string Data = SimulatedBroker.FirstDirectory;
+
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    private readonly BrokerRig _rig = new(2);
+    private readonly ScriptedController _controller;
+    private readonly SimulatedSnapshot? _cleanAndOld;
+    private readonly SimulatedSnapshot? _runningAndOld;
+    private readonly long _bytes;
+
+    public LastInSyncReplicaTests()
+    {
+        _controller = new ScriptedController(_rig);
+        _controller.Elect(1, 1, 2);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Assert.True(_rig[1].Close(Minute));
+        _cleanAndOld = _rig[1].Node.Disk.TakeSnapshot(Data);
+        _controller.Start(1);
+        _controller.Elect(1, 1, 2);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        _runningAndOld = _rig[1].Node.Disk.TakeSnapshot(Data);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        _bytes = _rig.LogBytes(2);
+        Assert.True(_rig[2].Close(Minute));
+        _controller.Elect(1, 1);
+        _rig[1].Stop(SimulatedEnd.Kill);
+        _controller.Write(-1, 1);
+    }
+
+    [Theory]
+    [InlineData("empty")]
+    [InlineData("clean and old")]
+    [InlineData("running and old")]
+    public void A_disk_that_has_lost_records_makes_nobody_truncate(string disk)
+    {
+        SimulatedSnapshot? old = disk == "clean and old" ? _cleanAndOld : _runningAndOld;
+        _rig[1].Node.Disk.Restore(Data, disk == "empty" ? null : old);
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        _controller.Start(2);
+        _controller.Order(2);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        Assert.Equal(_bytes, _rig.LogBytes(2));
+        _rig.AwaitLine(1, "leader-election --election-type unclean");
+        Assert.Equal(ErrorCode.KafkaStorageError, _controller.Order(1));
+
+        // The controller says nothing more to an offline replica, until a notice makes it ask.
+        int notices = _rig.Tree.Children("/log_dir_event_notification").Count;
+        _controller.Write(2, 2);
+        _controller.Order(2);
+        _controller.Update(1);
+        _rig.Await(() => _rig.Tree.Children("/log_dir_event_notification").Count > notices);
+        Assert.Equal(ErrorCode.None, _controller.Order(1));
+        _rig.Await(() => _rig.LogBytes(1) == _bytes);
+    }
+
+    [Fact]
+    public void An_intact_log_leads_once_it_was_compared()
+    {
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        _rig.AwaitLine(1, "compared its log with that of broker 2");
+        Assert.True(_rig[1].Close(Minute));
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, _rig.Produce(1));
+
+        _controller.Start(2);
+        _controller.Order(2);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(3, _rig.Offset(1, -1));
+
+        // After a clean shutdown nobody is waited for.
+        _rig[2].Stop(SimulatedEnd.Kill);
+        Assert.True(_rig[1].Close(Minute));
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+    }
+
+    [Fact]
+    public void A_topic_that_allows_unclean_elections_does_not_wait()
+    {
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        _rig.Configure("""{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+    }
+
+    [Fact]
+    public void A_killed_broker_registers_when_the_controller_has_taken_its_leaderships()
+    {
+        _controller.Start(2);
+        _controller.Write(1, 1, 2);
+        _rig[1].Start();
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(-1, _rig.EpochOf(1));
+        _controller.Write(2, 2);
+        _rig.Await(() => _rig.EpochOf(1) >= 0, seconds: 1);
+    }
+}
