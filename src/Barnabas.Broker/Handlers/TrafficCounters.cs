@@ -20,6 +20,9 @@ public sealed class TrafficCounters
     /// <summary>Responded to or abandoned; never more than were parked.</summary>
     public Counter FetchesReleased { get; } = new();
 
+    /// <summary>Partitions that fetches have not read, because they were idle in their sessions.</summary>
+    public Counter FetchesSkipped { get; } = new();
+
     /// <summary>Counts one batch for one partition and its result.</summary>
     internal void OnProduced(in ProduceItem item, Span<byte> records)
     {
@@ -43,6 +46,12 @@ public sealed class TrafficCounters
                 Add(topic, TopicCount.FailedProduces, 1);
                 break;
         }
+    }
+
+    internal void OnFetchSkipped(int partitions)
+    {
+        FetchesSkipped.Add(partitions);
+        AllTopics.Add(TopicCount.Fetches, partitions);
     }
 
     /// <summary>Counts the partitions of a fetch response.</summary>

@@ -2,14 +2,19 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Platform;
 
-/// <summary>A blocking mailbox with several threads: each takes the oldest item and runs it.</summary>
+/// <summary>
+/// A blocking mailbox with several threads: each takes the oldest item and runs it. A thread is added when an item
+/// finds all of them busy.
+/// </summary>
 internal sealed class ThreadCrew : IMailbox, IDisposable
 {
     private readonly SharedWorkQueue _queue = new();
     private readonly TimeProvider _time;
     private readonly Action<string, Exception> _onFault;
     private readonly object _gate = new();
-    private readonly Thread[] _threads;
+    private readonly Thread?[] _threads;
+    private int _started;
+    private int _idle;
     private int _waiting;
     private bool _stopping;
 
@@ -18,13 +23,7 @@ internal sealed class ThreadCrew : IMailbox, IDisposable
         Name = name;
         _time = time;
         _onFault = onFault;
-        _threads = new Thread[threads];
-        for (int i = 0; i < threads; i++)
-        {
-            _threads[i] = new Thread(Loop) { Name = $"{name}-{i}", IsBackground = true };
-        }
-
-        Array.ForEach(_threads, static thread => thread.Start());
+        _threads = new Thread?[threads];
     }
 
     public string Name { get; }
@@ -41,6 +40,12 @@ internal sealed class ThreadCrew : IMailbox, IDisposable
             {
                 _waiting++;
                 Monitor.Pulse(_gate);
+                if (_waiting > _idle && _started < _threads.Length && !_stopping)
+                {
+                    Thread thread = new(Loop) { Name = $"{Name}-{_started}", IsBackground = true };
+                    _threads[_started++] = thread;
+                    thread.UnsafeStart();
+                }
             }
         }
     }
@@ -60,11 +65,11 @@ internal sealed class ThreadCrew : IMailbox, IDisposable
             Monitor.PulseAll(_gate);
         }
 
-        foreach (Thread thread in _threads)
+        foreach (Thread? thread in _threads)
         {
             if (thread != Thread.CurrentThread)
             {
-                thread.Join();
+                thread?.Join();
             }
         }
     }
@@ -95,7 +100,9 @@ internal sealed class ThreadCrew : IMailbox, IDisposable
                     return false;
                 }
 
+                _idle++;
                 Monitor.Wait(_gate);
+                _idle--;
             }
 
             _waiting--;

@@ -4,17 +4,17 @@ namespace Barnabas.Platform;
 
 /// <summary>
 /// A mailbox with a thread of its own, which sleeps until a post or a timer and never polls. While it sleeps, other
-/// threads can run a turn of the mailbox themselves.
+/// threads can run a turn of the mailbox themselves. The thread is created when it is first needed.
 /// </summary>
 internal sealed class ThreadMailbox : IMailbox, IDisposable
 {
     private readonly MailboxTurns _turns;
     private readonly object _gate = new();
-    private readonly Thread _thread;
+    private Thread? _thread;
 
     // Held by whoever runs the mailbox: its thread, or for a moment a visitor.
     private readonly Lock _turn = new();
-    private MonotonicTime _sleepsUntil;
+    private MonotonicTime _sleepsUntil = MonotonicTime.Never;
     private bool _hasEnded;
 
     private bool _woken;
@@ -24,8 +24,6 @@ internal sealed class ThreadMailbox : IMailbox, IDisposable
     {
         Name = name;
         _turns = new MailboxTurns(name, time, onFault);
-        _thread = new Thread(Loop) { Name = name, IsBackground = true };
-        _thread.Start();
     }
 
     public string Name { get; }
@@ -82,9 +80,23 @@ internal sealed class ThreadMailbox : IMailbox, IDisposable
     /// </summary>
     public void Dispose()
     {
-        Volatile.Write(ref _stopping, true);
-        Wake();
-        if (!IsCurrent)
+        lock (_gate)
+        {
+            Volatile.Write(ref _stopping, true);
+            Wake();
+        }
+
+        if (IsCurrent)
+        {
+            return;
+        }
+
+        if (_thread is null)
+        {
+            // A visitor may still run, or somebody may be posting.
+            Loop();
+        }
+        else
         {
             _thread.Join();
         }
@@ -126,6 +138,11 @@ internal sealed class ThreadMailbox : IMailbox, IDisposable
         {
             _woken = true;
             Monitor.Pulse(_gate);
+            if (_thread is null && !_stopping)
+            {
+                _thread = new Thread(Loop) { Name = Name, IsBackground = true };
+                _thread.UnsafeStart();
+            }
         }
     }
 

@@ -21,6 +21,7 @@ public sealed class FetchSession
     public const int InitialEpoch = 0;
 
     private readonly Dictionary<FetchKey, FetchSessionPartition> _partitions = [];
+    private readonly SleepingFetchCounts _counts = new();
     private FetchSessionPartition? _last;
     private SessionReader _reader;
     private int _active;
@@ -124,6 +125,7 @@ public sealed class FetchSession
             (next, woken.NextWoken) = (woken.NextWoken, null);
             Interlocked.Decrement(ref _wokenCount);
             woken.StopWaiting();
+            _counts.Change(woken.Partition!.Topic, -1);
             if (!woken.IsForgotten)
             {
                 Append(woken);
@@ -133,12 +135,20 @@ public sealed class FetchSession
         return before is null ? First : before.Next;
     }
 
+    /// <summary>Counts a response for the partitions that it has not read, and returns their number.</summary>
+    public int CountResponse(MonotonicTime now)
+    {
+        _counts.OnResponse(now);
+        return Count - _active;
+    }
+
     /// <summary>To be called for a partition that a response has omitted.</summary>
     public void SleepIfIdle(FetchSessionPartition partition)
     {
         if (!_isClosed && partition.IsIdle(_reader.Isolation))
         {
             Unlink(partition);
+            _counts.Change(partition.Partition!.Topic, 1);
             partition.Sleep(_reader);
         }
     }

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Replication;
 
 namespace Barnabas.Broker.Tests;
 
@@ -31,7 +32,18 @@ public sealed class IdlePartitionTests : IDisposable
         Idle();
     }
 
-    private long PartitionsRead => _node.Broker.Traffic.AllTopics[Replication.TopicCount.Fetches];
+    private long Fetches => _node.Broker.Traffic.AllTopics[TopicCount.Fetches];
+
+    private long PartitionsRead => Fetches - _node.Broker.Traffic.FetchesSkipped.Value;
+
+    [Fact]
+    public void The_metrics_count_idle_partitions_too()
+    {
+        TopicCounters topic = _node.Broker.Gauges!.Topics.Single().Counters;
+        Assert.True(SpinWait.SpinUntil(
+            () => Ask(Next(100)).Count == 0 && topic[TopicCount.Fetches] == Fetches, 30_000));
+        Assert.Equal(Partitions * (_epoch + 1), Fetches);
+    }
 
     [Fact]
     public void A_request_reads_only_the_partitions_that_have_changed()

@@ -93,10 +93,10 @@ public sealed class TwoBrokerTests
     {
         CreateTopic(partitions: 20, replicas: [1, 2]);
         _world.RunFor(TimeSpan.FromMinutes(2));
-        TopicCounters counters = _brokers[0].Traffic.AllTopics;
-        long read = counters[TopicCount.Fetches];
+        long Read() => _brokers[0].Traffic.AllTopics[TopicCount.Fetches] - _brokers[0].Traffic.FetchesSkipped.Value;
+        long read = Read();
         _world.RunFor(TimeSpan.FromSeconds(10));
-        Assert.Equal(read, counters[TopicCount.Fetches]);
+        Assert.Equal(read, Read());
 
         Partition led = _brokers[0].Gauges.Partitions.First(static one => one.Id.Topic == "t");
         byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _time);

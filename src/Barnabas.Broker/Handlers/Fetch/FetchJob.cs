@@ -440,6 +440,11 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             return ErrorCode.InvalidFetchSessionEpoch;
         }
 
+        if (session.CountResponse(_mailbox.Now) is > 0 and var skipped)
+        {
+            _traffic.OnFetchSkipped(skipped);
+        }
+
         for (int i = 0; i < _count; i++)
         {
             ref FetchItem item = ref _items[i];
