@@ -7,9 +7,6 @@ namespace Barnabas.Security;
 /// <param name="Chain">The authorities above it, beginning with its issuer. May be empty.</param>
 public sealed record CertifiedKey(X509Certificate2 Certificate, IReadOnlyList<X509Certificate2> Chain)
 {
-    /// <summary>When the first certificate of the chain expires.</summary>
-    public DateTimeOffset Expires => Chain.Append(Certificate).Min(static one => new DateTimeOffset(one.NotAfter));
-
     /// <summary>The key, not encrypted, and the certificates: a key store of the type PEM.</summary>
     public string ToPem() => string.Concat(
         Chain.Prepend(Certificate).Select(static one => one.ExportCertificatePem() + "\n").Prepend(KeyPem() + "\n"));

@@ -57,7 +57,7 @@ public static class StoreFile
     {
         try
         {
-            return X509CertificateLoader.LoadCertificate(der);
+            return Decoded(X509CertificateLoader.LoadCertificate(der));
         }
         catch (CryptographicException)
         {
@@ -78,7 +78,11 @@ public static class StoreFile
         };
         try
         {
-            return X509CertificateLoader.LoadPkcs12Collection(bytes, password, X509KeyStorageFlags.Exportable, limits);
+            return
+            [
+                .. X509CertificateLoader.LoadPkcs12Collection(bytes, password, X509KeyStorageFlags.Exportable, limits)
+                    .Select(Decoded),
+            ];
         }
         catch (Pkcs12LoadLimitExceededException limit)
         {
@@ -90,6 +94,19 @@ public static class StoreFile
                 ? "is a PKCS#12 store that needs a password, or is damaged"
                 : "is a PKCS#12 store that has another password, or is damaged");
         }
+    }
+
+    /// <summary>.NET decodes these fields on their first use, where damage would not be expected any more.</summary>
+    private static X509Certificate2 Decoded(X509Certificate2 certificate)
+    {
+        _ = (certificate.Subject, certificate.Issuer, certificate.NotBefore, certificate.NotAfter);
+        _ = certificate.PublicKey;
+        foreach (X509Extension extension in certificate.Extensions)
+        {
+            _ = (extension as X509SubjectAlternativeNameExtension)?.EnumerateIPAddresses().Count();
+        }
+
+        return certificate;
     }
 
     // A PKCS#12 store begins with its version 3, a certificate with another sequence.
