@@ -18,6 +18,9 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// </summary>
     public string BootstrapServers => _cluster.BootstrapServers;
 
+    /// <inheritdoc cref="EmbeddedCluster.ClientProperties"/>
+    public IReadOnlyDictionary<string, string> ClientProperties => _cluster.ClientProperties;
+
     /// <summary>Errors inside the broker since it was started, at most 1000. Useful when a test fails.</summary>
     public IReadOnlyList<string> Problems => _cluster.Problems;
 
@@ -34,16 +37,26 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     public static Task<EmbeddedBroker> StartAsync(IReadOnlyDictionary<string, string>? properties = null) =>
         StartAsync(properties, new EmbeddedClusterOptions().CreatePlatform);
 
+    /// <summary>
+    /// Starts a broker that requires TLS and a password, and has ACLs. <see cref="ClientProperties"/> has what the
+    /// super user <c>admin</c> needs.
+    /// </summary>
+    /// <inheritdoc cref="StartAsync(IReadOnlyDictionary{string, string})"/>
+    public static Task<EmbeddedBroker> StartSecureAsync(IReadOnlyDictionary<string, string>? properties = null) =>
+        StartAsync(properties, new EmbeddedClusterOptions().CreatePlatform, isSecure: true);
+
     /// <summary>Starts a broker on another platform than that of this system.</summary>
     internal static async Task<EmbeddedBroker> StartAsync(
         IReadOnlyDictionary<string, string>? properties,
-        Func<TransportOptions, (NodeSeams Seams, IDisposable Owner)> createPlatform) =>
+        Func<TransportOptions, (NodeSeams Seams, IDisposable Owner)> createPlatform,
+        bool isSecure = false) =>
         new(await EmbeddedCluster.StartAsync(new EmbeddedClusterOptions
         {
             Nodes = 1,
             Properties = properties ?? new Dictionary<string, string>(),
             Timeout = Timeout.InfiniteTimeSpan,
             IsLenient = true,
+            IsSecure = isSecure,
             CreatePlatform = createPlatform,
         }).ConfigureAwait(false));
 

@@ -28,6 +28,13 @@ public sealed class EmbeddedCluster : IAsyncDisposable, IDisposable
     /// <summary>The addresses of all nodes, for <c>bootstrap.servers</c>. They stay the same after restarts.</summary>
     public string BootstrapServers => string.Join(',', Nodes.Select(static node => node.Address));
 
+    /// <summary>
+    /// <c>bootstrap.servers</c> and, with <see cref="EmbeddedClusterOptions.IsSecure"/>, the authority and the password
+    /// of the super user. The names are those of librdkafka, which Barnabas.Client and Confluent.Kafka both accept.
+    /// </summary>
+    public IReadOnlyDictionary<string, string> ClientProperties =>
+        new Dictionary<string, string>(_layout.Credentials) { ["bootstrap.servers"] = BootstrapServers };
+
     /// <summary>All nodes, also those that are down, in the order of their ids.</summary>
     public IReadOnlyList<EmbeddedNode> Nodes { get; }
 
@@ -177,7 +184,7 @@ public sealed class EmbeddedCluster : IAsyncDisposable, IDisposable
     private async Task AdministerAsync(Func<KafkaAdmin, Task> action, CancellationToken cancellation)
     {
         EmbeddedNode controller = await GetControllerAsync(cancellation).ConfigureAwait(false);
-        KafkaAdmin admin = new(new AdminOptions { BootstrapServers = controller.Address });
+        KafkaAdmin admin = new(AdminOptions.From(ClientProperties) with { BootstrapServers = controller.Address });
         await using (admin.ConfigureAwait(false))
         {
             await action(admin).ConfigureAwait(false);

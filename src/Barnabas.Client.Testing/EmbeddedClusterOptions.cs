@@ -22,6 +22,12 @@ public sealed record EmbeddedClusterOptions
     public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>
+    /// Requires TLS and a password of clients, and turns ACLs on. <see cref="EmbeddedCluster.ClientProperties"/> has
+    /// what the super user <c>admin</c> needs; further users can be created for SCRAM.
+    /// </summary>
+    public bool IsSecure { get; init; }
+
+    /// <summary>
     /// Receives the log lines of all nodes, one at a time, such as <c>output.WriteLine</c> of xunit. Must not block.
     /// </summary>
     public Action<string>? Log { get; init; }

@@ -38,8 +38,8 @@ internal static class StartCommand
         };
         Option<string> host = new("--host")
         {
-            Description = "The address to listen on, which clients are told too. There is no authentication yet: do "
-                + "not use an address in a network that you do not trust.",
+            Description = "The address to listen on, which clients are told too. Use --secure with an address "
+                + "in a network that you do not trust.",
             DefaultValueFactory = _ => "localhost",
         };
         Option<int> nodes = new("--nodes")
@@ -49,11 +49,16 @@ internal static class StartCommand
             DefaultValueFactory = _ => 1,
         };
         Option<string> zooKeeper = ZooKeeperOption();
+        Option<bool> secure = new("--secure")
+        {
+            Description = "Require TLS and a password, and turn ACLs on. A certificate authority, a certificate, the "
+                + "super user admin and client.properties are created in the data directory.",
+        };
         Option<bool> print = new("--print-config") { Description = "Print the configuration and do not start." };
         NodeOptions options = new();
         Command command = new("start", "Run a node, or a cluster on this machine, without a configuration file.")
         {
-            data, port, host, nodes, zooKeeper, print,
+            data, port, host, nodes, zooKeeper, secure, print,
         };
         Limit(port, LocalCluster.PortMax(nodes: 1));
         Limit(nodes, LocalCluster.NodesMax);
@@ -76,19 +81,19 @@ internal static class StartCommand
                     parsed.InvocationConfiguration);
             }
 
-            string text = Properties(
-                parsed.GetRequiredValue(data),
-                parsed.GetRequiredValue(host),
-                parsed.GetValue(port));
-            if (parsed.GetValue(print))
-            {
-                parsed.InvocationConfiguration.Output.Write(text);
-                return ExitCodes.Success;
-            }
-
-            return RunNode(parsed, options, text);
+            string folder = parsed.GetRequiredValue(data);
+            SecureStart security = new(folder, parsed.GetValue(secure));
+            string text = Properties(folder, parsed.GetRequiredValue(host), parsed.GetValue(port), security.Protocol)
+                + security.Properties;
+            return parsed.GetValue(print) ? Print(parsed, text) : RunNode(parsed, options, text, security);
         });
         return command;
+    }
+
+    private static int Print(ParseResult parsed, string properties)
+    {
+        parsed.InvocationConfiguration.Output.Write(properties);
+        return ExitCodes.Success;
     }
 
     private static Option<string> ZooKeeperOption()
@@ -113,7 +118,7 @@ internal static class StartCommand
         return option;
     }
 
-    private static int RunNode(ParseResult parsed, NodeOptions options, string properties)
+    private static int RunNode(ParseResult parsed, NodeOptions options, string properties, SecureStart security)
     {
         NodeSetup setup = new(PropertiesFile.Parse(properties), options.OverridesOf(parsed), provided: null);
         if (NodeRun.Accept(setup.Result, "start", parsed.InvocationConfiguration.Error) is not { } configuration)
@@ -121,7 +126,8 @@ internal static class StartCommand
             return ExitCodes.Usage;
         }
 
-        if (!TryFormat(configuration, parsed.InvocationConfiguration))
+        if (!TryFormat(configuration, parsed.InvocationConfiguration)
+            || !security.TryPrepare(configuration, parsed.InvocationConfiguration.Error))
         {
             return ExitCodes.Failure;
         }
@@ -132,7 +138,7 @@ internal static class StartCommand
             loggers,
             setup.Log,
             options.IsForPeople(parsed)
-                ? _ => PrintWelcome(parsed.InvocationConfiguration.Output, configuration)
+                ? _ => PrintWelcome(parsed.InvocationConfiguration.Output, configuration, security)
                 : null);
     }
 
@@ -167,14 +173,14 @@ internal static class StartCommand
         result?.Tokens is [var token] && int.TryParse(token.Value, out int number) ? number : null;
 
     /// <summary>The configuration of a single node, with a replication factor of 1 for internal topics.</summary>
-    internal static string Properties(string data, string host, int port)
+    internal static string Properties(string data, string host, int port, string protocol = "PLAINTEXT")
     {
         string bracketed = host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
         StringBuilder text = new();
         text.Append(CultureInfo.InvariantCulture, $"""
             process.roles=broker,controller
             node.id=1
-            listeners=PLAINTEXT://{bracketed}:{port},CONTROLLER://localhost:{port + 1}
+            listeners={protocol}://{bracketed}:{port},CONTROLLER://localhost:{port + 1}
             controller.listener.names=CONTROLLER
             controller.quorum.bootstrap.servers=localhost:{port + 1}
             log.dirs={Escape(Path.GetFullPath(data))}
@@ -232,19 +238,21 @@ internal static class StartCommand
         return called.Contains(' ', StringComparison.Ordinal) ? $"'{called}'" : called;
     }
 
-    private static void PrintWelcome(TextWriter output, NodeConfiguration configuration)
+    private static void PrintWelcome(TextWriter output, NodeConfiguration configuration, SecureStart security)
     {
         ListenerEndpoint listener = configuration.AdvertisedListeners[0];
         string address = new HostAndPort(listener.Host ?? "localhost", listener.Port).ToString();
         string barnabas = Called(Environment.GetCommandLineArgs()[0]);
+        string data = configuration.LogDirectories[0];
+        string server = address + security.ToolOptions;
         output.WriteLine($"""
 
-            Barnabas is ready at {address}. Data: {configuration.LogDirectories[0]}. Ctrl+C ends it.
+            Barnabas is ready at {address}. Data: {data}. Ctrl+C ends it.{security.Explanation}
 
-              {barnabas} topics --bootstrap-server {address} --create --topic hello --partitions 3
-              {barnabas} console-producer --bootstrap-server {address} --topic hello
-              {barnabas} console-consumer --bootstrap-server {address} --topic hello --from-beginning
-              kcat -b {address} -L
+              {barnabas} topics --bootstrap-server {server} --create --topic hello --partitions 3
+              {barnabas} console-producer --bootstrap-server {server} --topic hello
+              {barnabas} console-consumer --bootstrap-server {server} --topic hello --from-beginning
+              kcat -b {address}{security.KcatOptions} -L
 
             """);
         output.Flush();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Barnabas.Configuration;
+using Barnabas.Security;
 
 namespace Barnabas.Client.Testing;
 
@@ -14,6 +15,7 @@ internal sealed class ClusterLayout
 
     private readonly int[] _clientPorts;
     private readonly int[] _controllerPorts;
+    private readonly SecureSetup? _security;
 
     public ClusterLayout(EmbeddedClusterOptions options, string root)
     {
@@ -35,6 +37,18 @@ internal sealed class ClusterLayout
         ClusterId = options.Nodes == 1 || options.DataDirectory is not null
             ? Convert.ToBase64String(Encoding.ASCII.GetBytes("embedded-broker!")).TrimEnd('=')
             : $"embedded{Guid.NewGuid():N}"[..21] + "A";
+        if (options.IsSecure)
+        {
+            _security = new SecureSetup(root);
+            Credentials =
+            [
+                new("security.protocol", "SASL_SSL"),
+                new("sasl.mechanism", SecureSetup.Mechanism),
+                new("sasl.username", SecureSetup.User),
+                new("sasl.password", _security.Prepare([], TimeProvider.System.GetUtcNow())),
+                new("ssl.ca.pem", File.ReadAllText(_security.AuthorityFile)),
+            ];
+        }
     }
 
     public EmbeddedClusterOptions Options { get; }
@@ -42,6 +56,9 @@ internal sealed class ClusterLayout
     public string Root { get; }
 
     public string ClusterId { get; }
+
+    /// <summary>The properties that a client needs besides the addresses.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Credentials { get; } = [];
 
     public IEnumerable<int> Ids => Enumerable.Range(1, Options.Nodes);
 
@@ -97,7 +114,10 @@ internal sealed class ClusterLayout
     // For fast tests: no initial rebalance delay, one partition per internal topic, and a short session.
     private Dictionary<string, string> Defaults()
     {
-        Dictionary<string, string> all = new() { ["group.initial.rebalance.delay.ms"] = "0" };
+        Dictionary<string, string> all = new(_security?.NodeProperties ?? [])
+        {
+            ["group.initial.rebalance.delay.ms"] = "0",
+        };
         foreach (string topic in InternalTopics)
         {
             all[$"{topic}.num.partitions"] = "1";
@@ -119,6 +139,7 @@ internal sealed class ClusterLayout
     {
         // A node that is alone never connects to itself, and needs no known port for its controller.
         int controllerPort = Options.Nodes == 1 ? 0 : _controllerPorts[id - 1];
+        string protocol = Options.IsSecure ? "SASL_SSL" : "PLAINTEXT";
         Dictionary<string, string> all = new()
         {
             ["process.roles"] = "broker,controller",
@@ -126,7 +147,7 @@ internal sealed class ClusterLayout
             ["controller.listener.names"] = "CONTROLLER",
             ["controller.quorum.voters"] =
                 string.Join(',', Ids.Select(voter => $"{voter}@127.0.0.1:{_controllerPorts[voter - 1]}")),
-            ["listeners"] = $"PLAINTEXT://{AddressOf(id)},CONTROLLER://127.0.0.1:{controllerPort}",
+            ["listeners"] = $"{protocol}://{AddressOf(id)},CONTROLLER://127.0.0.1:{controllerPort}",
             ["log.dirs"] = DirectoryOf(id).Replace('\\', '/'),
         };
         if (Options.IsLenient)

@@ -52,16 +52,24 @@ internal sealed class NodeProcess
         });
 
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Broker.Open(
-            () => ready.TrySetResult(),
-            reason =>
-            {
-                if (!ready.TrySetException(new InvalidOperationException($"The broker did not start: {reason}")))
-                {
-                    _events.OnFailed(reason);
-                }
-            });
+        try
+        {
+            Broker.Open(() => ready.TrySetResult(), Fail);
+        }
+        catch (TlsException failure)
+        {
+            Fail(failure.Message);
+        }
+
         return ready.Task;
+
+        void Fail(string reason)
+        {
+            if (!ready.TrySetException(new InvalidOperationException($"The broker did not start: {reason}")))
+            {
+                _events.OnFailed(reason);
+            }
+        }
     }
 
     public Task PauseAsync() => _scheduler.PauseAsync();
