@@ -4,10 +4,21 @@ using Barnabas.Platform;
 using Barnabas.TransportSpike;
 
 // A minimal broker over the network and disk seams, to compare transports: spike epoll|sockets PORT DIRECTORY
-// [REACTORS]
+// [REACTORS]. Or the two TLS libraries: spike openssl|sslstream
+if (args is ["openssl" or "sslstream"])
+{
+    using PlatformSeams seams = PlatformSeams.Create(new TransportOptions
+    {
+        Reactors = 1,
+        OnFault = static (name, fault) => Environment.FailFast(name, fault),
+    });
+    TlsComparison.Run(seams, usesOpenSsl: args[0] == "openssl");
+    return 0;
+}
+
 if (args.Length < 3)
 {
-    Console.Error.WriteLine("usage: spike epoll|sockets PORT DIRECTORY [REACTORS]");
+    Console.Error.WriteLine("usage: spike epoll|sockets PORT DIRECTORY [REACTORS], or spike openssl|sslstream");
     return 2;
 }
 
