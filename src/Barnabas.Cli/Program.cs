@@ -32,6 +32,7 @@ internal static class Program
             DumpLogCommand.Create(),
             FsckCommand.Create(),
             ConfigsCommand.Create(),
+            AclsCommand.Create(),
             ClientMetricsCommand.Create(),
             DelegationTokensCommand.Create(),
             GetOffsetsCommand.Create(),

@@ -20,6 +20,9 @@ public sealed class OwnNode : IAsyncLifetime
 
     public string Properties => Path.Combine(Directory, "server.properties");
 
+    /// <summary>Lines behind the usual ones.</summary>
+    public string MoreProperties { get; init; } = "";
+
     public async Task InitializeAsync()
     {
         int controller = LoopbackPort.Free(_port + 1);
@@ -38,6 +41,7 @@ public sealed class OwnNode : IAsyncLifetime
             transaction.state.log.min.isr=1
             group.initial.rebalance.delay.ms=0
             log.index.interval.bytes=100
+            {MoreProperties}
             """);
         ToolResult formatted = OwnTool.Run("", "storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", Properties);
         Assert.True(formatted.ExitCode == 0, formatted.Error);
