@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Micro;
 using BenchmarkDotNet.Running;
 
@@ -15,6 +16,9 @@ switch (args)
         break;
     case ["codecs"]:
         CodecMeasurement.Print();
+        break;
+    case ["acls", var rules, var checks, var seconds]:
+        AclMeasurement.Print(rules, checks, double.Parse(seconds, CultureInfo.InvariantCulture));
         break;
     default:
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
