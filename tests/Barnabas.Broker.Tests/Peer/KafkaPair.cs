@@ -1,10 +1,8 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.Protocol;
 using Barnabas.Records;
 
@@ -24,9 +22,8 @@ public sealed class KafkaPair : IDisposable
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("barnabas-pair").FullName;
     private readonly TestNode? _node;
-    private readonly Process? _kafka;
+    private readonly KafkaProcess? _kafka;
     private readonly int _kafkaPort;
 
     public KafkaPair()
@@ -37,20 +34,16 @@ public sealed class KafkaPair : IDisposable
         }
 
         _kafkaPort = FreePort();
-        _kafka = ApacheKafka.Start("4.4.0", "kafka.Kafka", Format());
-        Task output = _kafka.StandardOutput.BaseStream.CopyToAsync(Stream.Null);
-        Task errors = _kafka.StandardError.BaseStream.CopyToAsync(Stream.Null);
+        _kafka = new KafkaProcess(_kafkaPort, Properties);
         _node = TestNode.Start(Properties);
-        AwaitKafka(Task.WhenAll(output, errors));
+        _kafka.AwaitReady();
         MakeTopics(_node.Port);
         MakeTopics(_kafkaPort);
     }
 
     private Masks Ours => new(_node!.Data, _node.Port, _node.ControllerPort);
 
-    private Masks Theirs => new(Data, _kafkaPort, _kafkaPort + 1);
-
-    private string Data => Path.Combine(_folder, "data");
+    private Masks Theirs => new(_kafka!.Data, _kafkaPort, _kafkaPort + 1);
 
     /// <summary>Tells the story to both. What differs must be intended, and what is intended must differ.</summary>
     internal void Compare(Action<Dialogue> story, params Intended[] intended)
@@ -93,14 +86,7 @@ public sealed class KafkaPair : IDisposable
     public void Dispose()
     {
         _node?.Dispose();
-        if (_kafka is not null)
-        {
-            _kafka.Kill(entireProcessTree: true);
-            _kafka.WaitForExit();
-            _kafka.Dispose();
-        }
-
-        Directory.Delete(_folder, recursive: true);
+        _kafka?.Dispose();
     }
 
     /// <summary>A message may go on where Kafka's ends: with what would be allowed, say.</summary>
@@ -179,65 +165,5 @@ public sealed class KafkaPair : IDisposable
             Assert.True(clock.Elapsed < Patience, $"Still {(ErrorCode)code}.");
             Thread.Sleep(100);
         }
-    }
-
-    private void AwaitKafka(Task ended)
-    {
-        var clock = Stopwatch.StartNew();
-        while (!IsServing(_kafkaPort))
-        {
-            Assert.False(ended.IsCompleted, "Apache Kafka ended by itself.");
-            Assert.True(clock.Elapsed < Patience, "Apache Kafka did not get ready in time.");
-            Thread.Sleep(200);
-        }
-    }
-
-    private static bool IsServing(int port)
-    {
-        try
-        {
-            using RawConnection connection = RawConnection.To(port);
-            return connection.Ask<MetadataResponse>(new MetadataRequest { Topics = [] }, 9).Brokers.Count == 1;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
-
-    private string Format()
-    {
-        using PlatformSeams platform = PlatformSeams.Create(new TransportOptions { OnFault = static (_, _) => { } });
-        new StorageFormatter(platform.Seams.Disk, platform.Seams.Entropy, platform.Seams.Time).Format(new FormatOptions
-        {
-            ClusterId = TestNode.ClusterId,
-            NodeId = 1,
-            Directories = [Data],
-            MetadataDirectory = Data,
-            IsController = true,
-            HasStaticVoters = true,
-        });
-        string path = Path.Combine(_folder, "server.properties");
-        string controller = (_kafkaPort + 1).ToString(CultureInfo.InvariantCulture);
-        File.WriteAllText(
-            path,
-            $"""
-            process.roles=broker,controller
-            node.id=1
-            controller.listener.names=CONTROLLER
-            listeners=PLAINTEXT://127.0.0.1:{_kafkaPort},CONTROLLER://127.0.0.1:{controller}
-            controller.quorum.voters=1@127.0.0.1:{controller}
-            log.dirs={Data}
-            metadata.log.dir={Data}
-            offsets.topic.replication.factor=1
-            offsets.topic.num.partitions=3
-            transaction.state.log.replication.factor=1
-            transaction.state.log.num.partitions=3
-            group.initial.rebalance.delay.ms=0
-            auto.create.topics.enable=false
-            {Properties}
-
-            """);
-        return path;
     }
 }
