@@ -444,7 +444,8 @@ internal sealed class KafkaConnection : IAsyncDisposable
                 int count = await _stream.ReadAsync(frames.Space()).ConfigureAwait(false);
                 if (count == 0)
                 {
-                    Close(new KafkaException(ErrorCode.NetworkException, $"{_name} closed the connection"));
+                    string hint = _versions is null && _stream is not SslStream ? "; it may require TLS" : "";
+                    Close(new KafkaException(ErrorCode.NetworkException, $"{_name} closed the connection{hint}"));
                     return;
                 }
 

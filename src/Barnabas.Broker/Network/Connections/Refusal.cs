@@ -25,7 +25,9 @@ internal sealed record Refusal(string Kind, string Reason)
     /// <summary>A frame announces a length that no request may have.</summary>
     public static Refusal OfLength(int length, int bytesMax) => length switch
     {
-        _ when length >> 16 == TlsHandshake => new("TLS", "the peer seems to use TLS, but the listener is plaintext"),
+        _ when length >> 16 == TlsHandshake => new(
+            "TLS",
+            "the peer seems to use TLS, but the listener is plaintext; check its port and its security.protocol"),
         _ when length > bytesMax => new(
             "socket.request.max.bytes",
             $"a request of {length} bytes is larger than socket.request.max.bytes ({bytesMax})"),
