@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -36,6 +38,31 @@ public sealed class RecordBatchValidator(CompressionCodecs codecs, RecordScratch
         return context.Origin == AppendOrigin.RaftLeader
             ? Accept(batch.View, rules)
             : ValidateAndStamp(batch, rules, context);
+    }
+
+    /// <summary>
+    /// True if the validation may have to decompress or compress. That can take long, and does not depend on the log:
+    /// validate with any offset and epoch, and call <see cref="Place"/> when they are known.
+    /// </summary>
+    public static bool NeedsCodec(ReadOnlySpan<byte> records, AppendRules rules) =>
+        records.Length >= RecordBatch.HeaderSize
+        && (new RecordBatch(records).Compression != CompressionType.None
+            || rules.Compression is not (null or CompressionType.None));
+
+    /// <summary>Gives a batch that was validated earlier its place in the log. An error stays as it is.</summary>
+    public static ValidationResult Place(
+        Span<byte> records, in ValidationResult valid, Offset nextOffset, LeaderEpoch epoch)
+    {
+        if (valid.Error != ErrorCode.None)
+        {
+            return valid;
+        }
+
+        var batch = new MutableRecordBatch(
+            valid.Replacement is { } built ? MemoryMarshal.AsMemory(built).Span : records[..valid.ValidBytes]);
+        batch.SetBaseOffset(nextOffset);
+        batch.SetPartitionLeaderEpoch(epoch);
+        return valid with { BaseOffset = nextOffset, LastOffset = batch.View.LastOffset };
     }
 
     private static ValidationResult Accept(RecordBatch batch, AppendRules rules) => new()

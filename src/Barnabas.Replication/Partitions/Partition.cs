@@ -533,6 +533,8 @@ public sealed class Partition
             return AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null);
         }
 
+        ValidationResult? validated =
+            origin == AppendOrigin.Client ? Log.ValidateCompressed(records, nowMs, budget) : null;
         AppendResult result;
         using (_replica.Enter())
         {
@@ -549,7 +551,7 @@ public sealed class Partition
                     $"{Id} has {leadership.InSyncReplicas.Length} in-sync replicas and needs {MinInSyncReplicas}.");
             }
 
-            result = Log.AppendAsLeader(records, leadership.Epoch, origin, nowMs, claim, budget);
+            result = Log.AppendAsLeader(records, leadership.Epoch, origin, nowMs, claim, budget, validated);
             if (result.Error == ErrorCode.None)
             {
                 AdvanceHighWatermark(leadership);

@@ -14,7 +14,8 @@ internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServic
         AppendOrigin origin,
         long nowMs,
         in TransactionClaim claim,
-        ExpansionBudget? budget)
+        ExpansionBudget? budget,
+        in ValidationResult? validated)
     {
         if (log.Health.OfflineReason is { } reason)
         {
@@ -23,7 +24,9 @@ internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServic
 
         LogConfig config = log.Config;
         var context = new AppendContext(origin, log.Marks.LogEnd, epoch, nowMs) { Budget = budget };
-        ValidationResult valid = services.Validator.Validate(records, config.Append, context);
+        ValidationResult valid = validated is { } earlier
+            ? RecordBatchValidator.Place(records, earlier, context.NextOffset, epoch)
+            : services.Validator.Validate(records, config.Append, context);
         if (valid.Error != ErrorCode.None)
         {
             return AppendResult.Refused(valid.Error, valid.Message, valid.RecordErrors);

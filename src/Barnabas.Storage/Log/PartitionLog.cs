@@ -202,6 +202,7 @@ public sealed class PartitionLog
     /// <param name="nowMs">The wall clock, milliseconds since 1970.</param>
     /// <param name="claim">Shows that records and markers of a transaction are allowed here.</param>
     /// <param name="budget">Limits how far a compressed batch may expand on this thread.</param>
+    /// <param name="validated">The result of <see cref="ValidateCompressed"/>, if that was called.</param>
     /// <returns>
     /// <see cref="ErrorCode.KafkaStorageError"/> (disk full or log offline) is retriable. After any error nothing was
     /// appended.
@@ -212,12 +213,26 @@ public sealed class PartitionLog
         AppendOrigin origin,
         long nowMs,
         in TransactionClaim claim = default,
-        ExpansionBudget? budget = null)
+        ExpansionBudget? budget = null,
+        in ValidationResult? validated = null)
     {
         lock (Gate)
         {
-            return Appender.AppendAsLeader(records, epoch, origin, nowMs, claim, budget);
+            return Appender.AppendAsLeader(records, epoch, origin, nowMs, claim, budget, validated);
         }
+    }
+
+    /// <summary>
+    /// Validates a client's batch that needs a codec, without the gate, so that other producers do not wait for it.
+    /// Null for other batches.
+    /// </summary>
+    public ValidationResult? ValidateCompressed(Span<byte> records, long nowMs, ExpansionBudget? budget)
+    {
+        AppendRules rules = Config.Append;
+        AppendContext anywhere = new(AppendOrigin.Client, Offset.Zero, new LeaderEpoch(0), nowMs) { Budget = budget };
+        return RecordBatchValidator.NeedsCodec(records, rules)
+            ? _services.Validator.Validate(records, rules, anywhere)
+            : null;
     }
 
     /// <summary>
