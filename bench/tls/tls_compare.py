@@ -21,12 +21,15 @@ from typing import Any
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from side_by_side import in_order, load_targets, parser, say  # noqa: E402
+from side_by_side import in_order, load_targets, parser, say  # type: ignore[import]  # noqa: E402
 from tls_load import Client, client_hello, stall  # noqa: E402
-from warm_up import describe, warm_up  # noqa: E402
+from warm_up import describe, warm_up  # type: ignore[import]  # noqa: E402
 
 KEYS = {"P-256": ("ec", "-pkeyopt", "ec_paramgen_curve:P-256"), "RSA-2048": ("rsa:2048",)}
 Figures = dict[str, float]
+# The kit has no annotations.
+KitTarget = Any
+KitBroker = Any
 
 
 def make_keys(folder: str) -> ssl.SSLContext:
@@ -43,7 +46,7 @@ def make_keys(folder: str) -> ssl.SSLContext:
     return context
 
 
-def add_listeners(target: Any, folder: str) -> dict[str, int]:
+def add_listeners(target: KitTarget, folder: str) -> dict[str, int]:
     """Returns the port for each key."""
     ports = {name: target.controller_port + 2 + number for number, name in enumerate(KEYS)}
     listeners = "PLAINTEXT://127.0.0.1:{port}" + "".join(f",T{port}://127.0.0.1:{port}" for port in ports.values())
@@ -61,7 +64,7 @@ def add_listeners(target: Any, folder: str) -> dict[str, int]:
 class Subject:
     """A running broker and the scenarios."""
 
-    def __init__(self, broker: Any, ports: dict[str, int], context: ssl.SSLContext, scale: float) -> None:
+    def __init__(self, broker: KitBroker, ports: dict[str, int], context: ssl.SSLContext, scale: float) -> None:
         self.broker, self.ports, self.context, self.scale = broker, ports, context, scale
         self.topics = (f"load-{number}" for number in itertools.count())
 
@@ -145,8 +148,8 @@ def main() -> None:
     options.add_argument("--small", action="store_true", help="one round of a tenth of the size, without a warm-up")
     arguments = options.parse_args()
     sys.path.insert(0, arguments.kit)
-    from kit.target import Broker
-    from kit.tools import Tools
+    from kit.target import Broker  # type: ignore[import]
+    from kit.tools import Tools  # type: ignore[import]
 
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))

@@ -30,8 +30,8 @@ internal static partial class Log
     [LoggerMessage(8, LogLevel.Information, "Stopped")]
     public static partial void Closed(ILogger log);
 
-    [LoggerMessage(9, LogLevel.Information, "Metrics, health and readiness at http://{Endpoint}/metrics")]
-    public static partial void MetricsServed(ILogger log, string endpoint);
+    [LoggerMessage(9, LogLevel.Information, "Metrics, health and readiness at {Scheme}://{Endpoint}/metrics")]
+    public static partial void MetricsServed(ILogger log, string scheme, string endpoint);
 
     [LoggerMessage(
         10,

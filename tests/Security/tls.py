@@ -14,6 +14,7 @@ import sys
 import tempfile
 import time
 import urllib.request
+from contextlib import suppress
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
@@ -62,7 +63,8 @@ class Stage:
         files.issue("expired", "/CN=alice", "issuer", days=-1)
         files.issue("stranger", "/CN=alice", "foreign")
         files.issue("server-only", "/CN=alice", "issuer", extension="extendedKeyUsage=serverAuth")
-        self.trust = {"PEM": files.path("root.crt"), **{kind: files.trust_store("root", kind) for kind in ("JKS", "PKCS12")}}
+        self.trust = {"PEM": files.path("root.crt"),
+                      **{kind: files.trust_store("root", kind) for kind in ("JKS", "PKCS12")}}
         self.keys = {"PEM": files.path("alice.pem"), "JKS": files.jks("alice"), "PKCS12": files.pkcs12("alice")}
         self.stores = self.node_stores()
         listeners = {**self.stores, "renewed": {"ssl.keystore.location": files.write("renewed", files.read("ec.pem"))},
@@ -71,7 +73,7 @@ class Stage:
                              "ssl.cipher.suites": "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"}}
         self.node = Node(os.path.join(folder, "node"), 0)
         *ports, self.https = distinct_ports(len(listeners) + 1, self.node.place)
-        self.ports = dict(zip(listeners, ports))
+        self.ports = dict(zip(listeners, ports, strict=True))
         place = self.node.place
         with open(self.node.properties, "a", encoding="utf-8") as file:
             file.write(lines({
@@ -85,7 +87,8 @@ class Stage:
                 "listener.name.metrics.ssl.keystore.location": files.path("renewed"),
                 "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users": "User:ANONYMOUS;User:CN=alice;User:CN=node",
-                **{f"listener.name.{name}.{key}": value for name, own in listeners.items() for key, value in own.items()},
+                **{f"listener.name.{name}.{key}": value
+                   for name, own in listeners.items() for key, value in own.items()},
             }))
 
     def node_stores(self):
@@ -190,7 +193,7 @@ def librdkafka(stage):
                        ("stranger", "not issued by a trusted authority"), ("server-only", "certificate purpose")):
         codes = [stage.kcat("pkcs8", key, "-L", "-m", "1").returncode for _ in range(2)]
         check(f"kcat is refused with the certificate {key}", 0 not in codes)
-        said = until(lambda cause=cause: [line for line in stage.log().splitlines() if cause in line and "PKCS8" in line])
+        said = until(lambda cause=cause: re.findall(f"PKCS8.*{cause}", stage.log()))
         check("  and the log says why, once", len(said) == 1, said)
 
 
@@ -212,8 +215,10 @@ def java(stage):
         "TLS 1.2": (stage.client_file("old", "old", ssl_enabled_protocols="TLSv1.2"), "ok"),
         "only TLS 1.3 against TLS 1.2": (stage.client_file("new", "old", ssl_enabled_protocols="TLSv1.3"), None),
         "no certificate": (stage.client_file("none", "jks", ssl_keystore_location="", ssl_keystore_type=""), None),
-        "an expired certificate": (stage.client_file("expired", "jks", ssl_keystore_location=path("expired.pem")), None),
-        "a foreign certificate": (stage.client_file("stranger", "jks", ssl_keystore_location=path("stranger.pem")), None),
+        "an expired certificate":
+            (stage.client_file("expired", "jks", ssl_keystore_location=path("expired.pem")), None),
+        "a foreign certificate":
+            (stage.client_file("stranger", "jks", ssl_keystore_location=path("stranger.pem")), None),
     }
     for number, subject in enumerate(SUBJECTS):
         stage.files.issue(f"user{number}", subject, "issuer")
@@ -225,7 +230,7 @@ def java(stage):
     answers = done.stdout.splitlines()
     if len(answers) != len(cases) + len(SUBJECTS):
         raise Failed(f"Java has answered {answers}: {done.stderr[-3000:]}")
-    for (name, (_, wanted)), answer in zip(cases.items(), answers):
+    for (name, (_, wanted)), answer in zip(cases.items(), answers, strict=False):
         check(f"Java {'connects' if wanted else 'is refused'} with {name}",
               answer == (wanted or "SslAuthenticationException"), answer)
     return answers[len(cases):]
@@ -252,16 +257,14 @@ def mistakes(stage):
     with socket.create_connection(("127.0.0.1", stage.ports["jks"]), timeout=60) as plain:
         check("a plain-text client gets no byte", ask(plain) is None)
     check("  and the log names it", until(lambda: "without TLS (client id 'probe')" in stage.log()))
-    with socket.create_connection(("127.0.0.1", stage.node.place.broker), timeout=60) as plain:
-        try:
-            stage.context().wrap_socket(plain, server_hostname="localhost").close()
-        except OSError:
-            pass
+    with socket.create_connection(("127.0.0.1", stage.node.place.broker), timeout=60) as plain, suppress(OSError):
+        stage.context().wrap_socket(plain, server_hostname="localhost").close()
     check("TLS on a plain-text port is recognised", until(lambda: "seems to use TLS" in stage.log()))
     with stage.connect("old") as connection:
         check("versions and cipher suites apply to their listener",
               connection.cipher()[:2] == ("ECDHE-ECDSA-AES256-GCM-SHA384", "TLSv1.2"), connection.cipher())
-    _, described = stage.tool("configs", "--bootstrap-server", stage.node.address, "--describe", "--broker", "1", "--all")
+    _, described = stage.tool("configs", "--bootstrap-server", stage.node.address, "--describe", "--broker", "1",
+                              "--all")
     key = stage.files.read("ec.key").splitlines()[1]
     check("no secret is in the log or in DescribeConfigs", "listener.name.jks.ssl.key.password" in described
           and not any(secret in described + stage.log() for secret in (PASSWORD, KEY_PASSWORD, key)))
@@ -285,7 +288,8 @@ def renewal(stage):
         files.issue("next", "/CN=node", "root", days=10)
         files.write("renewed", files.read("next.pem"))
         check("a renewed certificate is taken over", until(lambda: stage.serial("renewed") != first))
-        check("  with its days until expiry", until(lambda: 9 < stage.metric("certificate_expiry_days", "RENEWED") <= 10))
+        check("  with its days until expiry",
+              until(lambda: 9 < stage.metric("certificate_expiry_days", "RENEWED") <= 10))
 
         second = stage.serial("renewed")
         alter = ("configs", "--bootstrap-server", stage.node.address, "--alter", "--broker", "1", "--add-config")

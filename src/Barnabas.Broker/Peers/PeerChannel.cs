@@ -127,7 +127,10 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
             return;
         }
 
-        PeerFailureKind kind = _addresses.IsRefused ? PeerFailureKind.Refused : PeerFailureKind.Unreachable;
+        PeerFailureKind kind = _addresses.IsRefused ? PeerFailureKind.Refused
+            // As without TLS, where the connection would have been established: a probe then tries again.
+            : failure.IsClosedByPeer ? PeerFailureKind.Disconnected
+            : PeerFailureKind.Unreachable;
         OnUnreachable(new PeerFailure(kind, $"{this}: {failure.Reason}."));
     }
 

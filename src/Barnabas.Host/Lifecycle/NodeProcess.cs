@@ -139,9 +139,9 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
 
         try
         {
-            MetricsServer server = MetricsServer.Start(
-                endpoint, metrics, node, loggers, usesTls: TlsKeys.MetricsEnable.In(configuration.Values));
-            Log.MetricsServed(_log, endpoint.ToString());
+            bool usesTls = TlsKeys.MetricsEnable.In(configuration.Values);
+            MetricsServer server = MetricsServer.Start(endpoint, metrics, node, loggers, usesTls);
+            Log.MetricsServed(_log, usesTls ? "https" : "http", endpoint.ToString());
             return server;
         }
         catch (Exception exception) when (exception is IOException or SocketException or NetworkException)

@@ -8,5 +8,8 @@ namespace Barnabas.Kernel;
 /// <param name="Reason">For the log.</param>
 public readonly record struct ConnectFailure(bool IsRefused, string Reason)
 {
+    /// <summary>The peer closed the connection during the TLS handshake, as a process that is ending does.</summary>
+    public bool IsClosedByPeer { get; init; }
+
     public override string ToString() => Reason;
 }

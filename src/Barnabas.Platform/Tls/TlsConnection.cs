@@ -150,9 +150,14 @@ internal sealed class TlsConnection(TlsEndpoint endpoint, IConnection transport,
         int done = 0;
         try
         {
-            while (done < wanted
-                && file.Read(plain.AsSpan(0, Math.Min(plain.Length, wanted - done)), position + done) is > 0 and var read)
+            while (done < wanted)
             {
+                int read = file.Read(plain.AsSpan(0, Math.Min(plain.Length, wanted - done)), position + done);
+                if (read == 0)
+                {
+                    break;
+                }
+
                 if (!Encrypt(plain.AsSpan(0, read)))
                 {
                     return Fail();
@@ -264,7 +269,10 @@ internal sealed class TlsConnection(TlsEndpoint endpoint, IConnection transport,
         }
         else if (_handshake?.Failure is { } failure)
         {
-            acceptor.ConnectFailed(new ConnectFailure(IsRefused: false, $"TLS has failed: {failure}"));
+            acceptor.ConnectFailed(new ConnectFailure(IsRefused: false, $"TLS has failed: {failure}")
+            {
+                IsClosedByPeer = failure.Kind == TlsFailureKind.Closed,
+            });
         }
     }
 

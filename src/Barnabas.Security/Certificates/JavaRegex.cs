@@ -116,7 +116,7 @@ public sealed class JavaRegex
                     at += rest[1] == '^' ? 3 : 2;
                     isInClass = true;
                     continue;
-                case ['(', '?', '<', var letter, ..] when !isInClass && char.IsAsciiLetter(letter) && rest.Contains('>'):
+                case ['(', '?', '<', not ('=' or '!'), ..] when !isInClass && rest.Contains('>'):
                     // .NET would number named groups after all others.
                     _namedGroups[rest[3..rest.IndexOf('>', StringComparison.Ordinal)]] = ++_groups;
                     at += rest.IndexOf('>', StringComparison.Ordinal) + 1;

@@ -26,7 +26,8 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
             int labelEnd = text.IndexOf(Dashes, at, StringComparison.Ordinal);
             string label = labelEnd < 0 ? "" : text[at..labelEnd];
             int body = labelEnd + Dashes.Length;
-            int end = label.Length is 0 or > 64 ? -1 : text.IndexOf($"-----END {label}", body, StringComparison.Ordinal);
+            int end =
+                label.Length is 0 or > 64 ? -1 : text.IndexOf($"-----END {label}", body, StringComparison.Ordinal);
             if (end < 0)
             {
                 throw new StoreException("contains a PEM block without its end; the text may be cut off");

@@ -38,6 +38,19 @@ public sealed class SeveralAddressesTests
     }
 
     [Fact]
+    public void A_connection_that_ends_in_its_TLS_handshake_is_reported_like_one_that_ends_later()
+    {
+        Ask();
+        while (_reactor.Connecting.TryDequeue(out IConnectionAcceptor? connecting))
+        {
+            connecting.ConnectFailed(new ConnectFailure(IsRefused: false, "closed") { IsClosedByPeer = true });
+            _reactor.Run();
+        }
+
+        Assert.Equal(PeerFailureKind.Disconnected, Assert.Single(_answers).Failure.Kind);
+    }
+
+    [Fact]
     public void The_one_that_worked_comes_first_and_then_those_of_IPv4()
     {
         AddressAttempts attempts = new();

@@ -168,6 +168,15 @@ public abstract class TlsContract(Func<TransportOptions, PlatformSeams> create) 
     }
 
     [Fact]
+    public void A_server_that_closes_in_the_handshake_is_told_from_one_that_refuses()
+    {
+        TestAcceptor client = new();
+        Connect(Listen(Server, new TestAcceptor(refuse: true)), Client, client);
+        _stage.Until(() => !client.Failures.IsEmpty);
+        Assert.True(Assert.Single(client.Failures) is { IsRefused: false, IsClosedByPeer: true });
+    }
+
+    [Fact]
     public void A_Kafka_request_is_recognised_and_gets_no_alert()
     {
         using Socket socket = Open(Listen(Server, new TestAcceptor()));

@@ -1,0 +1,165 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Platform;
+using Barnabas.Security;
+
+namespace Barnabas.Broker.Tests;
+
+/// <summary>What a node makes of its certificates. Nothing listens here.</summary>
+public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
+{
+    private static readonly DateTimeOffset Begin = DateTimeOffset.UtcNow.AddDays(-100);
+    private static readonly DateTimeOffset End = Begin.AddDays(300);
+    private static readonly CertificateAuthority Old = CertificateAuthority.Create("CN=old", Begin, End);
+    private static readonly CertificateAuthority New = CertificateAuthority.Create("CN=new", Begin, End);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("barnabas-tls").FullName;
+    private readonly ConcurrentQueue<string> _problems = new();
+    private readonly PlatformSeams _platform =
+        PlatformSeams.Create(new TransportOptions { Reactors = 1, OnFault = static (_, _) => { } });
+
+    private NodeConfiguration _configuration = null!;
+
+    public NodeTlsTests() => Write(Old, Old);
+
+    [Fact]
+    public void The_authority_changes_in_three_steps_and_not_in_one()
+    {
+        NodeTls tls = Open("ssl.client.auth=required");
+        Assert.Equal("CN=old", IssuerAfter(tls, New, New));
+        Assert.Equal("CN=old", IssuerAfter(tls, New, New));
+        Assert.Contains("first add the new one", Assert.Single(_problems));
+        Assert.True(tls.Status.Single().IsChangeRefused);
+
+        Assert.Equal("CN=old", IssuerAfter(tls, Old, Old, New));
+        Assert.Equal("CN=new", IssuerAfter(tls, New, Old, New));
+        Assert.Equal("CN=new", IssuerAfter(tls, New, New));
+        Assert.False(tls.Status.Single().IsChangeRefused);
+        Assert.Single(_problems);
+    }
+
+    [Theory]
+    [InlineData("", "has the subject")]
+    [InlineData("ssl.allow.dn.changes=true", null)]
+    public void Another_subject_must_be_allowed(string properties, string? refusal)
+    {
+        NodeTls tls = Open(properties);
+        File.WriteAllText($"{_folder}/other", Old.Issue("CN=other", Begin, End, "localhost").ToPem());
+        string? problem = tls.ProblemOf(BrokerConfigs.Of(_configuration).With(
+            new Dictionary<string, string>(),
+            new Dictionary<string, string> { ["listener.name.a.ssl.keystore.location"] = $"{_folder}/other" }));
+        Assert.True(refusal is null ? problem is null : problem?.Contains(refusal) == true, problem);
+    }
+
+    [Fact]
+    public void A_refused_file_does_not_block_other_dynamic_changes()
+    {
+        NodeTls tls = Open();
+        File.Delete($"{_folder}/key");
+        Dictionary<string, string> change = new() { ["num.replica.fetchers"] = "2" };
+        Assert.Null(tls.ProblemOf(BrokerConfigs.Of(_configuration).With(change, change)));
+    }
+
+    [Theory]
+    [InlineData("elsewhere", 300, "issued for another host")]
+    [InlineData("localhost", 110, "expires at")]
+    public void The_start_warns_of_a_certificate_that_will_not_work(string host, int days, string warning)
+    {
+        File.WriteAllText($"{_folder}/key", Old.Issue("CN=node", Begin, Begin.AddDays(days), host).ToPem());
+        Open().Follow(BrokerConfigs.Of(_configuration));
+        Assert.Contains(warning, Assert.Single(_problems));
+    }
+
+    [Theory]
+    [InlineData("ssl.truststore.location=/dev/null", "contains no certificate")]
+    [InlineData("ssl.keystore.location=/", "is a directory")]
+    [InlineData("ssl.principal.mapping.rules=RULE:a", "ssl.principal.mapping.rules: 'RULE:a' is neither")]
+    [InlineData("ssl.enabled.protocols=TLSv1.2\nssl.cipher.suites=TLS_AES_128_GCM_SHA256", "none of the cipher suites")]
+    public void A_node_does_not_open_with(string properties, string cause) =>
+        Assert.Contains(cause, Assert.Throws<TlsException>(() => Open(properties)).Message);
+
+    [Theory]
+    [InlineData(SecurityProtocol.Plaintext, "", false, false)]
+    [InlineData(SecurityProtocol.Plaintext, "", true, true)]
+    [InlineData(SecurityProtocol.SaslSsl, "", true, false)]
+    [InlineData(SecurityProtocol.Ssl, "ssl.client.auth=requested", true, true)]
+    [InlineData(SecurityProtocol.Ssl, "ssl.client.auth=required", true, false)]
+    public void A_listener_that_is_open_to_the_network_causes_a_warning(
+        SecurityProtocol protocol, string properties, bool isReachable, bool warns)
+    {
+        Open(properties).Secure(new("A", protocol, null, 1), isReachable ? IPAddress.Any : IPAddress.Loopback, this);
+        Assert.Equal(warns, _problems.Any(static problem => problem.Contains("has no authentication")));
+    }
+
+    [Fact]
+    public void Failed_handshakes_are_logged_once_for_a_bounded_number_of_peers()
+    {
+        SteppedTime time = new();
+        HandshakeLog log = new(new TlsLink("A", true, false, true), isOutgoing: false, time, _problems.Enqueue);
+        TlsFailure failure = new(TlsFailureKind.PlaintextKafka);
+        for (int i = 0; i < 1000; i++)
+        {
+            log.Report(new IPEndPoint(new IPAddress([127, 0, 0, (byte)(i / 10)]), 1000 + i), failure);
+        }
+
+        Assert.Equal(HandshakeLog.PeersMax, _problems.Count);
+        time.Ticks += HandshakeLog.Interval.Ticks;
+        log.Report(new IPEndPoint(IPAddress.Loopback, 1), failure);
+        Assert.EndsWith("in the client. (809 more like this since the last message)", _problems.Last());
+    }
+
+    public void Dispose()
+    {
+        _platform.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    void ITlsEvents.TlsProblem(string what) => _problems.Enqueue(what);
+
+    IConnectionHandler? IConnectionAcceptor.Accept(IConnection connection) => null;
+
+    private void Write(CertificateAuthority issuer, params CertificateAuthority[] trusted)
+    {
+        File.WriteAllText($"{_folder}/key", issuer.Issue("CN=node", Begin, End, "localhost").ToPem());
+        File.WriteAllText($"{_folder}/trust", string.Concat(trusted.Select(static one => one.CertificatePem)));
+    }
+
+    private string IssuerAfter(NodeTls tls, CertificateAuthority issuer, params CertificateAuthority[] trusted)
+    {
+        Write(issuer, trusted);
+        tls.Follow(BrokerConfigs.Of(_configuration));
+        return tls.Status.Single().Parameters.Certificate!.Issuer;
+    }
+
+    private NodeTls Open(string properties = "")
+    {
+        _configuration = NodeConfiguration.Parse(PropertiesFile.Parse($"""
+            process.roles=broker,controller
+            node.id=1
+            listeners=A://localhost:1,CONTROLLER://localhost:2
+            listener.security.protocol.map=A:SSL,CONTROLLER:PLAINTEXT
+            inter.broker.listener.name=A
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=1@localhost:2
+            ssl.keystore.location={_folder}/key
+            ssl.truststore.location={_folder}/trust
+            barnabas.ssl.reload.interval.ms=3600000
+            {properties}
+            """)).Configuration!;
+        NodeTls tls = new(_configuration, _platform.Seams, this);
+        tls.Open();
+        tls.Secure(_configuration.Listeners[0], IPAddress.Loopback, this);
+        return tls;
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        public long Ticks { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Ticks;
+    }
+}
