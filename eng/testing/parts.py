@@ -19,6 +19,7 @@ LITTLE_JIT = {"DOTNET_TieredPGO": "0", "DOTNET_TC_CallCountThreshold": "1000"}
 # Debian packages. Tests that miss one are skipped and say so.
 CLIENTS = ("kcat", "python3-kafka", "python3-confluent-kafka", "python3-snappy", "python3-lz4", "python3-zstandard")
 NAMESPACES = ("iproute2", "nftables")
+PACKAGING = ("debootstrap", "lintian", "openssl", "python3-yaml", "skopeo", "socat", "systemd")
 KERBEROS = ("krb5-kdc", "krb5-admin-server")
 JAVA = ("openjdk-17-jdk-headless",)
 
@@ -125,6 +126,8 @@ def all_parts() -> list[Part]:
 
         script("MainJob.package", "package", "tests/MainJob/run --ci --without-java --legs codecs,crash,disk", load=0.5,
                packages=CLIENTS),
+        script("Package", "package", "tests/Package/run", short="--ci", minutes=90,
+               packages=(*CLIENTS, *NAMESPACES, *PACKAGING)),
         script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
         script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
 

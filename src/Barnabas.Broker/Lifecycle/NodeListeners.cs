@@ -106,7 +106,7 @@ internal sealed class NodeListeners
     internal static BufferPoolOptions PartialsFor(ConnectionLimits limits)
     {
         uint frame = BitOperations.RoundUpToPowerOf2((uint)Math.Min(limits.RequestBytesMax + 4L, Array.MaxLength));
-        int largest = Math.Max(new BufferPoolOptions().BufferBytesMax, (int)Math.Min(frame, Array.MaxLength));
+        int largest = Math.Max(ReactorWorkspace.SlabBytes, (int)Math.Min(frame, Array.MaxLength));
         // While a request grows it also has a buffer of half the size, and an eighth is reserved for small ones.
         return new() { BufferBytesMax = largest, LimitBytes = Math.Max(limits.PartialBytesMax, 2L * largest) };
     }

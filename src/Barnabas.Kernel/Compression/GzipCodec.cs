@@ -32,10 +32,20 @@ public sealed class GzipCodec : ICompressionCodec
 
     public void Compress(ReadOnlySpan<byte> source, IBufferWriter<byte> destination, int? level = null)
     {
+#if NET9_0_OR_GREATER
         var options = new ZLibCompressionOptions
         {
             CompressionLevel = Math.Clamp(level ?? DefaultLevel, DefaultLevel, MaxLevel),
         };
+#else
+        CompressionLevel options = level switch
+        {
+            0 => CompressionLevel.NoCompression,
+            >= 1 and <= 3 => CompressionLevel.Fastest,
+            >= 8 => CompressionLevel.SmallestSize,
+            _ => CompressionLevel.Optimal,
+        };
+#endif
         using var gzip = new GZipStream(new BufferWriterStream(destination), options);
         gzip.Write(source);
     }

@@ -49,6 +49,7 @@ public sealed class TimelineDictionary<TKey, TValue>
         return false;
     }
 
+#if NET9_0_OR_GREATER
     /// <summary>Reads the latest state by another form of the key, such as a span for a string.</summary>
     public bool TryGetLatest<TAlternate>(TAlternate key, [MaybeNullWhen(false)] out TValue value)
         where TAlternate : notnull, allows ref struct
@@ -61,6 +62,7 @@ public sealed class TimelineDictionary<TKey, TValue>
         value = default;
         return false;
     }
+#endif
 
     /// <summary>True if the key is new.</summary>
     public bool Set(TKey key, TValue value)

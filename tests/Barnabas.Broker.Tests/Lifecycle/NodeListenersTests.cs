@@ -21,4 +21,9 @@ public sealed class NodeListenersTests
         // Beside the buffer that it has outgrown, and the reserve for small requests.
         Assert.True(options.BufferBytesMax * 1.5 <= options.LimitBytes * 7 / 8);
     }
+
+    [Fact]
+    public void A_small_budget_is_kept_if_the_largest_request_fits() => Assert.Equal(
+        64 << 20,
+        NodeListeners.PartialsFor(new() { RequestBytesMax = (32 << 20) - 4, PartialBytesMax = 64 << 20 }).LimitBytes);
 }
