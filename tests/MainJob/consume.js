@@ -1,5 +1,6 @@
 // A member of a group, by kafkajs: prints partition, offset, key and value of each record until it is told to end.
 //   node consume.js BROKER GROUP TOPIC
+// With KAFKAJS_SASL, a JSON object of mechanism, username, password and token, it connects by SASL_SSL.
 'use strict'
 
 const { Kafka, CompressionCodecs, CompressionTypes, logLevel } = require('kafkajs')
@@ -12,10 +13,12 @@ CompressionCodecs[CompressionTypes.LZ4] = () => ({ decompress: async bytes => Bu
 CompressionCodecs[CompressionTypes.ZSTD] = () => ({ decompress: async bytes => Buffer.from(zstd.decompress(bytes)) })
 
 const [brokers, groupId, topic] = process.argv.slice(2)
+const login = JSON.parse(process.env.KAFKAJS_SASL || 'null')
 const consumer = new Kafka({
   clientId: `kafkajs-${process.pid}`,
   brokers: brokers.split(','),
   logLevel: logLevel.WARN,
+  ...(login && { ssl: true, sasl: { ...login, oauthBearerProvider: async () => ({ value: login.token }) } }),
   // A node that is down for some seconds is waited for.
   retry: { initialRetryTime: 200, maxRetryTime: 2000, retries: 60 },
 }).consumer({ groupId })
