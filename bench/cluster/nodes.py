@@ -46,7 +46,7 @@ class Nodes(Cluster):
 
     def create(self, topic, partitions, replicas, min_insync=1):
         """Partitions are led by one broker after the other and replicated by the next ones, so that every broker leads its share."""
-        placement = ",".join(":".join(str((partition + replica) % BROKERS + 1) for replica in range(replicas)) for partition in range(partitions))
+        placement = ",".join(":".join(str((partition + replica) % len(self.nodes) + 1) for replica in range(replicas)) for partition in range(partitions))
         self._topics("--create", "--topic", topic, "--replica-assignment", placement, "--config", f"min.insync.replicas={min_insync}")
         # Until every partition takes records.
         self.tools.kload("probe", self.address, topic=topic, partitions=partitions, timeout=30)

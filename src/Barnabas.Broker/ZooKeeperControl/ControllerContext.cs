@@ -24,7 +24,7 @@ internal sealed record ControllerContext(
 
     /// <summary>Where to probe a broker; null if this node does not.</summary>
     public PeerAddress? ProbeAddress(BrokerRegistration broker) =>
-        NoticesDeath && broker.Id != Self && broker.FindEndpoint(ListenerName) is { } endpoint
+        NoticesDeath && broker.Id != Self && broker.FindEndpoint(InterBrokerListenerName) is { } endpoint
             ? new PeerAddress(endpoint.Host, endpoint.Port)
             : null;
 }

@@ -18,12 +18,16 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     private readonly ActionItem _wake;
     private volatile ControllerElection? _election;
     private volatile ControllerTerm? _term;
+
+    // The broker publishes an image only after its subscribers have applied it, which a round may overtake.
+    private volatile MetadataImage? _applied;
     private long _session;
     private bool _isStopped;
 
     public ZooKeeperController(ControllerContext context)
     {
-        _context = context;
+        Func<MetadataImage> published = context.Tree.BrokerImage;
+        _context = context with { Tree = context.Tree with { BrokerImage = () => _applied ?? published() } };
         _wake = new ActionItem(Wake);
         context.Client.Subscribe(context.Mailbox, OnSessionChanged);
     }
@@ -60,6 +64,7 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     /// <summary>A changed configuration may allow an unclean election.</summary>
     public void Apply(MetadataImage image, MetadataDelta delta)
     {
+        _applied = image;
         if (delta.ChangedConfigs.Count > 0)
         {
             _context.Mailbox.Post(_wake);

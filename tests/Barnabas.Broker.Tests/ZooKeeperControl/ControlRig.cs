@@ -171,9 +171,10 @@ internal sealed class ControlRig : IConfigValidation
     {
         MetadataDelta delta = new(_brokerImage);
         delta.Replay(new ConfigRecord { ResourceType = 2, ResourceName = topic, Name = key, Value = value }, 0);
-        _brokerImage = delta.Apply(0, 0, 0);
-        Running.ToList().ForEach(broker => broker.Controller.Apply(_brokerImage, delta));
+        MetadataImage next = delta.Apply(0, 0, 0);
+        Running.ToList().ForEach(broker => broker.Controller.Apply(next, delta));
         Settle();
+        _brokerImage = next;
     }
 
     public TopicZnode Topic(string name) => TopicZnode.Decode("", Store.Get(ZnodePaths.Topic(name))!.Data).Value!;

@@ -58,7 +58,8 @@ internal sealed class BrokerChannel
         if (_broker?.Epoch != broker.Epoch || _broker.FindEndpoint(listener) != endpoint)
         {
             Disconnect();
-            PeerAddress? address = endpoint is { } found ? new PeerAddress(found.Host, found.Port) : null;
+            PeerListener kind = _owner.Sender.IsKRaft ? PeerListener.InterBroker : PeerListener.ControlPlane;
+            PeerAddress? address = endpoint is { } found ? new PeerAddress(found.Host, found.Port, kind) : null;
             _peer = _owner.Network.Open($"controller-{_owner.Sender.Id}", () => address);
             _needsAll = true;
         }
