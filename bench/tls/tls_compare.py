@@ -2,7 +2,8 @@
 """The cost of TLS in several brokers, in alternating rounds: CPU per GB, handshakes, memory, and stalled handshakes.
 
 Each broker has a plain-text listener and two with TLS 1.3, one with a key on P-256 and one with RSA-2048. Each uses
-the cipher suite that it prefers. Stands on the kit of the side-by-side comparison (--kit). Loopback only.
+the cipher suite that it prefers; the key exchange is on P-256. Stands on the kit of the side-by-side comparison
+(--kit). Loopback only.
 """
 
 import collections
@@ -35,6 +36,8 @@ KitBroker = Any
 def make_keys(folder: str) -> ssl.SSLContext:
     """Returns a client's context that trusts them."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # The cost of a handshake depends on the group of its key exchange, which systems choose differently.
+    context.set_ecdh_curve("prime256v1")
     for name, key in KEYS.items():
         path = os.path.join(folder, f"{name}.pem")
         pem = subprocess.run(
