@@ -26,7 +26,7 @@ public sealed class StorageInfo
     /// <summary>The exit code of the tool.</summary>
     public int ExitCode => Problems.Count > 0 ? 1 : 0;
 
-    public static StorageInfo Read(IDisk disk, IEnumerable<string> directories)
+    public static StorageInfo Read(IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode = false)
     {
         var found = new List<string>();
         var problems = new List<string>();
@@ -59,7 +59,11 @@ public sealed class StorageInfo
             }
         }
 
-        if (first is { Version: 0 })
+        if (first is { Version: not 0 } && isZooKeeperMode)
+        {
+            problems.Add("The configuration is for ZooKeeper mode, but the directories are formatted for KRaft.");
+        }
+        else if (first is { Version: 0 } && !isZooKeeperMode)
         {
             problems.Add(
                 "The kafka configuration file appears to be for a cluster in KRaft mode, but the directories are " +

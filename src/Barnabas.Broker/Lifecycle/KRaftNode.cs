@@ -93,6 +93,9 @@ internal sealed class KRaftNode : IClusterNode
             return;
         }
 
+        DirectoryUpgrade upgrade = new(_storage.Directories);
+        upgrade.Check(_source.Image);
+        _source.Subscribe(upgrade);
         Runtime.Replicas.Applier.Open();
         BrokerServer broker = new(_node, _shared, _source, Runtime.Replicas);
         HandlerTable.AddQuorumAdministration(broker.Handlers, _node, _source);

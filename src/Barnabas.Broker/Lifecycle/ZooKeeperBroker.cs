@@ -44,7 +44,7 @@ internal sealed class ZooKeeperBroker
             ControllerChanged = OnControllerChanged,
         };
         _topics = new CachedTopics(
-            source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Ids, node.Self, node.Events)
+            source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Logs, node.Self, node.Events)
         {
             Updated = () => _registration?.OnUpdated(ClusterView.IsAlive(source.Image, node.Self)),
             Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
@@ -118,6 +118,7 @@ internal sealed class ZooKeeperBroker
             _node.Events.ClusterImpaired($"A znode is malformed: {malformed}. No log is changed because of that");
         }
 
+        QuorumLeftovers.Remove(_directories, _node.Seams.Disk, _node.Seams.Time.UnixMilliseconds, _node.Events);
         _replicas.Services.Applier.Open();
         List<TreeTopic> topics = _replicas.Ordered.Open(
             contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)));

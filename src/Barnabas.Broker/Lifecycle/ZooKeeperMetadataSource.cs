@@ -35,8 +35,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         NodeConfiguration configuration = node.Configuration;
         Invariant.That(MetadataVersion.TryParse(configuration.ZooKeeper!.ProtocolVersion, out MetadataVersion version));
         Images = new ZooKeeperImages(version, node.Seams.Time, failure.Fail);
-        PasswordEncoder passwords = new(
-            new() { Secret = ZooKeeperKeys.PasswordEncoderSecret.In(configuration.Values) }, node.Seams.Entropy);
+        PasswordEncoder passwords = new(PasswordEncoderOptions.From(configuration.Values), node.Seams.Entropy);
         Entities = new TreeEntities(session, Images, passwords, node.Self, mailbox, problems);
         Brokers = new ClusterBrokers(session, Images, node.Self, node.Incarnation, mailbox);
         LocalController = ZooKeeperControllerSetup.Create(

@@ -14,7 +14,7 @@ internal sealed class ZooKeeperReplicas
         LogDirectories directories = storage.Directories;
         Orders = new ReplicaOrders(source.Images);
         Services = new ReplicaServices(node, storage, shared, source, Orders.Applied.GetValueOrDefault);
-        Ids = new TopicIds(Services.Topics, directories);
+        Logs = new StoredLogs(Services.Topics, directories);
         Previous = new PreviousProcess(directories, node.Self);
         Notices = new DirectoryNotices(source.Session, node.Self, source.Mailbox);
         ReplicaPeers peers =
@@ -35,8 +35,8 @@ internal sealed class ZooKeeperReplicas
             AllProven = Previous.OnProven,
         };
         Ordered = new OrderedReplicas(
-            Orders, Supervision, Services.Local, Services.Reports, Ids, node.Self, source.Problems);
-        source.StoredTopicId = topic => Ids.OfOpenLogs(topic) is { IsZero: false } id ? id : null;
+            Orders, Supervision, Services.Local, Services.Reports, Logs, node.Self, source.Problems);
+        source.StoredTopicId = topic => Logs.IdOfOpen(topic) is { IsZero: false } id ? id : null;
         source.IsrAccepted = (id, state) => Ordered.ApplyIsr(
             id, state.LeaderEpoch, state.PartitionEpoch, state.Isr, source.Brokers.Controller.IsKRaft);
     }
@@ -45,7 +45,7 @@ internal sealed class ZooKeeperReplicas
 
     public ReplicaOrders Orders { get; }
 
-    public TopicIds Ids { get; }
+    public StoredLogs Logs { get; }
 
     public PreviousProcess Previous { get; }
 

@@ -26,7 +26,8 @@ internal static class AutomaticFormat
         {
             LinuxDisk disk = new();
             string[] directories = [.. DirectoryAccess.DirectoriesOf(node)];
-            if (IsAnyFormatted(disk, directories, checkCluster))
+            // A broker in ZooKeeper mode takes the id of its cluster from there.
+            if (node.IsZooKeeperMode || IsAnyFormatted(disk, directories, checkCluster))
             {
                 return false;
             }

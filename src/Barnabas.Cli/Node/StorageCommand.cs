@@ -68,6 +68,13 @@ internal static class StorageCommand
         });
         command.SetAction(parsed => Run(parsed, config, node =>
         {
+            if (node.IsZooKeeperMode)
+            {
+                throw new StorageFormatException(
+                    "This is the configuration of a broker in ZooKeeper mode, which formats its directories when it "
+                    + "starts. For KRaft, set process.roles.");
+            }
+
             Format(
                 node,
                 parsed.GetRequiredValue(clusterId),
@@ -152,7 +159,8 @@ internal static class StorageCommand
         Command command = new("info", "Tell what is in the data directories of this node.") { config };
         command.SetAction(parsed => Run(parsed, config, node =>
         {
-            StorageInfo info = StorageInfo.Read(new LinuxDisk(), DirectoryAccess.DirectoriesOf(node));
+            StorageInfo info =
+                StorageInfo.Read(new LinuxDisk(), DirectoryAccess.DirectoriesOf(node), node.IsZooKeeperMode);
             foreach (string line in info.ToLines())
             {
                 parsed.InvocationConfiguration.Output.WriteLine(line);

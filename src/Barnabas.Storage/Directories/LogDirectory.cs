@@ -370,6 +370,15 @@ public sealed class LogDirectory : IDisposable
         return 0;
     });
 
+    /// <summary>Rewrites a <c>meta.properties</c> of ZooKeeper mode for KRaft. Blocks.</summary>
+    public void UpgradeIdentity()
+    {
+        if (_found.Meta is { Version: 0, NodeId: not null } meta)
+        {
+            WriteFile(MetaProperties.Name, (meta with { Version = 1 }).Format());
+        }
+    }
+
     /// <summary>Reads a file that <see cref="WriteFile"/> wrote; null if it is absent or unreadable. Blocks.</summary>
     public byte[]? ReadFile(string name)
     {

@@ -104,8 +104,10 @@ public sealed class ZooKeeperBrokerTests
         Assert.Equal(ErrorCode.NotController, rig.CreateTopic(2, [1]));
         Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [1]));
 
+        rig.Configure("""{"version":1,"config":{"message.format.version":"2.8-IV1"}}""");
+        rig.Await(() => rig[2].Image.Configs.Count == 1);
         Assert.Equal(ErrorCode.None, SetRetention(rig, 2));
-        Assert.Single(rig[2].Image.ConfigsOf(ConfigResource.Topic("t")));
+        Assert.Equal(2, rig[2].Image.ConfigsOf(ConfigResource.Topic("t")).Count);
         CreateAclsRequest.AclCreation acl = new()
         {
             ResourceType = (sbyte)ResourceType.Topic,
@@ -136,6 +138,14 @@ public sealed class ZooKeeperBrokerTests
         rig.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal(ErrorCode.None, rig.Produce(1, failing));
         Assert.Equal(ErrorCode.None, rig.Produce(2, 1 - failing));
+
+        rig.Tree.Put("/admin/delete_topics/t", null);
+        rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.NotNull(rig.Tree.Get("/brokers/topics/t"));
+        rig[2].Stop(SimulatedEnd.Kill);
+        rig[2].Start();
+        rig.Await(() => rig.Tree.Get("/brokers/topics/t") is null);
+        Assert.DoesNotContain($"t-{failing}", rig.FoldersOf(2));
     }
 
     [Fact]

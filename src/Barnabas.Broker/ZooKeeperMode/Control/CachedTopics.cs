@@ -12,7 +12,7 @@ internal sealed class CachedTopics(
     ClusterBrokers brokers,
     ReplicaOrders orders,
     OrderedReplicas replicas,
-    TopicIds ids,
+    StoredLogs logs,
     BrokerId self,
     IBrokerEvents events)
 {
@@ -60,7 +60,7 @@ internal sealed class CachedTopics(
         MetadataImage image = images.Image;
         List<string> unused = [.. topics.Where(name => !image.Topics.TryGet(name, out _)
             && !image.ConfigsOf(ConfigResource.Topic(name)).IsEmpty
-            && ids.ReplicasOf(name).Count == 0)];
+            && logs.ReplicasOf(name).Count == 0)];
         if (unused.Count > 0)
         {
             images.Update(delta => unused.ForEach(name => TopicCache.RemoveConfig(delta, name)));

@@ -38,8 +38,8 @@ internal sealed class PreviousProcess(LogDirectories directories, BrokerId self)
         {
             if (state.Replicas.Length > 1
                 && state.Isr.Contains(self)
-                && directories.Find(id) is { } log
-                && (!isProven || log.IsNew || log.HasLostRecords))
+                && directories.All.Any(directory => directory.Contains(id))
+                && (!isProven || directories.Find(id) is { IsNew: true } or { HasLostRecords: true }))
             {
                 unproven.Add(id, state);
             }

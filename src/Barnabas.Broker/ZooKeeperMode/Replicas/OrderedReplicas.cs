@@ -17,7 +17,7 @@ internal sealed class OrderedReplicas(
     ReplicaSupervision supervision,
     LocalReplicas local,
     ReplicaLogReports reports,
-    TopicIds ids,
+    StoredLogs logs,
     BrokerId self,
     ZooKeeperProblems problems)
 {
@@ -29,7 +29,10 @@ internal sealed class OrderedReplicas(
     /// </summary>
     public List<TreeTopic> Open(IEnumerable<TreeTopic> topics)
     {
-        List<TreeTopic> opened = [.. topics.Select(Open)];
+        List<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas = [];
+        List<TreeTopic> opened = [.. topics.Select(topic => FindReplicas(topic, replicas))];
+        local.Recover(replicas);
+        replicas.ForEach(replica => local.LeadOrFollow(replica.Id, replica.TopicId, replica.State));
         local.FinishStartup(static _ => true);
         return opened;
     }
@@ -41,7 +44,7 @@ internal sealed class OrderedReplicas(
         {
             LeaderAndIsrResponse.LeaderAndIsrTopicError results = new() { TopicId = topic.TopicId };
             problems.Clear(IdConflict + topic.TopicName);
-            Uuid open = ids.OfOpenLogs(topic.TopicName);
+            Uuid open = logs.IdOfOpen(topic.TopicName);
             foreach (LeaderAndIsrRequest.LeaderAndIsrPartitionState state in topic.PartitionStates)
             {
                 TopicPartition id = new(topic.TopicName, state.PartitionIndex);
@@ -116,26 +119,26 @@ internal sealed class OrderedReplicas(
         LogEndOffset = log.LogEndOffset,
     };
 
-    private TreeTopic Open(TreeTopic topic)
+    private TreeTopic FindReplicas(TreeTopic topic, List<(TopicPartition, Uuid, PartitionImage)> replicas)
     {
         List<(TopicPartition Id, PartitionImage State, Uuid Stored)> own = [.. topic.Partitions.Index()
             .Where(found => found.Item.PartitionEpoch >= 0 && found.Item.Replicas.Contains(self))
             .Select(found => (Id: new TopicPartition(topic.Name, found.Index), found.Item))
-            .Select(found => (found.Id, found.Item, ids.Of(found.Id)))];
+            .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
         Uuid topicId = topic.Id.IsZero ? own.Find(static one => !one.Stored.IsZero).Stored : topic.Id;
         foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))
         {
             orders.Before[id] = state;
             if (!stored.IsZero && stored != topicId)
             {
-                problems.Set(IdConflict + topic.Name, TopicIds.Conflict(topic.Name, topicId, stored));
+                problems.Set(IdConflict + topic.Name, StoredLogs.Conflict(topic.Name, topicId, stored));
                 continue;
             }
 
             PartitionImage idle = ControlPartitions.With(state, BrokerId.None, LeaderEpoch.None, partitionEpoch: -1);
             orders.Applied[new TopicIdPartition(topicId, id.Partition)] = idle;
             // Recovery depends on whether there is a leader. This broker may not lead before it has registered.
-            local.LeadOrFollow(id, topicId, state.HasLeader ? ControlPartitions.With(idle, self) : idle);
+            replicas.Add((id, topicId, state.HasLeader ? ControlPartitions.With(idle, self) : idle));
         }
 
         return topic with { Id = topicId };
@@ -149,7 +152,7 @@ internal sealed class OrderedReplicas(
             return ErrorCode.UnknownTopicOrPartition;
         }
 
-        Uuid stored = ids.Of(id) is { IsZero: false } own && (openId.IsZero || own != order.TopicId) ? own : openId;
+        Uuid stored = logs.IdOf(id) is { IsZero: false } own && (openId.IsZero || own != order.TopicId) ? own : openId;
         order = order.TopicId.IsZero ? order with { TopicId = stored } : order;
         if (order.TopicId.IsZero)
         {
@@ -160,7 +163,7 @@ internal sealed class OrderedReplicas(
         // earlier topic. They are set aside when the new log is opened.
         if (!stored.IsZero && stored != order.TopicId && !(order.IsFromKRaft && openId != stored))
         {
-            problems.Set(IdConflict + id.Topic, TopicIds.Conflict(id.Topic, order.TopicId, stored));
+            problems.Set(IdConflict + id.Topic, StoredLogs.Conflict(id.Topic, order.TopicId, stored));
             return ErrorCode.InconsistentTopicId;
         }
 
@@ -185,6 +188,12 @@ internal sealed class OrderedReplicas(
         if (order?.IsStoppedBy(state.LeaderEpoch) == false)
         {
             return ErrorCode.FencedLeaderEpoch;
+        }
+
+        if (state.DeletePartition && logs.IsOutOfReach(id))
+        {
+            // The deletion waits, or the files would return beside those of a later topic with this name.
+            return ErrorCode.KafkaStorageError;
         }
 
         if (state.DeletePartition)

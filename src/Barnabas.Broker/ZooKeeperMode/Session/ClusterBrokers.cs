@@ -146,6 +146,11 @@ internal sealed class ClusterBrokers
 
         List<Znode> nodes = [];
         int pending = children.Children.Count;
+        if (pending == 0)
+        {
+            Take(nodes);
+        }
+
         foreach (string name in children.Children)
         {
             _session.Current!.GetData(ZnodePaths.Child(ZnodePaths.BrokerIds, name), found =>

@@ -4,8 +4,8 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
-/// <summary>The topic ids that this broker's logs have. Blocks.</summary>
-internal sealed class TopicIds(LocalTopics topics, LogDirectories directories)
+/// <summary>Which logs this broker has, and their topic ids. Blocks.</summary>
+internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories)
 {
     /// <summary>The replicas of a topic that are known to the broker, online or not.</summary>
     public List<Partition> ReplicasOf(string topic) => topics.TryFind(topic, out LocalTopic? local)
@@ -13,13 +13,19 @@ internal sealed class TopicIds(LocalTopics topics, LogDirectories directories)
         : [];
 
     /// <summary>The id of the open logs of a topic; zero if there are none.</summary>
-    public Uuid OfOpenLogs(string topic) =>
+    public Uuid IdOfOpen(string topic) =>
         ReplicasOf(topic).Find(static partition => partition.IsOnline)?.TopicId ?? Uuid.Zero;
 
     /// <summary>The id of a partition's log, open or not; zero if there is none.</summary>
-    public Uuid Of(TopicPartition id) => topics.Find(id) is { IsOnline: true } open
+    public Uuid IdOf(TopicPartition id) => topics.Find(id) is { IsOnline: true } open
         ? open.TopicId
         : directories.All.Select(directory => directory.StoredTopicId(id)).FirstOrDefault(static one => !one.IsZero);
+
+    /// <summary>True if the files of a replica may be in a log directory that has failed.</summary>
+    public bool IsOutOfReach(TopicPartition id) =>
+        directories.All.FirstOrDefault(directory => directory.Contains(id)) is { } home
+            ? home.OfflineReason is not null
+            : directories.Unusable.Count > 0 && topics.Find(id) is not null;
 
     public static string Conflict(string topic, Uuid ordered, Uuid stored) =>
         $"Topic {topic} has the id {ordered} in ZooKeeper, but {stored} in this broker's logs, which are kept and get "
