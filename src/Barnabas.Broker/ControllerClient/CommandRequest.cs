@@ -15,8 +15,7 @@ internal sealed class CommandRequest(
 {
     public override TimeSpan Timeout => timeout;
 
-    public override void Write(ReplyBuffer output, short version) => output.Append(
-        message is AlterPartitionRequest change && version < 3 ? WithoutBrokerEpochs(change) : message, version);
+    public override void Write(ReplyBuffer output, short version) => output.Append(In(version, message), version);
 
     public override bool OnResponse(Span<byte> body, short version)
     {
@@ -25,6 +24,22 @@ internal sealed class CommandRequest(
     }
 
     public override void OnFailure(PeerFailure failure) => mailbox.Post(new Done(whenDone, failure, default, 0));
+
+    /// <summary>The request without what an older controller has no fields for.</summary>
+    internal static IApiMessage In(short version, IApiMessage message) => message switch
+    {
+        AlterPartitionRequest change when version < 3 => WithoutBrokerEpochs(change),
+        BrokerHeartbeatRequest beat when version < 2 => new BrokerHeartbeatRequest
+        {
+            BrokerId = beat.BrokerId,
+            BrokerEpoch = beat.BrokerEpoch,
+            CurrentMetadataOffset = beat.CurrentMetadataOffset,
+            WantFence = beat.WantFence,
+            WantShutDown = beat.WantShutDown,
+            OfflineLogDirs = version < 1 ? [] : beat.OfflineLogDirs,
+        },
+        _ => message,
+    };
 
     /// <summary>For a controller of Apache Kafka before 3.5 (KIP-903).</summary>
     private static AlterPartitionRequest WithoutBrokerEpochs(AlterPartitionRequest request) => new()
