@@ -21,6 +21,7 @@ public sealed partial class ReferenceTests
         (string Title, ConfigTable Table)[] tables =
         [
             ("Nodes", ConfigTables.Broker),
+            ("Nodes that use ZooKeeper", ConfigTables.ZooKeeper),
             ("Replication throttles", ConfigTables.DynamicBroker),
             ("Topics", ConfigTables.Topic),
             ("Groups", ConfigTables.Group),
