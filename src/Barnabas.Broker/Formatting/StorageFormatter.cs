@@ -180,7 +180,7 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
 
     private void Format(FormatOptions options, string directory, BootstrapMetadata bootstrap, short kraftVersion)
     {
-        CreateDurably(directory);
+        DurableDirectory.Create(disk, directory);
         bool isMetadata = directory == options.MetadataDirectory;
         bool inSnapshot = bootstrap.Version.Level >= SnapshotSinceLevel;
         if (!inSnapshot)
@@ -202,27 +202,6 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
         }
 
         LogDirectories.Format(disk, directory, options.ClusterId, options.NodeId, DirectoryIdFor(options, isMetadata));
-    }
-
-    // A new name is durable once the directory that holds it is synced, and so on upwards.
-    private void CreateDurably(string directory)
-    {
-        var missing = new List<string>();
-        string? path = directory;
-        while (path is not null && !disk.DirectoryExists(path))
-        {
-            missing.Add(path);
-            path = Path.GetDirectoryName(path);
-        }
-
-        disk.CreateDirectory(directory);
-        foreach (string made in missing)
-        {
-            if (Path.GetDirectoryName(made) is { } parent)
-            {
-                disk.SyncDirectory(parent);
-            }
-        }
     }
 
     // The directory id is part of a voter's identity, so the metadata directory gets the id given in the voter set.

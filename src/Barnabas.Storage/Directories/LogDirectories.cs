@@ -249,7 +249,7 @@ public sealed class LogDirectories
         IDirectoryLock? directoryLock = null;
         try
         {
-            disk.CreateDirectory(path);
+            DurableDirectory.Create(disk, path);
             directoryLock = disk.TryLock(path)
                 ?? throw new LogDirectoryException($"{path} is in use by another process (its .lock is held)");
             // Only with what it says of itself: a directory whose file could not be read is not one without a file,
