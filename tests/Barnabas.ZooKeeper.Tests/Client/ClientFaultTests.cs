@@ -79,6 +79,24 @@ public class ClientFaultTests
         Assert.Empty(client.Children("/").Children);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Data_counts_as_lost_until_all_of_it_is_back(bool isComplete)
+    {
+        TestClient client = _rig.Start();
+        Enumerable.Range(0, 20).ToList().ForEach(number => client.Create($"/{number}"));
+        EnsembleBackup earlier = Ensemble.Store.Backup();
+        Enumerable.Range(0, 20).ToList().ForEach(number => client.Delete($"/{number}"));
+        EnsembleBackup complete = Ensemble.Store.Backup();
+        Ensemble.Store.LoseData();
+        _rig.Until(() => client.State is { IsConnected: true, HasLostData: true }, client);
+        long onEmpty = client.State.SessionId;
+        Ensemble.Store.Restore(isComplete ? complete : earlier);
+        _rig.Until(() => client.State.IsConnected && client.State.SessionId != onEmpty, client);
+        Assert.Equal(!isComplete, client.State.HasLostData);
+    }
+
     [Fact]
     public void A_disposed_caller_hears_nothing()
     {

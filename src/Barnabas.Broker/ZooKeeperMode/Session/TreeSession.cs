@@ -23,6 +23,7 @@ internal sealed class TreeSession(
 
     private IZooKeeper? _unchecked;
     private ActionTimer? _retry;
+    private bool _isBehind;
     private bool _hasLostData;
     private bool _isStopped;
 
@@ -93,7 +94,7 @@ internal sealed class TreeSession(
         {
             End();
             Key = state.Session;
-            _hasLostData |= state.HasLostData;
+            _isBehind = state.HasLostData;
             _unchecked = client.On(mailbox, state.SessionId);
             Check();
         }
@@ -157,6 +158,8 @@ internal sealed class TreeSession(
                 + "them from a backup. To begin a new cluster, use empty log directories";
         }
 
+        // An ensemble that was empty for a while, and has got all its data back, has lost nothing.
+        _hasLostData |= _isBehind;
         return _hasLostData
             ? "ZooKeeper has lost changes that this broker has seen, perhaps because it was restored from a backup. "
                 + "The broker keeps serving what it has, and does not register. To continue with this tree, restart it"

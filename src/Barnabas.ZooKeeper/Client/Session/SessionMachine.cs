@@ -26,7 +26,7 @@ internal sealed class SessionMachine
     private ZooKeeperSessionKey? _abandoned;
     private long _lastZxid;
     private MonotonicTime? _turnedAwaySince;
-    private bool _hasLostData;
+    private long _lostZxid;
     private bool _isClosing;
     private Action? _whenClosed;
 
@@ -191,17 +191,16 @@ internal sealed class SessionMachine
             return false;
         }
 
-        _lastZxid = 0;
-        bool isKnown = Published.State.Session is not null;
-        if (isKnown)
+        (_lostZxid, _lastZxid) = (Math.Max(_lostZxid, _lastZxid), 0);
+        if (Published.State.Session is null)
         {
-            // The session is in the backup, but its watches and ephemeral znodes may not be.
-            _abandoned = _session;
-            Expire("was closed, because the ensemble has lost data");
+            return true;
         }
 
-        _hasLostData = true;
-        return !isKnown;
+        // The session is in the backup, but its watches and ephemeral znodes may not be.
+        _abandoned = _session;
+        Expire("was closed, because the ensemble has lost data");
+        return false;
     }
 
     private void OnReady(long zxid, TimeSpan timeout, MonotonicTime confirmedUntil)
@@ -213,7 +212,8 @@ internal sealed class SessionMachine
         _turnedAwaySince = null;
         _heartbeat = new Heartbeat(_reactor, _connection!, timeout, OnHeartbeat);
         Published.ConfirmedUntil = confirmedUntil;
-        Published.Set(new(ZooKeeperStatus.Connected, _session, _connection!.Server.ToString(), null, _hasLostData));
+        bool hasLostData = Published.State.Session is null ? zxid < _lostZxid : Published.State.HasLostData;
+        Published.Set(new(ZooKeeperStatus.Connected, _session, _connection!.Server.ToString(), null, hasLostData));
         QueueCalls();
     }
 
@@ -290,7 +290,6 @@ internal sealed class SessionMachine
             string problem = $"The ZooKeeper session {known} {reason}.";
             Published.Set(new ZooKeeperState(ZooKeeperStatus.Expired, known, Problem: problem));
             Published.Set(new ZooKeeperState(ZooKeeperStatus.Connecting, Problem: problem));
-            _hasLostData = false;
         }
 
         Disconnect();
