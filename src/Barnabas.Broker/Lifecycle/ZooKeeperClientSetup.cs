@@ -10,11 +10,18 @@ internal static class ZooKeeperClientSetup
     public static ZooKeeperOptions From(NodeServices node)
     {
         ZooKeeperSettings settings = node.Configuration.ZooKeeper!;
-        return new ZooKeeperOptions(ZooKeeperAddress.Parse(settings.Connect))
+        ConfigValues values = node.Configuration.Values;
+        ZooKeeperSecurity security = new(node.Java, node.Seams)
+        {
+            Tls = node.Tls.ZooKeeper,
+            HasCertificate = !string.IsNullOrEmpty(ZooKeeperTlsKeys.KeyStoreLocation.In(values)),
+            SetsAcl = ZooKeeperKeys.SetAcl.In(values),
+        };
+        return security.Apply(new ZooKeeperOptions(ZooKeeperAddress.Parse(settings.Connect))
         {
             SessionTimeout = settings.SessionTimeout,
             ConnectionTimeout = settings.ConnectionTimeout,
             LookUp = node.Peers.Options.LookUp,
-        };
+        });
     }
 }

@@ -41,8 +41,7 @@ public static class ConfigTables
         ZooKeeperKeys.WithEffect,
         ZooKeeperKeys.WithoutEffect,
         ZooKeeperTlsKeys.WithEffect,
-        ZooKeeperTlsKeys.WithoutEffect,
-        ZooKeeperSecurityKeys.WithoutEffect);
+        ZooKeeperTlsKeys.WithoutEffect);
 
     /// <summary>Keys of brokers that exist in their dynamic configuration only.</summary>
     public static ConfigTable DynamicBroker { get; } = new("broker", ReplicationQuotaKeys.All);

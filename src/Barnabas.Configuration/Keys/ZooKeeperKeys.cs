@@ -41,6 +41,10 @@ public static class ZooKeeperKeys
             "The highest id that broker.id may have while ids are generated. Generated ids are higher.",
             AtLeast(0));
 
+    public static readonly ConfigKey<bool> SetAcl =
+        Key<bool>("zookeeper.set.acl", Bool, "false", High, Fixed,
+            "Whether only this node's identity may change the znodes that it creates, or read those with secrets.");
+
     public static readonly ConfigKey<bool> MigrationEnable =
         Key<bool>("zookeeper.metadata.migration.enable", Bool, "false", High, Fixed,
             "Makes a broker in ZooKeeper mode, or a controller, take part in the migration to KRaft.");
@@ -85,6 +89,7 @@ public static class ZooKeeperKeys
     internal static IReadOnlyList<ConfigKey> WithEffect { get; } =
     [
         Connect,
+        SetAcl,
         SessionTimeoutMs,
         ConnectionTimeoutMs,
         InterBrokerProtocolVersion,

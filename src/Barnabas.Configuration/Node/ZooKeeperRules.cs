@@ -57,14 +57,6 @@ internal static class ZooKeeperRules
         {
             source.Refuse(key, $"{key} must name the servers of ZooKeeper, as host:port,host:port");
         }
-
-        foreach (string name in (string[])["zookeeper.set.acl", "zookeeper.ssl.client.enable"])
-        {
-            if (ConfigTables.ZooKeeper.Find(name) is { HasEffect: false } security && values[security] is true)
-            {
-                source.Refuse(name, $"{name}=true: connections to ZooKeeper cannot be secured yet");
-            }
-        }
     }
 
     private static void CheckId(NodeSource source, ConfigValues values)
