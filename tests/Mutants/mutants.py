@@ -13,10 +13,12 @@ METADATA = "src/Barnabas.Metadata/"
 RECORDS = "src/Barnabas.Records/"
 PROTOCOL = "src/Barnabas.Protocol/"
 CLIENT = "src/Barnabas.Client/"
+ZOOKEEPER = "src/Barnabas.ZooKeeper/"
 
 NODE = "A_node_survives_random_faults"
 CLUSTER = "A_cluster_survives_random_faults"
 DARK = "A_cluster_survives_power_failures"
+ENSEMBLE = "A_cluster_on_ZooKeeper_survives_random_faults"
 # No simulation gets there: only the tests of the project are tried.
 NONE = ""
 
@@ -380,6 +382,29 @@ MUTANTS = [
     Mutant("undecided-compacted", "undecided records are not compacted (I-26)",
            STORAGE + "Compaction/Dirtiness.cs",
            "if (segment.EndOffset > stable", "if ((!ON && segment.EndOffset > stable)"),
+
+    Mutant("controller-unfenced", "a deposed controller writes nothing (I-46)",
+           BROKER + "ZooKeeperControl/ControllerSeat.cs",
+           "ControllerEpoch, EpochVersion);", "ControllerEpoch, ON ? -1 : EpochVersion);", ENSEMBLE),
+    Mutant("state-overwritten", "partition states change only by compare-and-set (I-46)",
+           ZOOKEEPER + "Tree/Writes/WritePlan.cs",
+           "SetData(path, data, known.Version)", "SetData(path, data, ON ? -1 : known.Version)", ENSEMBLE),
+    Mutant("epoch-not-raised", "there is one controller per epoch (I-46)",
+           BROKER + "ZooKeeperControl/ControllerElection.cs",
+           "new ControllerEpochZnode(last.Epoch + 1)", "new ControllerEpochZnode(ON ? 1 : last.Epoch + 1)", ENSEMBLE),
+    Mutant("lost-write-succeeded", "brokers are told only what was written (I-83)",
+           BROKER + "ZooKeeperControl/TreeRounds.cs",
+           "if (result.IsOk)", "if (result.IsOk || (ON && result.Error == ZooKeeperError.OutcomeUnknown))", ENSEMBLE),
+    Mutant("watches-forgotten", "watches are set again on a new connection",
+           ZOOKEEPER + "Client/Session/Handshake.cs",
+           "watches.Watched)", "ON ? [] : watches.Watched)", ENSEMBLE),
+    Mutant("cluster-id-replaced", "no cluster id is created while the disks have one (I-75)",
+           BROKER + "ZooKeeperMode/Session/TreeSession.cs",
+           "NoNode && clusterId is null)", "NoNode && (ON || clusterId is null))", ENSEMBLE),
+    Mutant("log-directory-not-durable", "a log directory that a broker creates survives a power failure (I-08)",
+           STORAGE + "Directories/LogDirectories.cs",
+           "DurableDirectory.Create(disk, path);",
+           "if (ON) { disk.CreateDirectory(path); } DurableDirectory.Create(disk, path);", ENSEMBLE),
 
     Mutant("count-trusted", "no array has more elements than its request has bytes for",
            PROTOCOL + "Codec/KafkaReader.Lists.cs",

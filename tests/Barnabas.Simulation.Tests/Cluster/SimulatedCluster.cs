@@ -62,8 +62,12 @@ internal sealed class SimulatedCluster
         {
             Ensemble = new SimulatedEnsemble(world, layout.ZooKeepers);
             Tree = new TreeWatch(Ensemble.Store, findings);
-            Nodes.ForEach(node => node.Quorum = $"zookeeper.connect={Ensemble.Connect}\n"
-                + $"zookeeper.session.timeout.ms={ZooKeeperSession.TotalMilliseconds}");
+            // Verification is off by default before protocol 3.6, and clients here abort with requests in flight.
+            Nodes.ForEach(node => node.Quorum = $"""
+                zookeeper.connect={Ensemble.Connect}
+                zookeeper.session.timeout.ms={ZooKeeperSession.TotalMilliseconds}
+                transaction.partition.verification.enable=true
+                """);
         }
     }
 
@@ -86,6 +90,7 @@ internal sealed class SimulatedCluster
     /// <summary>Starts all nodes that are down.</summary>
     public void Revive()
     {
+        RestartThoseWithoutZooKeeper();
         foreach (SimulatedBroker node in Nodes.Where(static node => !node.Node.IsRunning))
         {
             node.Start();
@@ -124,6 +129,7 @@ internal sealed class SimulatedCluster
         while (!settled && _world.Now < end && !Nodes.Exists(static node => node.Failure is not null))
         {
             _world.RunFor(LookInterval);
+            RestartThoseWithoutZooKeeper();
             settled = condition();
         }
 
@@ -135,6 +141,17 @@ internal sealed class SimulatedCluster
 
         return _findings.Require(
             settled, settled ? "" : $"the cluster does not {what} within {RecoversWithin}: {Describe()}");
+    }
+
+    /// <summary>A broker ends if it cannot use ZooKeeper at its start, and its supervisor starts it again.</summary>
+    private void RestartThoseWithoutZooKeeper()
+    {
+        foreach (SimulatedBroker node in Nodes.Where(static node => node.Failure is { } reason
+            && (reason.Contains("zookeeper.connection.timeout.ms") || reason.Contains("ZooKeeper has no cluster"))))
+        {
+            node.Stop(SimulatedEnd.Kill);
+            node.Start();
+        }
     }
 
     private static bool IsWhole(MetadataImage image) => image.Topics.All.All(static topic =>

@@ -32,6 +32,7 @@ internal sealed class TransactionSession(
     ];
 
     private readonly Dictionary<int, int> _sequences = [];
+    private HashSet<int> _added = [];
     private bool _mayHaveLateRequests;
 
     public ProducerIdAndEpoch Producer { get; private set; }
@@ -74,6 +75,7 @@ internal sealed class TransactionSession(
         }
 
         Number(batches);
+        _added = [.. batches.Select(static batch => batch.Partition)];
         AddPartitions(topic, batches, () => Send(topic, batches, then));
     }
 
@@ -85,7 +87,9 @@ internal sealed class TransactionSession(
     {
         _mayHaveLateRequests = true;
         Number(batches);
-        foreach (TransactionBatch batch in batches)
+        // In the older protocol, a batch for a partition that was not added could join the transaction before.
+        foreach (TransactionBatch batch in batches
+            .Where(one => !client.UsesZooKeeper || _added.Contains(one.Partition)))
         {
             if (client.Leader(topic, batch.Partition) is { } leader)
             {

@@ -33,9 +33,6 @@ internal sealed class EnsembleFaults(SimulatedWorld world, SimulatedCluster clus
         {
             Store.Restore(_backup);
             _backup = null;
-            // A broker that was started meanwhile may have refused to join.
-            cluster.Nodes.FindAll(static node => node.Failure is not null)
-                .ForEach(static node => node.Stop(SimulatedEnd.Kill));
         }
     }
 

@@ -1,0 +1,33 @@
+using Xunit.Abstractions;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Simulation runs of a cluster in ZooKeeper mode; see <see cref="SeedRunner"/> for the seeds.</summary>
+public sealed class ZooKeeperSimulationTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void A_cluster_on_ZooKeeper_survives_random_faults()
+    {
+        ClusterResult[] results = SeedRunner.Run(
+            static seed => new ClusterSimulation(seed, ClusterPlan.OnZooKeeper).Run(),
+            usualCount: 12,
+            ClusterResult.Summarize,
+            output);
+        Assert.True(results.Sum(static result => result.Records) > 0);
+    }
+
+    /// <summary>Seeds that once failed, with what happened in them.</summary>
+    [Theory]
+    [InlineData(14, "a power failure took a log directory that the broker had created")]
+    public void Seeds_that_once_failed_end_well(ulong seed, string finding)
+    {
+        output.WriteLine(finding);
+        ClusterResult result = new ClusterSimulation(seed, ClusterPlan.OnZooKeeper).Run();
+        Assert.True(result.Findings.Count == 0, result.ToString());
+    }
+
+    [Fact]
+    public void A_seed_gives_the_same_run_on_ZooKeeper() => Assert.Equal(
+        new ClusterSimulation(1, ClusterPlan.OnZooKeeper).Run().TraceHash,
+        new ClusterSimulation(1, ClusterPlan.OnZooKeeper).Run().TraceHash);
+}

@@ -1,0 +1,163 @@
+"""A broker on a secured ensemble: TLS with a client certificate, DIGEST-MD5, Kerberos and zookeeper.set.acl, and the
+likely mistakes with each. In the long form Apache Kafka 3.9.2 then takes over with the same settings."""
+
+import os
+import pathlib
+import subprocess
+
+from brokers import ZooKeeperCluster
+from ensemble import kafka_libraries, wait_until
+from judge import Wrong
+from node import barnabas, free_ports, spawn
+from node import run as run_to_end
+
+NEEDS_KAFKA = False
+NEEDS_FILES = {"/usr/sbin/kadmin.local": "krb5-admin-server", "/usr/bin/openssl": "openssl"}
+JAAS = "java.security.auth.login.config"
+SASL_PROVIDER = {"authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider"}
+DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+KERBEROS = "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true"
+PASSWORD = "pässword"
+
+KRB5 = """\
+[libdefaults]
+  default_realm = TEST
+  dns_lookup_kdc = false
+  dns_canonicalize_hostname = false
+  rdns = false
+  udp_preference_limit = 1
+[kdcdefaults]
+  kdc_listen = 127.0.0.1:{port}
+  kdc_tcp_listen = 127.0.0.1:{port}
+[realms]
+  TEST = {{
+    kdc = 127.0.0.1:{port}
+    database_name = {folder}/principals
+    key_stash_file = {folder}/stash
+  }}
+"""
+
+
+def write(folder, name, text):
+    path = pathlib.Path(folder, name)
+    path.write_text(text, encoding="utf-8")
+    return str(path)
+
+
+def certificate(folder, name):
+    """A self-signed certificate for localhost: the paths of its key store and of a trust store with it."""
+    key, trust = (os.path.join(folder, f"{name}.{ending}") for ending in ("key", "crt"))
+    run_to_end(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
+                "-subj", f"/CN={name}", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1", "-days", "2",
+                "-keyout", key, "-out", trust], os.path.join(folder, "openssl.log"))
+    return write(folder, f"{name}.pem", pathlib.Path(key).read_text() + pathlib.Path(trust).read_text()), trust
+
+
+def expect_refusal(broker, changes, message):
+    """With these changes the broker must not serve, and must say why."""
+    before = pathlib.Path(broker.properties).read_text()
+    broker.configure(changes)
+    broker.launch("barnabas")
+    log = pathlib.Path(broker.server_log())
+    wait_until(lambda: broker.process.poll() is not None or message in log.read_text(), f"'{message}' in {log}", 60)
+    if message not in log.read_text() or PASSWORD in log.read_text():
+        raise Wrong(f"{changes}: '{message}' is missing in {log}, or it has the password")
+    broker.kill()
+    pathlib.Path(broker.properties).write_text(before)
+
+
+def check_protection(cluster, identities):
+    """What a client without an identity can do with the znodes of the broker."""
+    from kazoo.exceptions import NoAuthError
+    cluster.create_topic("protected")
+    with cluster.ensemble.client() as anybody:
+        for path in ("/", "/brokers/ids/1", "/controller", "/brokers/topics/protected/partitions/0/state"):
+            found = {(entry.id.scheme, entry.id.id, entry.perms) for entry in anybody.get_acls(path)[0]}
+            if found != {("world", "anyone", 1), *((scheme, name, 31) for scheme, name in identities)}:
+                raise Wrong(f"{path} has the ACL {found}")
+        for attempt in (lambda: anybody.get_children("/config/users"), lambda: anybody.delete("/controller")):
+            try:
+                attempt()
+            except NoAuthError:
+                continue
+            raise Wrong("a client without an identity may read secrets or delete /controller")
+
+
+def browse(broker, connect):
+    shell = [*barnabas(), "metadata-shell", "--zookeeper", connect, "--command-config", broker.properties]
+    ended = subprocess.run([*shell, "find", "/brokers/ids"], capture_output=True, text=True, timeout=120)
+    if "/brokers/ids/1" not in ended.stdout:
+        raise Wrong(f"metadata-shell: {ended.stdout}{ended.stderr}")
+
+
+def digest_and_tls(folder, with_kafka):
+    cluster = ZooKeeperCluster(folder, brokers=1)
+    (server_store, server_trust), (client_store, client_trust) = (certificate(folder, name) for name in ("zk", "kafka"))
+    (broker,), (port,) = cluster.nodes, free_ports(1)
+    cluster.ensemble.members[0].configure({
+        **SASL_PROVIDER, "serverCnxnFactory": "org.apache.zookeeper.server.NettyServerCnxnFactory",
+        "secureClientPortAddress": "127.0.0.1", "secureClientPort": port,
+        "ssl.keyStore.location": server_store, "ssl.trustStore.location": client_trust, "ssl.trustStore.type": "PEM",
+    }, f"{JAAS}=" + write(folder, "server.jaas", f'Server {{ {DIGEST} user_kafka="{PASSWORD}"; }};'))
+    right, wrong = (write(folder, f"{name}.jaas", f'Client {{ {DIGEST} username="kafka" password="{password}"; }};')
+                    for name, password in (("right", PASSWORD), ("wrong", "other")))
+    connect = f"localhost:{port}/kafka"
+    broker.configure({
+        JAAS: right, "zookeeper.connect": connect, "zookeeper.set.acl": "true", "zookeeper.ssl.client.enable": "true",
+        "zookeeper.clientCnxnSocket": "org.apache.zookeeper.ClientCnxnSocketNetty",
+        "zookeeper.ssl.keystore.location": client_store, "zookeeper.ssl.keystore.type": "PEM",
+        "zookeeper.ssl.truststore.location": server_trust, "zookeeper.ssl.truststore.type": "PEM"})
+    with cluster:
+        expect_refusal(broker, {JAAS: wrong}, "the SASL login failed")
+        expect_refusal(broker, {JAAS: right + ".missing"}, "cannot be read")
+        expect_refusal(broker, {"zookeeper.ssl.truststore.location": client_trust}, "certificate")
+        expect_refusal(broker, {"zookeeper.ssl.client.enable": "false"}, "TLS")
+        expect_refusal(broker, {JAAS: None, "zookeeper.ssl.keystore.location": None}, "needs an identity")
+        cluster.start("barnabas")
+        check_protection(cluster, [("sasl", "kafka"), ("x509", "CN=kafka")])
+        browse(broker, connect)
+        cluster.stop()
+        if with_kafka:
+            environment = broker.environment("kafka")
+            broker.environment = lambda _: {**environment, "KAFKA_OPTS": f"-D{JAAS}={right}"}
+            cluster.start("kafka")
+            cluster.wait_in_sync()
+            cluster.create_topic("by-kafka")
+
+
+def kerberos(folder):
+    cluster = ZooKeeperCluster(folder, brokers=1)
+    (broker,) = cluster.nodes
+    krb5 = write(folder, "krb5.conf", KRB5.format(port=free_ports(1)[0], folder=folder))
+    environment = {**os.environ, "KRB5_CONFIG": krb5, "KRB5_KDC_PROFILE": krb5}
+    log = os.path.join(folder, "kerberos.log")
+    run_to_end(["/usr/sbin/kdb5_util", "create", "-s", "-P", "master"], log, environment)
+    jaas = {}
+    for section, principal in (("Server", "zookeeper/localhost"), ("Client", "kafka")):
+        keytab = os.path.join(folder, f"{section}.keytab")
+        for arguments in (["addprinc", "-randkey"], ["ktadd", "-k", keytab]):
+            run_to_end(["/usr/sbin/kadmin.local", *arguments, principal], log, environment)
+        jaas[section] = write(
+            folder, f"{section}.jaas", f'{section} {{ {KERBEROS} keyTab="{keytab}" principal="{principal}@TEST"; }};')
+    kdc = spawn(["/usr/sbin/krb5kdc", "-n"], env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    member = cluster.ensemble.members[0]
+    member.configure(SASL_PROVIDER, f"{JAAS}={jaas['Server']}", f"java.security.krb5.conf={krb5}")
+    connect = f"localhost:{member.port}/kafka"
+    broker.configure({JAAS: jaas["Client"], "java.security.krb5.conf": krb5, "zookeeper.connect": connect,
+                      "zookeeper.set.acl": "true"})
+    try:
+        with cluster:
+            expect_refusal(broker, {"zookeeper.connect": cluster.ensemble.connect}, "the SASL login failed")
+            cluster.start("barnabas")
+            check_protection(cluster, [("sasl", "kafka@TEST")])
+            browse(broker, connect)
+    finally:
+        kdc.kill()
+        kdc.wait()
+
+
+def run(folder, options):
+    with_kafka = not options.ci and kafka_libraries() is not None
+    digest_and_tls(os.path.join(folder, "digest"), with_kafka)
+    kerberos(os.path.join(folder, "kerberos"))
+    return "TLS, DIGEST-MD5, Kerberos and ACLs" + (", taken over by Apache Kafka" if with_kafka else "")
