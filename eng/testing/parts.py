@@ -22,6 +22,7 @@ NAMESPACES = ("iproute2", "nftables")
 PACKAGING = ("debootstrap", "lintian", "openssl", "python3-yaml", "skopeo", "socat", "systemd")
 KERBEROS = ("krb5-kdc", "krb5-admin-server")
 JAVA = ("openjdk-17-jdk-headless",)
+ZOOKEEPER = ("libzookeeper-java", "python3-kazoo")
 
 
 @dataclass(frozen=True)
@@ -99,7 +100,7 @@ def script(name: str, suite: str, command: str, *, short: str = "", native: bool
 def all_parts() -> list[Part]:
     """In the order in which they start."""
     three_nodes = "tests/MainJob/run --ci --without-java --legs leader,disk"
-    new_seeds = ("tests/Barnabas.Simulation.Tests/long-run", "operator,cluster,power,node", "--seconds")
+    new_seeds = ("tests/Barnabas.Simulation.Tests/long-run", "operator,cluster,power,zookeeper,node", "--seconds")
     with_kafka = (*JAVA, *CLIENTS)
     return [
         Part("Form", "default", ("tests/Form/run",), needs=(), packages=("shellcheck", "mypy")),
@@ -113,6 +114,10 @@ def all_parts() -> list[Part]:
                short="--ci", load=1, minutes=60, packages=with_kafka),
         script("Cluster.interop", "interop", "tests/Cluster/run --legs rolling,streams", short="--ci", load=CORES,
                packages=with_kafka),
+        *(script(f"ZooKeeper.{leg}", "interop", f"tests/ZooKeeper/run --legs {leg}", short="--ci", load=CORES,
+                 packages=(*with_kafka, *ZOOKEEPER)) for leg in ("rolling", "controller", "migration")),
+        script("ZooKeeper.setup", "interop", "tests/ZooKeeper/run --legs start,security,mistakes", short="--ci", load=1,
+               packages=(*with_kafka, *ZOOKEEPER, *KERBEROS, "openssl")),
         script("KafkaSuite", "interop", "tests/KafkaSuite/run", short="--ci", packages=JAVA),
         script("MixedQuorum", "interop", "tests/MixedQuorum/run", packages=JAVA),
         script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
@@ -120,6 +125,8 @@ def all_parts() -> list[Part]:
 
         script("Cluster.faults", "faults", "tests/Cluster/run --legs checker,faults,rewind --nodes 4", short="--ci",
                packages=(*CLIENTS, *NAMESPACES)),
+        script("ZooKeeper.faults", "faults", "tests/ZooKeeper/run --legs faults", short="--ci",
+               packages=(*with_kafka, *ZOOKEEPER)),
         script("MainJob.faults", "faults", "tests/MainJob/run --without-java --legs crash,leader,disk", short="--ci",
                load=1, packages=CLIENTS),
         Part("Simulation.seeds", "faults", (*new_seeds, "600"), short=(*new_seeds, "90"), report="none", load=CORES),
