@@ -130,7 +130,7 @@ def compose_up(packages, folder, path):
     services = yaml.safe_load(path.read_text())["services"]
     nodes = {}
     for name, service in services.items():
-        mounts = [entry.split(":") for entry in service.get("volumes", ())]
+        mounts = [entry.split(":")[:2] for entry in service.get("volumes", ())]
         nodes[name] = Container(
             packages, folder, service.get("hostname", name), service["environment"],
             ports=dict(entry.split(":")[-2:] for entry in service.get("ports", ())),
