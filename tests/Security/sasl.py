@@ -1,12 +1,13 @@
 #!/usr/bin/python3
 """SASL on real nodes, with foreign clients, a KDC and an OAuth provider on loopback.
 
-    sasl.py [--legs clients,tools,nodes,rolling] [--ci]
+    sasl.py [--legs clients,tools,nodes,rolling,zookeeper] [--ci]
 
 clients  Java, librdkafka, kafkajs and our client log in by each mechanism that they have; wrong credentials fail
 tools    `configs` and `delegation-tokens` print what Apache Kafka's tools print
 nodes    clusters whose nodes log in to each other by each mechanism, again every few seconds
 rolling  a SASL_SSL cluster with ACLs, SCRAM users and tokens moves node by node from Apache Kafka 4.4 and back
+zookeeper  users and tokens in ZooKeeper mode, beside a broker of Apache Kafka 3.9
 
 --ci runs only `clients`. The last line is: N passed, N failed, N skipped.
 """
@@ -24,12 +25,13 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
-sys.path[:0] = [os.path.join(os.path.dirname(HERE), name) for name in ("MainJob", "Cluster")]
+sys.path[:0] = [os.path.join(os.path.dirname(HERE), name) for name in ("MainJob", "Cluster", "ZooKeeper")]
 
 from clients import CONFLUENT, install_kafkajs, runs_python
 from cluster import Cluster
-from node import barnabas, environment, kafka, spawn, tail
-from sasl_nodes import SCRAM, SecuredNode, World
+from ensemble import Ensemble
+from node import barnabas, environment, kafka, loopback, spawn, tail
+from sasl_nodes import SCRAM, SecuredBroker, SecuredNode, World
 from sasl_services import SECRET
 from tally import Tally
 
@@ -423,18 +425,14 @@ def rolling(world):
         users.append(user)
         tokens.append(node.create_token("--owner-principal", f"User:{user}", "--renewer-principal", "User:admin"))
 
-    def sees(node, client):
-        done = node.attempt("topics", "--list", client=client)
-        return done.stdout.split() if done.returncode == 0 else None
-
     def check(node):
         """What was created before counts on this node, whichever server has created it."""
         for user, token in zip(users, tokens, strict=True):
-            until(lambda token=token: sees(node, world.token_client(token)) == ["alices"], f"the token of {user}")
+            until(lambda token=token: node.topics_of(world.token_client(token)) == ["alices"], f"the token of {user}")
             expect(node.kcat("SCRAM-SHA-512", user, "-L", "-m", "60").returncode, 0, f"the login of {user}")
         node.tool("delegation-tokens", "--renew", "--renew-time-period", "-1", "--hmac", tokens[-1]["hmac"])
-        expect(sees(node, world.client("SCRAM-SHA-256", "alice", WRONG)), None, "a wrong password")
-        expect(sees(node, world.client("OAUTHBEARER", "carol")), [], "a user without ACLs")
+        expect(node.topics_of(world.client("SCRAM-SHA-256", "alice", WRONG)), None, "a wrong password")
+        expect(node.topics_of(world.client("OAUTHBEARER", "carol")), [], "a user without ACLs")
 
     try:
         cluster.format("kafka")
@@ -462,9 +460,38 @@ def rolling(world):
     return f"{len(acknowledged)} records, none lost or repeated; {len(users)} users and tokens"
 
 
+def zookeeper(world):
+    """Broker 1 is ours and broker 2 is Apache Kafka 3.9. Each creates credentials, which count on both."""
+    ensemble = Ensemble(os.path.join(world.folder, "zookeeper"), 1)
+    places = [loopback(), loopback()]
+    brokers = [SecuredBroker(world, "zookeeper", places, number, ensemble.connect) for number in (1, 2)]
+    try:
+        ensemble.start()
+        for broker, who in zip(brokers, ("barnabas", "kafka"), strict=True):
+            broker.start(who)
+        brokers[0].create_topic("t")
+        for creator in brokers:
+            user = f"user {creator.number}"
+            creator.add_user(user)
+            creator.allow(f"User:{user}", "t")
+            token = creator.create_token("--owner-principal", f"User:{user}", "--renewer-principal", "User:admin")
+            for broker in brokers:
+                for client in (world.client("SCRAM-SHA-512", user), world.token_client(token)):
+                    until(lambda b=broker, c=client: b.topics_of(c) == ["t"], f"{user} on broker {broker.number}")
+            done = creator.kcat("SCRAM-SHA-256", user, "-P", "-t", "t", "-m", "60", text="replicated\n")
+            expect(done.returncode, 0, done.stderr)
+            creator.tool("delegation-tokens", "--expire", "--expiry-time-period", "-1", "--hmac", token["hmac"])
+            for broker in brokers:
+                until(lambda b=broker, t=token: b.topics_of(world.token_client(t)) is None, "a removed token")
+    finally:
+        for process in (*brokers, *ensemble.members):
+            process.kill()
+    return "users and tokens of Barnabas and Apache Kafka 3.9 count on both"
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--legs", default="clients,tools,nodes,rolling")
+    parser.add_argument("--legs", default="clients,tools,nodes,rolling,zookeeper")
     parser.add_argument("--ci", action="store_true")
     chosen = parser.parse_args()
     legs = ["clients"] if chosen.ci else chosen.legs.split(",")
@@ -500,6 +527,8 @@ def main():
             )
     if "rolling" in legs:
         leg("rolling", lambda: rolling(world), no_java or no_python)
+    if "zookeeper" in legs:
+        leg("zookeeper", lambda: zookeeper(world), no_java)
     return tally.finish()
 
 

@@ -5,6 +5,7 @@ import os
 import pathlib
 import subprocess
 
+from brokers import KRAFT_KEYS, Broker
 from node import CLUSTER, Failed, Node, barnabas, environment, kafka, run
 from sasl_services import ISSUER, SECRET, Provider, Realm
 from tls_files import Files
@@ -219,6 +220,11 @@ class SecuredNode(Node):
             raise Failed(f"{tool} {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout
 
+    def topics_of(self, client):
+        """The topics that a client sees; None if it is refused."""
+        done = self.attempt("topics", "--list", client=client)
+        return done.stdout.split() if done.returncode == 0 else None
+
     def create_topic(self, topic, *configs):
         self.tool("topics", "--create", "--topic", topic, "--partitions", "3")
 
@@ -248,3 +254,24 @@ class SecuredNode(Node):
 
     def log(self):
         return pathlib.Path(self.server_log()).read_text(encoding="utf-8", errors="replace")
+
+
+class SecuredBroker(SecuredNode):
+    """The same in ZooKeeper mode."""
+
+    def __init__(self, world, name, places, number, connect):
+        super().__init__(world, name, places, number, brokers="PLAIN")
+        Broker.configure(
+            self,
+            {
+                **dict.fromkeys(KRAFT_KEYS),
+                "broker.id": number,
+                "zookeeper.connect": connect,
+                "listeners": f"SASL_SSL://{self.place.host}:{self.place.broker}",
+                "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer",
+                "log.cleaner.dedupe.buffer.size": 16 << 20,
+            },
+        )
+
+    def environment(self, who):
+        return {**super().environment(who), "KAFKA_VERSION": "3.9.2"}
