@@ -119,6 +119,8 @@ def all_parts() -> list[Part]:
         script("ZooKeeper.setup", "interop", "tests/ZooKeeper/run --legs start,security,mistakes", short="--ci", load=1,
                packages=(*with_kafka, *ZOOKEEPER, *KERBEROS, "openssl")),
         script("KafkaSuite", "interop", "tests/KafkaSuite/run", short="--ci", packages=JAVA),
+        script("Sasl", "interop", "tests/Security/sasl.py", short="--ci", native=False,
+               packages=(*with_kafka, *KERBEROS, "libsasl2-modules-gssapi-mit", "openssl")),
         script("MixedQuorum", "interop", "tests/MixedQuorum/run", packages=JAVA),
         script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
                packages=(*with_kafka, *KERBEROS)),
