@@ -134,6 +134,9 @@ internal static class StateMetrics
             broker.Gauges is { IsActiveController: true } ? 1 : 0);
         Add("ActiveBrokerCount", "brokers", () => broker.Image.Brokers.Values.Count(static b => !b.Fenced));
         Add("FencedBrokerCount", "brokers", () => broker.Image.Brokers.Values.Count(static b => b.Fenced));
+        Add("ZkMigrationState", "state", () => (int)broker.Image.Migration.State);
+        Add("MigratingZkBrokerCount", "brokers", () =>
+            broker.Image.Brokers.Values.Count(static b => b.IsMigratingZkBroker));
         Add("GlobalTopicCount", "topics", () => broker.Image.Topics.Count);
         Add("GlobalPartitionCount", "partitions", () => broker.Image.Topics.PartitionCount);
         Add("OfflinePartitionsCount", "partitions", () => Count(broker.Image, static p => p.Leader == BrokerId.None));

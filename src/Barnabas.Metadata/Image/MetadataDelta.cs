@@ -182,7 +182,7 @@ public sealed class MetadataDelta
     private static IEnumerable<TKey> Differences<TKey, TValue>(
         ImmutableSortedDictionary<TKey, TValue> before, ImmutableSortedDictionary<TKey, TValue> after)
         where TKey : notnull =>
-        before.Keys.Union(after.Keys).Where(key =>
+        before == after ? [] : before.Keys.Union(after.Keys).Where(key =>
             before.ContainsKey(key) != after.ContainsKey(key) || !Equals(before[key], after[key]));
 
     private void CompareTopics(MetadataImage after)
@@ -198,6 +198,11 @@ public sealed class MetadataDelta
         foreach (TopicImage topic in after.Topics.All)
         {
             bool isNew = !Before.Topics.TryGet(topic.Id, out TopicImage? known);
+            if (known == topic)
+            {
+                continue;
+            }
+
             var delta = new TopicDelta(known ?? new TopicImage(topic.Name, topic.Id, []), isNew);
             if (delta.Compare(topic) || isNew)
             {

@@ -122,6 +122,9 @@ public class MigrationTests
         rig.WaitFor(MigrationPhases.RolledBack);
         EnsembleCommit after = rig.Store.Last;
 
+        BrokerHeartbeatRequest leaving =
+            new() { BrokerId = 11, BrokerEpoch = rig.Brokers[0].Epoch, WantShutDown = true };
+        Assert.True(rig.AskOnce<BrokerHeartbeatResponse>(leaving, 1)!.ShouldShutDown);
         rig.Brokers[0].Stop();
         Restart(rig.Controllers[0]);
         rig.World.RunFor(AWhile);

@@ -51,6 +51,14 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
                 $"A broker cannot have more than {RegisterBrokerCommand.DirectoriesMax} log directories.");
         }
 
+        if (step.Image.Migration.Rollback == RollbackState.Done)
+        {
+            // A broker that has not heard from ZooKeeper's controller yet would wait minutes for this consent.
+            Response.ShouldShutDown = Request.WantShutDown;
+            Response.IsFenced = broker.Fenced;
+            return;
+        }
+
         BrokerSession session = step.Sessions.Open(broker.Id, broker.Epoch);
         session.LastContact = step.Now;
         session.IsDisconnected = false;
