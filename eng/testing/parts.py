@@ -121,6 +121,8 @@ def all_parts() -> list[Part]:
         script("KafkaSuite", "interop", "tests/KafkaSuite/run", short="--ci", packages=JAVA),
         script("Sasl", "interop", "tests/Security/sasl.py", short="--ci", native=False,
                packages=(*with_kafka, *KERBEROS, "libsasl2-modules-gssapi-mit", "openssl")),
+        script("Security.tls", "interop", "tests/Security/tls.py", native=False, load=1,
+               packages=(*JAVA, "kcat", "openssl")),
         script("MixedQuorum", "interop", "tests/MixedQuorum/run", packages=JAVA),
         script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
                packages=(*with_kafka, *KERBEROS)),
