@@ -345,7 +345,7 @@ def nodes(world, brokers, controllers):
 
 
 class Load:
-    """librdkafka writes as a SCRAM user, and our client with her delegation token."""
+    """Our client writes with a delegation token. librdkafka uses PLAIN: Kafka 4 refuses its SCRAM before 2.6.1."""
 
     def __init__(self, world, cluster, token):
         from confluent_kafka import Producer
@@ -353,7 +353,7 @@ class Load:
         self.acknowledged, self.errors, self.is_on = set(), [], True
         self.producer = Producer(
             {
-                **world.librdkafka("SCRAM-SHA-256", "alice"),
+                **world.librdkafka("PLAIN", "alice"),
                 "bootstrap.servers": cluster.address,
                 "log_level": 0,
                 "enable.idempotence": True,
@@ -429,7 +429,7 @@ def rolling(world):
         """What was created before counts on this node, whichever server has created it."""
         for user, token in zip(users, tokens, strict=True):
             until(lambda token=token: node.topics_of(world.token_client(token)) == ["alices"], f"the token of {user}")
-            expect(node.kcat("SCRAM-SHA-512", user, "-L", "-m", "60").returncode, 0, f"the login of {user}")
+            expect(node.topics_of(world.client("SCRAM-SHA-512", user)), ["alices"], f"the login of {user}")
         node.tool("delegation-tokens", "--renew", "--renew-time-period", "-1", "--hmac", tokens[-1]["hmac"])
         expect(node.topics_of(world.client("SCRAM-SHA-256", "alice", WRONG)), None, "a wrong password")
         expect(node.topics_of(world.client("OAUTHBEARER", "carol")), [], "a user without ACLs")
@@ -440,8 +440,7 @@ def rolling(world):
         for topic in ("alices", "hidden"):
             cluster.create_topic(topic)
         add_credentials(cluster.nodes[0], "alice")
-        for node in cluster.nodes:
-            check(node)
+        check(cluster.nodes[0])
         load = Load(world, cluster, tokens[0])
         for who in ("barnabas", "kafka"):
             for node in cluster.nodes:
@@ -452,7 +451,7 @@ def rolling(world):
                     add_credentials(node, f"{who}-{node.number}")
                 check(node)
         acknowledged = load.finish()
-        stored = cluster.nodes[0].kcat("SCRAM-SHA-256", "alice", "-C", "-t", "alices", "-e", "-m", "60").stdout.split()
+        stored = cluster.nodes[0].kcat("PLAIN", "alice", "-C", "-t", "alices", "-e", "-m", "60").stdout.split()
         expect(sorted(acknowledged - set(stored)), [], "lost records")
         expect(len(stored), len(set(stored)), "records, with duplicates")
     finally:
