@@ -32,6 +32,7 @@ def lint(packages, folder):
 def lifecycle(packages, folder):
     root = folder / "root"
     sh("debootstrap", "--variant=minbase", "--include=adduser,libssl3", "bookworm", root, seconds=1800)
+    (root / "etc/hosts").write_text("127.0.0.1 localhost\n")
 
     def inside(script):
         """Its processes end with it, and its network is its own."""
