@@ -22,11 +22,12 @@ public enum ClusterFaultKinds
     FeatureChanges = 16384,
     ClockJumps = 32768,
 
-    /// <summary>All kinds in KRaft mode. Those below are methods of <see cref="Tests.EnsembleFaults"/>.</summary>
+    /// <summary>All kinds in KRaft mode. Those below occur only in ZooKeeper mode.</summary>
     All = 65535,
     EnsembleFaults = 1 << 16,
     SessionFaults = 1 << 17,
     LostWrites = 1 << 18,
     OldTools = 1 << 19,
     LostTrees = 1 << 20,
+    ReplacedDisks = 1 << 21,
 }

@@ -18,6 +18,7 @@ internal sealed class ClusterFaults(
 
     private readonly SimulatedRandom _random = world.Random.Split();
     private readonly HashSet<SimulatedBroker> _withDroppedPages = [];
+    private readonly Dictionary<SimulatedBroker, SimulatedSnapshot?[]> _snapshots = [];
     private bool _hasLostData;
     private SimulatedBroker? _crashing;
 
@@ -96,6 +97,7 @@ internal sealed class ClusterFaults(
         ClusterFaultKinds.Restarts => Restart(victim),
         ClusterFaultKinds.Crashes => Crash(victim),
         ClusterFaultKinds.ClockJumps => SetClock(victim),
+        ClusterFaultKinds.ReplacedDisks => ReplaceDisks(victim),
         _ when EnsembleFaults.Kinds.HasFlag(kind) => Ensemble!.Strike(kind, victim),
         _ => clusterOperator.Change(kind),
     };
@@ -167,6 +169,33 @@ internal sealed class ClusterFaults(
         victim.Node.Disk.FailNext(
             _random.OneIn(2) ? SimulatedDiskCall.Sync : SimulatedDiskCall.Write, below: victim.Directories[1]);
         _withDroppedPages.Add(victim);
+        return true;
+    }
+
+    /// <summary>
+    /// While all replicas are in sync, some disks of a broker are replaced by empty ones, or by their state at the last
+    /// fault of this kind (I-51).
+    /// </summary>
+    private bool ReplaceDisks(SimulatedBroker victim)
+    {
+        if (_crashing is not null || _withDroppedPages.Count > 0 || !cluster.IsWhole() || !MayLoseData())
+        {
+            return false;
+        }
+
+        victim.Stop(SimulatedEnd.Kill);
+        SimulatedSnapshot?[]? earlier = _random.OneIn(3) ? null : _snapshots.GetValueOrDefault(victim);
+        foreach (SimulatedBroker node in cluster.Nodes)
+        {
+            _snapshots[node] = [.. node.Directories.Select(node.Node.Disk.TakeSnapshot)];
+        }
+
+        foreach ((int index, string path) in victim.Directories.Index().Skip(_random.Next(victim.Directories.Count)))
+        {
+            victim.Node.Disk.Restore(path, earlier?[index] ?? SimulatedSnapshot.Empty);
+        }
+
+        victim.Start();
         return true;
     }
 

@@ -155,6 +155,7 @@ internal sealed record ClusterPlan
             | (plan.Kinds.HasFlag(ClusterFaultKinds.FeatureChanges) ? ClusterFaultKinds.LostWrites : 0)
             | (plan.Members % 2 == 1 ? ClusterFaultKinds.OldTools : 0)
             | (plan.Members / 2 == 1 ? ClusterFaultKinds.LostTrees : 0)
+            | (plan.Replicas == 3 && !plan.DeletesRecords ? ClusterFaultKinds.ReplacedDisks : 0)
             | (plan.Faults % 4 != 0 ? ClusterFaultKinds.SessionFaults : 0),
     };
 
