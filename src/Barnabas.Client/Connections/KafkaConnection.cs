@@ -117,10 +117,11 @@ internal sealed class KafkaConnection : IAsyncDisposable
         {
             stream = await (options.Connect ?? TcpStream.OpenAsync)(address, limit.Token).ConfigureAwait(false);
             stream = options.HasOwnThread && stream is TcpStream socket ? new OwnThreadStream(socket) : stream;
-            stream = await EncryptAsync(stream, address, options, limit.Token).ConfigureAwait(false);
+            stream = await ConnectionSetup.EncryptAsync(stream, address, options, limit.Token).ConfigureAwait(false);
             connection = new KafkaConnection(stream, address, options);
             connection.Start();
-            await connection.NegotiateAsync(expected, limit.Token).ConfigureAwait(false);
+            connection._versions =
+                await ConnectionSetup.NegotiateAsync(connection, address, expected, limit.Token).ConfigureAwait(false);
             await connection.AuthenticateAsync(inline: false, limit.Token).ConfigureAwait(false);
             connection._reportsLoss = true;
             return connection;
@@ -184,24 +185,20 @@ internal sealed class KafkaConnection : IAsyncDisposable
             expectsResponse: false,
             default);
 
+    /// <summary>The one request that can be sent before the versions are known.</summary>
+    public Task<ApiVersionsResponse> SendApiVersionsAsync(
+        ApiVersionsRequest request, short version, CancellationToken cancellation) =>
+        SendAsync(
+            request,
+            NewPending<ApiVersionsResponse>(request, version, null, inline: false),
+            expectsResponse: true,
+            cancellation).WaitAsync(cancellation);
+
     public async ValueTask DisposeAsync()
     {
         _reportsLoss = false;
         Close(new KafkaException(ErrorCode.NetworkException, $"the connection to {_name} was closed by this client"));
         await _reading.ConfigureAwait(false);
-    }
-
-    private static async Task<Stream> EncryptAsync(
-        Stream plain, BrokerAddress address, ClientOptions options, CancellationToken cancellation)
-    {
-        if (options.Tls is not { } tls)
-        {
-            return plain;
-        }
-
-        SslStream encrypted = new(plain);
-        await encrypted.AuthenticateAsClientAsync(tls.ForHost(address.Host), cancellation).ConfigureAwait(false);
-        return encrypted;
     }
 
     private static bool IsConnectionError(Exception error) =>
@@ -221,54 +218,6 @@ internal sealed class KafkaConnection : IAsyncDisposable
         // Closes the connection, and ends the timer, if the other side has closed it already.
         _reading = ReadLoopAsync();
     }
-
-    private async Task NegotiateAsync(BrokerIdentity? expected, CancellationToken cancellation)
-    {
-        ApiVersionsRequest request = new()
-        {
-            ClientSoftwareName = "barnabas",
-            ClientSoftwareVersion = SoftwareVersion(),
-            ClusterId = expected?.ClusterId,
-            NodeId = expected?.BrokerId ?? -1,
-        };
-        short first = expected is null ? (short)(BrokerIdentity.LowestVersion - 1) : BrokerIdentity.LowestVersion;
-        ApiVersionsResponse response = await SendApiVersionsAsync(request, first, cancellation).ConfigureAwait(false);
-        if (response.ErrorCode == (short)ErrorCode.UnsupportedVersion)
-        {
-            BrokerVersions hint = new(response);
-            short second = hint.Supports(ApiKey.ApiVersions)
-                ? hint.Pick(ApiKey.ApiVersions, (short)(first - 1))
-                : (short)0;
-            response = await SendApiVersionsAsync(request, second, cancellation).ConfigureAwait(false);
-        }
-
-        if (response.ErrorCode == (short)ErrorCode.RebootstrapRequired)
-        {
-            // Retriable: the metadata then comes from another broker or a bootstrap server.
-            throw new KafkaException(
-                ErrorCode.NetworkException, $"{_name} is no longer broker {request.NodeId} of {request.ClusterId}");
-        }
-
-        if (response.ErrorCode != 0)
-        {
-            throw new KafkaException(
-                (ErrorCode)response.ErrorCode,
-                    $"{_name} rejected the ApiVersions request: {(ErrorCode)response.ErrorCode}");
-        }
-
-        _versions = new BrokerVersions(response);
-    }
-
-    private Task<ApiVersionsResponse> SendApiVersionsAsync(
-        ApiVersionsRequest request, short version, CancellationToken cancellation) =>
-        SendAsync(
-            request,
-            NewPending<ApiVersionsResponse>(request, version, null, inline: false),
-            expectsResponse: true,
-            cancellation).WaitAsync(cancellation);
-
-    private static string SoftwareVersion() =>
-        typeof(KafkaConnection).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
     private PendingRequestOf<TResponse> NewPending<TResponse>(
         IApiMessage request, short version, TimeSpan? timeout, bool inline)
