@@ -67,7 +67,7 @@ public sealed class PeerAuthorizationTests
     };
 
     /// <summary>Requests that would change the node are sent only by users to whom they must be denied.</summary>
-    private static IEnumerable<string> UsersFor(ApiCase request, bool isReal, bool isHighest) => isReal
+    private static string[] UsersFor(ApiCase request, bool isReal, bool isHighest) => isReal
         ?
         [
             AclCluster.Nobody,

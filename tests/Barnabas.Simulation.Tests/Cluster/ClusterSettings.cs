@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
@@ -114,7 +115,7 @@ internal sealed class ClusterSettings
         ? image.Version?.Level ?? 0
         : image.Features.GetValueOrDefault(feature);
 
-    private IReadOnlyDictionary<string, string> Stored(MetadataImage newest, ConfigResource resource)
+    private ImmutableSortedDictionary<string, string> Stored(MetadataImage newest, ConfigResource resource)
     {
         if (_cluster.Ensemble is not { } ensemble)
         {

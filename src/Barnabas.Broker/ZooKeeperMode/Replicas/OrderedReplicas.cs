@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
-using Barnabas.Replication;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
