@@ -177,6 +177,26 @@ internal sealed class ControlRig : IConfigValidation
         _brokerImage = next;
     }
 
+    /// <summary>Gives the controllers what a broker's image would have of partition 0 now.</summary>
+    public void Remember(string topic)
+    {
+        (PartitionStateZnode state, int version) = Stored(topic);
+        MetadataDelta delta = new(_brokerImage);
+        delta.Replay(new TopicRecord { Name = topic, TopicId = Topic(topic).TopicId }, 0);
+        PartitionRecord partition = new()
+        {
+            TopicId = Topic(topic).TopicId,
+            PartitionId = 0,
+            Replicas = [.. Topic(topic).Assignments[0].Replicas.Select(static id => id.Value)],
+            Isr = [.. state.Isr.Select(static id => id.Value)],
+            Leader = state.Leader.Value,
+            LeaderEpoch = state.LeaderEpoch.Value,
+            PartitionEpoch = version,
+        };
+        delta.Replay(partition, 1);
+        _brokerImage = delta.Apply(1, 0, 0);
+    }
+
     public TopicZnode Topic(string name) => TopicZnode.Decode("", Store.Get(ZnodePaths.Topic(name))!.Data).Value!;
 
     public (PartitionStateZnode State, int Version) Stored(string topic, int partition = 0)

@@ -311,6 +311,25 @@ public sealed class ControllerTopicTests
     }
 
     [Fact]
+    public void A_topic_whose_znode_is_put_back_continues_with_its_epochs_and_its_ISR()
+    {
+        ControlRig rig = new();
+        rig.Create("t", [2, 3]);
+        rig.Kill(2);
+        rig.Start(2);
+        rig.Remember("t");
+        string znode = rig.Store.Get(ZnodePaths.Topic("t"))!.Text!;
+
+        rig.Store.Delete(ZnodePaths.Topic("t"));
+        rig.Settle();
+        rig.Store.Put(ZnodePaths.Topic("t"), znode);
+        rig.Settle();
+
+        Assert.Equal("3 [3]", rig.State("t"));
+        Assert.Equal((2, 2), (rig.Stored("t").State.LeaderEpoch.Value, rig.Stored("t").Version));
+    }
+
+    [Fact]
     public void Replicas_that_were_edited_by_hand_do_not_cost_the_only_copies()
     {
         ControlRig rig = new();

@@ -37,7 +37,7 @@ internal sealed class TopicAdoption(ZnodeTree tree, TermMemory memory, Controlle
             else if (found is not null && Identify(found, image, added, problems) is { } id)
             {
                 added[id] = name;
-                records.AddRange((found with { Id = id }).Records(MetadataVersion.Minimum));
+                records.AddRange(WithLostStates(found with { Id = id }).Records(MetadataVersion.Minimum));
                 WriteId(found, id, found.Partitions, writes);
             }
             else if (problems.Count == 0 && known is not null)
@@ -72,6 +72,32 @@ internal sealed class TopicAdoption(ZnodeTree tree, TermMemory memory, Controlle
             ZnodePaths.Topic(topic.Name),
             $"the controller cannot write {bytes} bytes; the limit is about {ControlledTree.ZnodeBytesMax}"));
         return null;
+    }
+
+    /// <summary>
+    /// A state that was removed continues from what this node's broker was last told. As a new partition it would
+    /// repeat leader epochs, and count all replicas as in sync. Without a leader, the repair writes it again.
+    /// </summary>
+    private TreeTopic WithLostStates(TreeTopic topic)
+    {
+        MetadataImage told = options.BrokerImage();
+        PartitionImage Recover(PartitionImage found, int number) =>
+            found.PartitionEpoch < 0
+            && told.FindPartition(new TopicIdPartition(topic.Id, number)) is { PartitionEpoch: >= 0 } last
+                ? new PartitionImage
+                {
+                    Replicas = found.Replicas,
+                    Directories = found.Directories,
+                    Adding = found.Adding,
+                    Removing = found.Removing,
+                    Isr = last.Isr,
+                    Leader = BrokerId.None,
+                    LeaderEpoch = last.LeaderEpoch,
+                    PartitionEpoch = last.PartitionEpoch,
+                }
+                : found;
+
+        return topic with { Partitions = [.. topic.Partitions.Select(Recover)] };
     }
 
     private void Report(string name, ZnodeProblem? problem, bool isKnown)
