@@ -7,7 +7,7 @@ internal static class Program
 {
     private const string Usage = """
         usage: SIMULATIONS [--seconds N] [--seeds N] [--first SEED] [--threads N] [--all] [--trace]
-          SIMULATIONS  operator, cluster, power, zookeeper or node; several with commas, which each seed is run with
+          SIMULATIONS  operator, cluster, power, zookeeper, migration or node; with commas, each seed runs with several
           --seconds    the time budget; 60 unless --seeds is given
           --first      the first seed; by default derived from the commit
           --all        prints successful runs too
@@ -20,6 +20,7 @@ internal static class Program
         ["cluster"] = static (seed, trace) => new ClusterSimulation(seed, trace: trace).Run(),
         ["power"] = static (seed, trace) => new ClusterSimulation(seed, ClusterPlan.WithPowerFailures, trace).Run(),
         ["zookeeper"] = static (seed, trace) => new ClusterSimulation(seed, ClusterPlan.OnZooKeeper, trace).Run(),
+        ["migration"] = static (seed, trace) => new MigrationSimulation(seed, trace).Run(),
         ["node"] = static (seed, _) => new NodeSimulation(seed).Run(),
     };
 

@@ -53,9 +53,7 @@ def begin(cluster, quorum, name):
         raise Wrong(f"the check says {check}")
     quorum.start()
     for broker in cluster.nodes:
-        subject = f"broker {broker.number}"
-        wait_until(lambda subject=subject: any(one["subject"] == subject for one in quorum.ask("status")["findings"]),
-                   f"the status to name {subject}")
+        quorum.wait_for("waiting", f"broker {broker.number}")
         restart(cluster, broker, quorum.join)
     quorum.wait_for("dual-write")
     active = quorum.owner()

@@ -6,6 +6,7 @@ import pathlib
 import shutil
 import subprocess
 
+from brokers import Broker
 from ensemble import distinct_ports, wait_until
 from judge import Wrong
 from node import Node, Place, barnabas, run
@@ -27,13 +28,24 @@ def succeed(*arguments):
     return done.stdout
 
 
+def refuse(reason, *arguments):
+    """A command of `barnabas` must fail and name the reason."""
+    done = tool(*arguments)
+    if done.returncode != 1 or reason not in done.stdout + done.stderr:
+        raise Wrong(f"{' '.join(arguments)} did not fail with '{reason}': {done.stdout}{done.stderr}")
+
+
+class Controller(Node):
+    configure = Broker.configure
+
+
 class Quorum:
     """As a context manager it kills the controllers in the end."""
 
     def __init__(self, cluster, size=3, settings=None):
         self.cluster = cluster
         places = [Place("127.0.0.1", port, port) for port in distinct_ports(size)]
-        self.nodes = [Node(os.path.join(cluster.folder, f"controller-{FIRST_ID + index}"), 0, places, index + 1)
+        self.nodes = [Controller(os.path.join(cluster.folder, f"controller-{FIRST_ID + index}"), 0, places, index + 1)
                       for index in range(size)]
         self.address = ",".join(node.address for node in self.nodes)
         self.voters = ",".join(f"{FIRST_ID + index}@{node.address}" for index, node in enumerate(self.nodes))
@@ -57,10 +69,11 @@ class Quorum:
         return {"controller.quorum.voters": self.voters, "controller.listener.names": "CONTROLLER",
                 "listener.security.protocol.map": PROTOCOLS}
 
-    def start(self):
+    def start(self, cluster_id=None):
         """Starts a new quorum."""
-        cluster_id = self.cluster.ensemble.get("/cluster/id")["id"]
+        cluster_id = cluster_id or self.cluster.ensemble.get("/cluster/id")["id"]
         for node in self.nodes:
+            node.kill()
             shutil.rmtree(node.data, ignore_errors=True)
             run([*barnabas(), "storage", "format", "-t", cluster_id, "-c", node.properties], node.log_path("format"))
         for node in self.nodes:
@@ -78,12 +91,13 @@ class Quorum:
         return json.loads(succeed("migration", action, "--bootstrap-controller", self.address, "--output", "json"))
 
     def expect_refusal(self, action, reason):
-        done = tool("migration", action, "--bootstrap-controller", self.address)
-        if done.returncode != 1 or reason not in done.stderr:
-            raise Wrong(f"{action} was not refused with '{reason}': {done.stdout}{done.stderr}")
+        refuse(reason, "migration", action, "--bootstrap-controller", self.address)
 
-    def wait_for(self, phase):
-        wait_until(lambda: self.ask("status")["phase"] == phase, f"the phase {phase}")
+    def wait_for(self, phase, finding=""):
+        def is_reached():
+            status = self.ask("status")
+            return status["phase"] == phase and finding in json.dumps(status["findings"])
+        wait_until(is_reached, f"the phase {phase} {finding}")
 
     def join(self, broker):
         """Configures a broker for ZooKeeper mode with the flag."""

@@ -82,7 +82,7 @@ internal sealed class SimulatedCluster
     /// <summary>The owner of <c>/controller</c>; null if there is none, and in KRaft mode.</summary>
     public SimulatedBroker? Controller =>
         ControllerZnode.Decode(Ensemble?.Store.Get(ZnodePaths.Controller)?.Data).TryGet(out ControllerZnode? owner)
-            ? Nodes[owner.Broker.Value - 1]
+            ? Nodes.Find(node => node.Id == owner.Broker.Value)
             : null;
 
     public IEnumerable<SimulatedBroker> Brokers => Nodes.Where(static node => node.IsBroker);

@@ -47,7 +47,8 @@ internal sealed class SimulatedBroker
         }
     }
 
-    public ClusterPlace Place { get; }
+    /// <summary>May change for the next start, in a migration.</summary>
+    public ClusterPlace Place { get; set; }
 
     public int Id => Place.Id;
 

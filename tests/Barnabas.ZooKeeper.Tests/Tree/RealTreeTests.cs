@@ -86,7 +86,7 @@ public class RealTreeTests
 
         Assert.Empty(plan.Blockers);
         Assert.Equal("/admin/delete_topics/automatic", plan.Notes.Single().Subject);
-        Assert.Equal("4 topics, 8 partitions, 20 configs, 5 quotas, 1 credentials, 4 acls, 1 tokens", plan.Summary);
+        Assert.Equal("topics 4, partitions 8, configs 20, quotas 5, credentials 1, acls 4, tokens 1", plan.Summary);
     }
 
     /// <summary>The dump has a whole tree, and then excerpts of later states.</summary>

@@ -1,0 +1,81 @@
+"""The mistakes that docs/migration.md lists, with one broker and one controller of Barnabas."""
+
+import pathlib
+
+from brokers import ZooKeeperCluster
+from ensemble import wait_until
+from judge import Wrong
+from quorum import FLAG, Quorum, refuse, succeed
+
+NEEDS_KAFKA = False
+SECRET = {"password.encoder.secret": "secret-of-this-test"}
+PASSWORD = "listener.name.other.ssl.key.password"
+
+
+def run(folder, _options):
+    with ZooKeeperCluster(folder, brokers=1, settings=SECRET) as cluster, Quorum(cluster, size=1) as quorum:
+        cluster.start("barnabas")
+        cluster.create_topic("kept")
+        succeed("configs", "--bootstrap-server", cluster.address, "--alter", "--broker", "1",
+                "--add-config", f"{PASSWORD}=password-of-this-test")
+        before_the_copy(cluster, quorum)
+        after_the_copy(cluster, quorum)
+        if "kept" not in succeed("topics", "--bootstrap-server", cluster.address, "--list").split():
+            raise Wrong("the topic is gone")
+        return "each mistake was named, and the topic is still there"
+
+
+def before_the_copy(cluster, quorum):
+    broker, controller, connect = cluster.nodes[0], quorum.nodes[0], cluster.ensemble.connect
+    refuse("there is no Kafka cluster in this tree", "migration", "check", "--zookeeper", connect.removesuffix("/kafka"))
+    refuse("password.encoder.secret is not set", "migration", "check", "--zookeeper", connect)
+    succeed("migration", "check", "--config", broker.properties)
+    refuse("is a broker", "migration", "status", "--bootstrap-controller", broker.address)
+    refuse("from 3.6 to 3.9", "storage", "format", "-t", "bWlzdGFrZW4tY2x1c3Rlcg", "-c", controller.properties,
+           "--release-version", "4.4")
+
+    quorum.start("bWlzdGFrZW4tY2x1c3Rlcg")
+    quorum.wait_for("waiting", "the controllers were formatted with bWlzdGFrZW4tY2x1c3Rlcg")
+    quorum.start()
+    restart(broker, quorum.join)
+    quorum.wait_for("waiting", f"{PASSWORD} cannot be read: password.encoder.secret is not set")
+    quorum.expect_refusal("compare", "have not been copied")
+    controller.stop()
+    controller.configure(SECRET)
+    controller.launch("barnabas")
+    quorum.wait_for("dual-write")
+
+
+def after_the_copy(cluster, quorum):
+    broker, controller = cluster.nodes[0], quorum.nodes[0]
+    with cluster.ensemble.client() as client:
+        client.set("/config/topics/kept", b'{"version":1,"config":{"retention.ms":"99999999"}}')
+    quorum.expect_refusal("compare", "ZooKeeper has retention.ms=99999999; the quorum has nothing")
+
+    controller.stop()
+    controller.configure({FLAG: None})
+    controller.launch("barnabas")
+    wait_until(lambda: controller.process.poll() is not None, "the controller without the flag to end")
+    if "still in ZooKeeper mode: 1" not in pathlib.Path(controller.server_log()).read_text():
+        raise Wrong(f"{controller.server_log()} does not name the broker")
+
+    controller.configure({FLAG: "true"})
+    quorum.start()
+    quorum.wait_for("waiting", "has already migrated this cluster")
+    refuse("has already migrated this cluster", "migration", "check", "--config", broker.properties)
+    controller.stop()
+    succeed("migration", "rollback", "--without-quorum", "--config", broker.properties)
+    cluster.controller()
+    quorum.start()
+    restart(broker, quorum.join)
+    quorum.wait_for("dual-write")
+
+    cluster.ensemble.delete("/controller")
+    quorum.wait_for("rolled-back", "a broker has become the controller")
+    restart(broker, quorum.leave)
+
+
+def restart(broker, configure):
+    broker.stop()
+    configure(broker)
+    broker.start("barnabas")
