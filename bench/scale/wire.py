@@ -79,7 +79,8 @@ class Connection:
     def create_topic(self, name: str, assignment: Sequence[Sequence[int]], *configs: tuple[str, str]) -> None:
         replicas = array(struct.pack(">i", partition) + array(struct.pack(">i", broker) for broker in brokers)
                          for partition, brokers in enumerate(assignment))
-        topic = text(name) + struct.pack(">ih", -1, -1) + replicas + array(text(key) + text(value) for key, value in configs)
+        settings = array(text(key) + text(value) for key, value in configs)
+        topic = text(name) + struct.pack(">ih", -1, -1) + replicas + settings
         response = self.ask(CREATE_TOPICS, 2, array([topic]) + struct.pack(">ib", TIMEOUT_MS, 0))
         if error := struct.unpack_from(">h", response, 8 + len(text(name)))[0]:
             raise RuntimeError(f"creating {name} has failed with error {error}")

@@ -410,7 +410,7 @@ MUTANTS = [
            PROTOCOL + "Codec/KafkaReader.Lists.cs",
            "(long)count * minimumSize > Remaining", "(!ON && (long)count * minimumSize > Remaining)", NONE),
     Mutant("nonce-unchecked", "the challenge of SCRAM begins with the client's nonce",
-           CLIENT + "Security/ScramExchange.cs",
-           "if (!nonce.StartsWith(_nonce, StringComparison.Ordinal)",
-           "if ((!ON && !nonce.StartsWith(_nonce, StringComparison.Ordinal))", NONE),
+           "src/Barnabas.Security/Sasl/ScramClient.cs",
+           "if (!joined.StartsWith(nonce, StringComparison.Ordinal)",
+           "if ((!ON && !joined.StartsWith(nonce, StringComparison.Ordinal))", NONE),
 ]

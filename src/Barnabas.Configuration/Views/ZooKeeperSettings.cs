@@ -18,8 +18,6 @@ public sealed record ZooKeeperSettings
     /// <summary>Null if the controller uses the listener for replication.</summary>
     public required string? ControlPlaneListenerName { get; init; }
 
-    public required bool GeneratesBrokerId { get; init; }
-
     public required int ReservedBrokerIdMax { get; init; }
 
     public static ZooKeeperSettings From(ConfigValues values) => new()
@@ -31,7 +29,6 @@ public sealed record ZooKeeperSettings
         IsMigrationEnabled = ZooKeeperKeys.MigrationEnable.In(values),
         ProtocolVersion = ProtocolVersions.Normalize(ZooKeeperKeys.InterBrokerProtocolVersion.In(values)),
         ControlPlaneListenerName = ZooKeeperKeys.ControlPlaneListenerName.In(values)?.ToUpperInvariant(),
-        GeneratesBrokerId = ZooKeeperKeys.BrokerIdGenerationEnable.In(values),
         ReservedBrokerIdMax = ZooKeeperKeys.ReservedBrokerMaxId.In(values),
     };
 }

@@ -54,9 +54,7 @@ internal sealed class ClassicMemberJoins(
         if (error != ErrorCode.None || subscription is null)
         {
             // As in Apache Kafka, only a member that is to come back with its id is told one.
-            string named = error == ErrorCode.MemberIdRequired ? memberId : "";
-            reply.Answer(GroupReplies.JoinError(named, error));
-            return CoordinatorResult.Nothing;
+            return Refuse(reply, error == ErrorCode.MemberIdRequired ? memberId : "", error);
         }
 
         var records = new List<CoordinatorRecord>();
@@ -79,12 +77,20 @@ internal sealed class ClassicMemberJoins(
         {
             SeesTopic = context.SeesTopic,
         };
-        if (change.Exceeds(options.GroupMetadataBytesMax))
-        {
-            reply.Answer(GroupReplies.JoinError(memberId, ErrorCode.GroupMaxSizeReached));
-            return CoordinatorResult.Nothing;
-        }
+        return change.Exceeds(options.GroupMetadataBytesMax)
+            ? Refuse(reply, memberId, ErrorCode.GroupMaxSizeReached)
+            : Admit(group, change, records, joined, now);
+    }
 
+    private static CoordinatorResult Refuse(ReplyOnce<JoinGroupResponse> reply, string memberId, ErrorCode error)
+    {
+        reply.Answer(GroupReplies.JoinError(memberId, error));
+        return CoordinatorResult.Nothing;
+    }
+
+    private CoordinatorResult Admit(
+        ConsumerGroup group, MemberChange change, List<CoordinatorRecord> records, Joined joined, CoordinatorTime now)
+    {
         ConsumerMember next = updates.Update(change, records, now, out _);
         joined.Generation = next.Epoch;
         // Also if the answer is an error: the member may be in the log, and its client may never return.

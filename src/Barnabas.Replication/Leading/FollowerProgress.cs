@@ -32,7 +32,7 @@ internal sealed class FollowerProgress
     /// <summary>The last time at which it had all records of the leader; null if never.</summary>
     public MonotonicTime? LastCaughtUp => _idle?.LastIdleFetch is { } idle && idle > _lastFetch ? idle : _lastCaughtUp;
 
-    /// <summary>The follower has all records, and each fetch of its session says so until the partition wakes.</summary>
+    /// <summary>The follower has all records; each fetch of its session says so until the partition wakes.</summary>
     public void MarkIdle(FetchSessionPartition sleeping)
     {
         TakeIdleFetches();
