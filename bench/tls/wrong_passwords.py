@@ -23,10 +23,10 @@ from typing import Any
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 
-from side_by_side import in_order, load_targets, parser, say  # noqa: E402
+from side_by_side import in_order, load_targets, parser, say  # type: ignore[import]  # noqa: E402
 from tls_compare import table  # noqa: E402
 from tls_load import Client, frame, require_no_error, text  # noqa: E402
-from warm_up import Processes, describe, warm_up  # noqa: E402
+from warm_up import Processes, describe, warm_up  # type: ignore[import]  # noqa: E402
 
 MECHANISMS = ("PLAIN", "SCRAM-SHA-256")
 # The SASL listener follows the port of the controller.
@@ -136,8 +136,8 @@ def main() -> None:
     options.add_argument("--small", action="store_true", help="one short round, without a warm-up")
     arguments = options.parse_args()
     sys.path.insert(0, arguments.kit)
-    from kit.target import Broker
-    from kit.tools import Tools
+    from kit.target import Broker  # type: ignore[import]
+    from kit.tools import Tools  # type: ignore[import]
 
     results: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     brokers: list[Any] = []
