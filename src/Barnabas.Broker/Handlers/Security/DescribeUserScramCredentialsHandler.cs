@@ -11,6 +11,9 @@ namespace Barnabas.Broker;
 internal sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
     : MessageHandler<DescribeUserScramCredentialsRequest>
 {
+    private const string Twice = "Cannot describe SCRAM credentials for the same user twice in a single request: ";
+    private const string Unknown = "Attempt to describe a user credential that does not exist: ";
+
     public override ApiKey Api => ApiKey.DescribeUserScramCredentials;
 
     protected override AccessRule<DescribeUserScramCredentialsRequest> Requires => OnCluster(
@@ -38,10 +41,10 @@ internal sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
             foreach (IGrouping<string, string> user in asked.Select(static user => user.Name).GroupBy(static n => n))
             {
                 response.Results.Add(user.Skip(1).Any()
-                    ? Refuse(user.Key, ErrorCode.DuplicateResource, "SCRAM credentials are asked for twice: user ")
+                    ? Refuse(user.Key, ErrorCode.DuplicateResource, Twice)
                     : known.Contains(user.Key)
                         ? Describe(user.Key, known[user.Key])
-                        : Refuse(user.Key, ErrorCode.ResourceNotFound, "There are no SCRAM credentials of user "));
+                        : Refuse(user.Key, ErrorCode.ResourceNotFound, Unknown));
             }
         }
 
