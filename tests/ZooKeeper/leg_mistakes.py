@@ -27,7 +27,8 @@ def run(folder, _options):
 
 def before_the_copy(cluster, quorum):
     broker, controller, connect = cluster.nodes[0], quorum.nodes[0], cluster.ensemble.connect
-    refuse("there is no Kafka cluster in this tree", "migration", "check", "--zookeeper", connect.removesuffix("/kafka"))
+    refuse("there is no Kafka cluster in this tree", "migration", "check", "--zookeeper",
+           connect.removesuffix("/kafka"))
     refuse("password.encoder.secret is not set", "migration", "check", "--zookeeper", connect)
     succeed("migration", "check", "--config", broker.properties)
     refuse("is a broker", "migration", "status", "--bootstrap-controller", broker.address)
