@@ -238,6 +238,8 @@ public abstract class TlsContract(Func<TransportOptions, PlatformSeams> create) 
         await using SslStream stream = new(new NetworkStream(socket));
         await stream.AuthenticateAsClientAsync(new SslStreamOptions(Client).ForClient("server", static _ => { }));
         stream.Write([1, 2, 3]);
+        // SslStream drops the valid records that it decrypts together with an invalid one.
+        _stage.Until(() => server.Only.ReceivedCount == 3);
         socket.Send([0x17, 3, 3, 0, 40, .. new byte[40]]);
         _stage.Until(() => server.Only.Closings == 1);
         Assert.Equal([1, 2, 3], server.Only.Received);
