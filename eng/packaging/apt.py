@@ -9,8 +9,8 @@ from release import ROOT, Architecture, PackagingError, run
 class Apt:
     def __init__(self, architecture: Architecture) -> None:
         if not shutil.which("apt-get"):
-            raise PackagingError("apt-get is missing. The image and the cross build take packages from it: "
-                                 "run ./package on Debian or Ubuntu, or leave them out with --only")
+            raise PackagingError("apt-get is missing. The image takes packages from it: "
+                                 "run ./package on Debian or Ubuntu, or leave it out with --only")
         self.folder = ROOT / "out/artifacts/apt" / architecture.debian
         (self.folder / "lists/partial").mkdir(parents=True, exist_ok=True)
         settings = {

@@ -11,7 +11,6 @@ import tempfile
 import time
 from pathlib import Path
 
-import cross
 import deb
 import image
 import licenses
@@ -29,7 +28,6 @@ EXTRAS = ("Dockerfile", "compose.yaml", "LICENSE", "THIRD-PARTY-NOTICES")
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./package", description=__doc__)
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="build only these")
-    parser.add_argument("--arm64", action="store_true", help="also cross-build for arm64")
     parser.add_argument("--binary", type=Path, help="package this result of ./build instead of running it")
     parser.add_argument("--output", type=Path, default=ROOT / "out/packages", help="default: out/packages")
     return parser.parse_args()
@@ -59,22 +57,17 @@ def timestamp(version: str) -> int:
     return int(run("git", "log", "-1", "--format=%ct", commit, "--"))
 
 
-def build(release: Release, kinds: list[str], with_arm64: bool) -> None:
+def build(release: Release, kinds: list[str]) -> None:
     host = next(one for one in ARCHITECTURES.values() if one.machine == platform.machine())
     notices = licenses.third_party_notices(host.runtime)
-    binaries = {host: release.binary}
-    if with_arm64 and ARCHITECTURES["arm64"] != host:
-        print("building the binary for arm64", flush=True)
-        binaries[ARCHITECTURES["arm64"]] = cross.build(release, ARCHITECTURES["arm64"])
     for kind in (kind for kind in KINDS if kind in kinds):
         print(f"packaging: {kind}", flush=True)
         if kind == "nuget":
             nuget.build_libraries(release)
         elif kind == "tool":
-            nuget.build_tool(release, binaries, notices)
+            nuget.build_tool(release, {host: release.binary}, notices)
         else:
-            for architecture, binary in binaries.items():
-                OF_A_BINARY[kind](release, architecture, binary, notices)
+            OF_A_BINARY[kind](release, host, release.binary, notices)
     (release.output / "THIRD-PARTY-NOTICES").write_text(notices, encoding="utf-8")
     (release.output / "LICENSE").write_bytes((ROOT / "LICENSE").read_bytes())
 
@@ -114,7 +107,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory(prefix="barnabas-package-") as work:
             release = Release(version, timestamp(version), binary, Path(work, "results"), Path(work))
             release.output.mkdir()
-            build(release, arguments.only, arguments.arm64)
+            build(release, arguments.only)
             deliver(release.output, output)
     except PackagingError as failure:
         print(f"error: {failure}", file=sys.stderr)
