@@ -54,7 +54,9 @@ class Script:
 
     def __enter__(self):
         with self.log.open("wb") as log:
-            self.process = spawn(self.command, stdout=log, stderr=log, start_new_session=True)
+            # A test in the background inherits that SIGINT is ignored, which a shell cannot undo.
+            self.process = spawn(
+                ["env", "--default-signal=INT", *self.command], stdout=log, stderr=log, start_new_session=True)
         wait_until(lambda: self.process.poll() is not None or "nodes are ready" in self.log.read_text(), "./run")
         if self.process.poll() is not None:
             raise Failed(f"./run ended by itself; {tail(self.log)}")
