@@ -36,11 +36,15 @@ public sealed class MetadataChangeLoggerTests
     [Fact]
     public void Values_of_a_broker_may_be_secret_and_are_not_told()
     {
-        Change(Config(4, "1", "ssl.keystore.password", "hunter2"), Config(4, "", "log.retention.ms", "1000"));
+        Change(
+            Config(4, "1", "ssl.keystore.password", "hunter2"),
+            Config(4, "2", "background.threads", "5"),
+            Config(4, "", "log.retention.ms", "1000"));
         Assert.Equal(
             [
                 "Configuration of broker all brokers changed: log.retention.ms set",
-                "Configuration of broker 1 changed: ssl.keystore.password set, without effect in this version",
+                "Configuration of broker 1 changed: ssl.keystore.password set",
+                "Configuration of broker 2 changed: background.threads set, without effect in this version",
             ],
             _events.Changes);
     }

@@ -87,7 +87,9 @@ internal sealed class EnsembleConnection(EnsembleServer server, IConnection tran
 
         timeout = Math.Clamp(timeout, 400, 60_000);
         _session = Store.Open(id, request.Bytes()!, TimeSpan.FromMilliseconds(timeout), this);
-        _replies.Enqueue((id == 0 ? Store.Last.Zxid : 0, () =>
+        _replies.Enqueue((id == 0 ? Store.Last.Zxid : 0, Reply));
+
+        void Reply()
         {
             _packets.Write([], new JuteWriter().Int32(0).Int32(_session == 0 ? 0 : timeout).Int64(_session)
                 .Bytes(EnsembleStore.PasswordOf(_session)).Bool(false).Written);
@@ -95,7 +97,7 @@ internal sealed class EnsembleConnection(EnsembleServer server, IConnection tran
             {
                 Close();
             }
-        }));
+        }
     }
 
     private void Take(JuteReader request)

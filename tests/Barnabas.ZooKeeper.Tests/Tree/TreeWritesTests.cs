@@ -148,7 +148,11 @@ public class TreeWritesTests
         Refused("too many for a znode", Config(2, new string('v', 1 << 20)));
         Refused("resource 'a/b'", new AccessControlEntryRecord
         {
-            ResourceType = 3, PatternType = 3, ResourceName = "a/b", Operation = 3, PermissionType = 3,
+            ResourceType = 3,
+            PatternType = 3,
+            ResourceName = "a/b",
+            Operation = 3,
+            PermissionType = 3,
         });
         Store.Put("/config/topics/prices", "{");
         Refused("repair or delete", Config(2, "v"));
