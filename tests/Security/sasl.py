@@ -375,7 +375,7 @@ class Load:
                     "--throughput",
                     "20",
                     "--command-config",
-                    world.token_client(token, delivery_timeout_ms=300000),
+                    world.token_client(token, delivery_timeout_ms=300000, retries=1000000, enable_idempotence="true"),
                 ],
                 stdout=out,
                 stderr=err,
