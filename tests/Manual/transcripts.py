@@ -111,7 +111,7 @@ class Shell:
 
     def step(self, command, expected):
         if command.startswith("./run"):
-            return self.start(command.removeprefix("./run").partition("#")[0])
+            return self.start(self.moved(command).removeprefix("./run").partition("#")[0])
         if re.search(rf"\bbarnabas (?!{OFFLINE})", command) and "--bootstrap-" not in command:
             raise Failed("it must name its server")
         if re.search(r"\bbarnabas start\b", command) and not re.search("--port|--print-config", command):
