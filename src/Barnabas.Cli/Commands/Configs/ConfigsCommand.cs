@@ -79,9 +79,17 @@ internal sealed class ConfigsCommand
 
         foreach (string one in entity.Name is { } known ? [known] : names)
         {
-            printer.Print(
-                entity with { Name = one },
-                await ReadAsync(requests, entity with { Name = one }, cancellation).ConfigureAwait(false));
+            try
+            {
+                printer.Print(
+                    entity with { Name = one },
+                    await ReadAsync(requests, entity with { Name = one }, cancellation).ConfigureAwait(false));
+            }
+            catch (KafkaException error)
+                when (entity.Name is null && error.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+            {
+                // The topic was deleted after it was listed.
+            }
         }
 
         printer.End();
