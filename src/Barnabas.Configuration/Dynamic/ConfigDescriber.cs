@@ -80,7 +80,9 @@ public static class ConfigDescriber
         SortedDictionary<string, ConfigEntry> entries = new(StringComparer.Ordinal);
         foreach (ConfigKey key in ConfigTables.Broker.Keys)
         {
-            if (!key.IsInternal || broker.Values.IsSet(key))
+            // Apache Kafka knows these two only if they are in the file.
+            bool isOfAuthorizer = key == AuthorizerKeys.SuperUsers || key == AuthorizerKeys.AllowEveryoneIfNoAclFound;
+            if (!(key.IsInternal || isOfAuthorizer) || broker.Values.IsSet(key))
             {
                 List<ConfigSynonym> synonyms = BrokerSynonyms(key, broker);
                 string? value = key.Print(broker.Values[key]);
