@@ -10,6 +10,7 @@ import collections
 import itertools
 import os
 import resource
+import signal
 import ssl
 import statistics
 import subprocess
@@ -146,6 +147,7 @@ def table(results: dict[str, dict[str, list[float]]], names: list[str]) -> str:
 
 
 def main() -> None:
+    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
     options = parser(__doc__)
     options.add_argument("--rounds", type=int, default=5)
     options.add_argument("--small", action="store_true", help="one round of a tenth of the size, without a warm-up")

@@ -11,6 +11,7 @@ import functools
 import multiprocessing
 import os
 import selectors
+import signal
 import socket
 import struct
 import sys
@@ -130,6 +131,7 @@ def measure(broker: Processes, port: int, connections: int, seconds: float) -> d
 
 
 def main() -> None:
+    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
     options = parser(__doc__)
     options.add_argument("--rounds", type=int, default=5)
     options.add_argument("--connections", type=int, default=800)
