@@ -140,7 +140,7 @@ public partial class TidyTests
     [GeneratedRegex(@"\b(TODO|FIXME|XXX|HACK)\b")]
     private static partial Regex PutOff();
 
-    [GeneratedRegex(@"\b(I-\d\d|M\d\d)\b")]
+    [GeneratedRegex(@"\b(I-\d{2,3}|M\d\d)\b")]
     private static partial Regex RuleNumber();
 
     [GeneratedRegex("(Utils?|Utility|Utilities|Helpers?|Manager|Impl)$")]
