@@ -1,0 +1,24 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Coordination;
+
+/// <summary>The result of an operation on the state of a share partition. Only reads fill in the state.</summary>
+/// <param name="Message">Null without an error.</param>
+public sealed record ShareStateResult(ErrorCode Error, string? Message)
+{
+    public static ShareStateResult Success { get; } = new(ErrorCode.None, null);
+
+    public int StateEpoch { get; init; }
+
+    /// <summary>Only in a summary.</summary>
+    public int LeaderEpoch { get; init; }
+
+    /// <summary>-1 if the leader has not chosen it yet.</summary>
+    public long StartOffset { get; init; } = -1;
+
+    /// <summary>Only in a summary; -1 if unknown.</summary>
+    public int DeliveryCompleteCount { get; init; } = -1;
+
+    /// <summary>Not in a summary. Ordered by offset, without overlaps, and not below the start offset.</summary>
+    public IReadOnlyList<ShareStateBatch> Batches { get; init; } = [];
+}

@@ -1,0 +1,12 @@
+namespace Barnabas.Coordination;
+
+/// <summary>A change of the state of a share partition, written by its leader.</summary>
+/// <param name="StateEpoch">As it was read. A write with an earlier one than the stored one is fenced.</param>
+/// <param name="LeaderEpoch">Of the topic's partition. A write of an earlier leader is fenced.</param>
+/// <param name="StartOffset">The new start offset, or -1 to leave it as it is.</param>
+/// <param name="DeliveryCompleteCount">
+/// The number of offsets from the start offset on whose delivery is complete (KIP-1226); -1 if unknown.
+/// </param>
+/// <param name="Batches">Only the ranges that have changed. The array must not be changed afterwards.</param>
+public readonly record struct ShareStateUpdate(
+    int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount, ShareStateBatch[] Batches);
