@@ -152,6 +152,8 @@ public class DynamicConfigTests
         "streams.num.standby.replicas",
         "3",
         "must be less than or equal to group.streams.max.standby.replicas")]
+    [InlineData("errors.deadletterqueue.topic.name", "__dead", "must not start with '__'")]
+    [InlineData("streams.assignor.name", "other", "Registered assignors are: [sticky].")]
     public void A_group_is_judged_by_the_bounds_of_the_broker(string name, string value, string expected)
     {
         Dictionary<string, string> overrides = new() { [name] = value };
@@ -159,6 +161,18 @@ public class DynamicConfigTests
             expected,
             Assert.Single(GroupConfigs.Check(overrides, ConfigValues.Defaults)),
             StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1000", 15_000)]
+    [InlineData("20000", 20_000)]
+    [InlineData("90000", 60_000)]
+    public void A_stored_value_of_a_group_is_kept_within_the_bounds_of_the_broker(string stored, int inForce)
+    {
+        Dictionary<string, string> overrides = new() { ["share.record.lock.duration.ms"] = stored };
+        Assert.Equal(
+            inForce,
+            GroupConfigs.ValueOf(GroupResourceKeys.ShareRecordLockDurationMs, overrides, ConfigValues.Defaults));
     }
 
     [Fact]

@@ -25,8 +25,9 @@ internal static class GroupSetup
             : settings.OffsetsTopicPartitionCount;
         int loaders = Math.Min(node.Seams.Network.Reactors.Count, LoadersMax);
         return new GroupCoordinator(
-            Options(settings, partitions, node.Codecs, new ConsumerGroupConfigs(shared.Cluster, shared.Configs)) with
+            Options(settings, partitions, node.Codecs) with
             {
+                ConsumerConfig = Cached(shared, ConsumerConfig),
                 ParallelLoads = loaders,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
             },
@@ -41,11 +42,24 @@ internal static class GroupSetup
             node.Seams.Scheduler.CreateBlockingMailbox("group-assignor", threads: 2));
     }
 
+    private static Func<string, T> Cached<T>(
+        SharedState shared, Func<IReadOnlyDictionary<string, string>, ConfigValues, T> read) =>
+        new GroupConfigCache<T>(shared.Cluster, shared.Configs, read).Of;
+
+    private static ConsumerGroupConfig ConsumerConfig(IReadOnlyDictionary<string, string> own, ConfigValues broker) =>
+        new()
+        {
+            SessionTimeoutMs = GroupConfigs.ValueOf(ConsumerGroupKeys.SessionTimeoutMs, own, broker),
+            HeartbeatIntervalMs = GroupConfigs.ValueOf(ConsumerGroupKeys.HeartbeatIntervalMs, own, broker),
+            AssignmentIntervalMs = GroupConfigs.ValueOf(ConsumerGroupKeys.AssignmentIntervalMs, own, broker),
+            OffloadsAssignor = GroupConfigs.ValueOf(ConsumerGroupKeys.AssignorOffloadEnable, own, broker),
+        };
+
     /// <param name="partitions">
     /// The number of partitions of <c>__consumer_offsets</c>, which determines the partition of each group.
     /// </param>
     private static GroupCoordinatorOptions Options(
-        GroupSettings settings, int partitions, CompressionCodecs codecs, ConsumerGroupConfigs configs) => new()
+        GroupSettings settings, int partitions, CompressionCodecs codecs) => new()
         {
             OffsetsTopicPartitions = partitions,
             MinSessionTimeoutMs = (int)settings.SessionTimeoutMin.TotalMilliseconds,
@@ -61,7 +75,6 @@ internal static class GroupSetup
             ConsumerAssignors = settings.ConsumerAssignors,
             MigrationPolicy = Enum.Parse<MigrationPolicy>(settings.MigrationPolicy, ignoreCase: true),
             PatternRefreshInterval = settings.PatternRefreshInterval,
-            ConsumerConfig = configs.Of,
             Codecs = codecs,
         };
 }

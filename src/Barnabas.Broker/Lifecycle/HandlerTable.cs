@@ -102,7 +102,7 @@ internal static class HandlerTable
         TransactionCoordinator transactions,
         TopicAutoCreation autoCreation)
     {
-        ConsumerGroupSupport consumerGroups = new(shared.Cluster, shared.Configs.Node.Groups);
+        GroupSupport support = new(shared.Cluster, shared.Configs.Node.Groups);
         table.Add(new FindCoordinatorHandler(shared.Cluster, groups, transactions, autoCreation));
         table.Add(new JoinGroupHandler(groups));
         table.Add(new SyncGroupHandler(groups));
@@ -114,8 +114,8 @@ internal static class HandlerTable
         table.Add(new ListGroupsHandler(groups));
         table.Add(new DescribeGroupsHandler(groups));
         table.Add(new DeleteGroupsHandler(groups));
-        table.Add(new ConsumerGroupHeartbeatHandler(groups, consumerGroups));
-        table.Add(new ConsumerGroupDescribeHandler(groups, consumerGroups));
+        table.Add(new ConsumerGroupHeartbeatHandler(groups, support));
+        table.Add(new ConsumerGroupDescribeHandler(groups, support));
     }
 
     public static void AddTransactions(

@@ -19,7 +19,11 @@ public static class ConfigTables
         GroupKeys.WithEffect,
         GroupKeys.WithoutEffect,
         ConsumerGroupKeys.WithEffect,
+        ShareKeys.WithEffect,
         ShareKeys.WithoutEffect,
+        ShareCoordinatorKeys.WithEffect,
+        ShareCoordinatorKeys.WithoutEffect,
+        StreamsKeys.WithEffect,
         StreamsKeys.WithoutEffect,
         TransactionKeys.WithEffect,
         TransactionKeys.WithoutEffect,
@@ -51,5 +55,5 @@ public static class ConfigTables
     public static ConfigTable ClientMetrics { get; } = new("client metrics", ClientMetricsKeys.WithEffect);
 
     public static ConfigTable Group { get; } = new(
-        "group", ConsumerGroupKeys.OfGroups, GroupResourceKeys.WithoutEffect);
+        "group", ConsumerGroupKeys.OfGroups, GroupResourceKeys.WithEffect);
 }

@@ -64,7 +64,7 @@ public static class GroupKeys
     public static readonly ConfigKey<IReadOnlyList<string>> RebalanceProtocols =
         Key<IReadOnlyList<string>>(
             "group.coordinator.rebalance.protocols", Names, "classic,consumer,streams", Medium, Fixed,
-            "The group protocols that are offered. Barnabas has no streams and share groups yet.",
+            "The group protocols that are offered. Share groups depend only on the feature share.version.",
             Set(emptyAllowed: false, "consumer", "classic", "share", "streams"));
 
     /// <summary>The keys that this version acts on.</summary>

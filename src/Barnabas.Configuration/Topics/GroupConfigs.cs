@@ -22,6 +22,7 @@ public static class GroupConfigs
             else
             {
                 CheckBounds(key, value, broker, problems);
+                CheckName(key, value, broker, problems);
             }
         }
 
@@ -33,9 +34,36 @@ public static class GroupConfigs
         return problems;
     }
 
-    /// <summary>The value in force for a group: its own, else the broker's default for all groups.</summary>
-    public static T ValueOf<T>(ConfigKey<T> key, IReadOnlyDictionary<string, string> overrides, ConfigValues broker) =>
-        (T)ValueOf((ConfigKey)key, overrides, broker)!;
+    /// <summary>
+    /// The value in force for a group: its own, else the broker's default for all groups. The broker's limits apply
+    /// also to a value that was set before they were.
+    /// </summary>
+    public static T ValueOf<T>(ConfigKey<T> key, IReadOnlyDictionary<string, string> overrides, ConfigValues broker)
+    {
+        object? value = ValueOf((ConfigKey)key, overrides, broker);
+        if (value is int number && overrides.ContainsKey(key.Name))
+        {
+            (ConfigKey? least, ConfigKey? most) = BoundsOf(key);
+            number = least is null ? number : Math.Max(number, (int)broker[least]!);
+            value = most is null ? number : Math.Min(number, (int)broker[most]!);
+        }
+
+        return (T)value!;
+    }
+
+    /// <summary>
+    /// For many group keys the broker has a minimum and a maximum: group.share.min.…, group.share.max.….
+    /// </summary>
+    internal static (ConfigKey? Least, ConfigKey? Most) BoundsOf(ConfigKey key)
+    {
+        int dot = key.Name.IndexOf('.', StringComparison.Ordinal);
+        string kind = key.Name[..dot];
+        string rest = key.Name[(dot + 1)..];
+        // The maximum of streams.num.standby.replicas is group.streams.max.standby.replicas.
+        rest = rest.StartsWith("num.", StringComparison.Ordinal) ? rest["num.".Length..] : rest;
+        return (
+            ConfigTables.Broker.Find($"group.{kind}.min.{rest}"), ConfigTables.Broker.Find($"group.{kind}.max.{rest}"));
+    }
 
     /// <summary>The broker key with the default of a group key, or null.</summary>
     internal static ConfigKey? BrokerKeyOf(ConfigKey key) => key.Name == "streams.assignor.name"
@@ -76,29 +104,43 @@ public static class GroupConfigs
         }
     }
 
-    /// <summary>
-    /// For many group keys the broker has a minimum and a maximum: group.share.min.…, group.share.max.….
-    /// </summary>
     private static void CheckBounds(ConfigKey key, object? value, ConfigValues broker, List<string> problems)
     {
-        int dot = key.Name.IndexOf('.', StringComparison.Ordinal);
-        string kind = key.Name[..dot];
-        string rest = key.Name[(dot + 1)..];
-        // The maximum of streams.num.standby.replicas is group.streams.max.standby.replicas.
-        rest = rest.StartsWith("num.", StringComparison.Ordinal) ? rest["num.".Length..] : rest;
         if (value is not int number)
         {
             return;
         }
 
-        if (ConfigTables.Broker.Find($"group.{kind}.min.{rest}") is { } least && number < (int)broker[least]!)
+        (ConfigKey? least, ConfigKey? most) = BoundsOf(key);
+        if (least is not null && number < (int)broker[least]!)
         {
             problems.Add($"{key.Name} must be greater than or equal to {least.Name}");
         }
 
-        if (ConfigTables.Broker.Find($"group.{kind}.max.{rest}") is { } most && number > (int)broker[most]!)
+        if (most is not null && number > (int)broker[most]!)
         {
             problems.Add($"{key.Name} must be less than or equal to {most.Name}");
+        }
+    }
+
+    private static void CheckName(ConfigKey key, object? value, ConfigValues broker, List<string> problems)
+    {
+        if (value is not string name)
+        {
+            return;
+        }
+
+        if (key == GroupResourceKeys.DeadLetterTopicName && name.StartsWith("__", StringComparison.Ordinal))
+        {
+            problems.Add($"{key.Name}: DLQ topic name must not start with '__'");
+        }
+
+        IReadOnlyList<string> assignors = StreamsKeys.Assignors.In(broker);
+        if (key == GroupResourceKeys.StreamsAssignorName && !assignors.Contains(name))
+        {
+            problems.Add(
+                $"{key.Name} '{name}' is not a registered task assignor. Registered assignors are: "
+                + $"[{string.Join(", ", assignors)}].");
         }
     }
 }

@@ -8,7 +8,7 @@ namespace Barnabas.Broker;
 /// ConsumerGroupDescribe (69): the members of consumer groups with their current and target assignments (KIP-848).
 /// Version 1 shows which members still use the classic protocol (KIP-1099).
 /// </summary>
-internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, ConsumerGroupSupport support)
+internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, GroupSupport support)
     : MessageHandler<ConsumerGroupDescribeRequest>
 {
     public override ApiKey Api => ApiKey.ConsumerGroupDescribe;
@@ -20,7 +20,7 @@ internal sealed class ConsumerGroupDescribeHandler(GroupCoordinator groups, Cons
     protected override void Handle(Request request, ConsumerGroupDescribeRequest message)
     {
         RepeatedNames.Limit(message.GroupIds, static name => name);
-        if (support.IsOn)
+        if (support.HasConsumerGroups)
         {
             groups.DescribeConsumerGroups(
                 message,

@@ -8,7 +8,7 @@ namespace Barnabas.Broker;
 /// ConsumerGroupHeartbeat (68): keeps the session of a member of a consumer group, and returns its assignment
 /// (KIP-848).
 /// </summary>
-internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, ConsumerGroupSupport support)
+internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, GroupSupport support)
     : MessageHandler<ConsumerGroupHeartbeatRequest>
 {
     public override ApiKey Api => ApiKey.ConsumerGroupHeartbeat;
@@ -17,7 +17,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(GroupCoordinator groups, Con
 
     protected override void Handle(Request request, ConsumerGroupHeartbeatRequest message)
     {
-        if (support.IsOn)
+        if (support.HasConsumerGroups)
         {
             groups.ConsumerGroupHeartbeat(message, GroupContext.OfMember(request), request);
         }
