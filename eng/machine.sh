@@ -70,6 +70,25 @@ need_build_packages() {
     fail "objcopy is not found, which strips the binary. Install binutils, or correct PATH."
 }
 
+# Node.js bundles the pages of the web console. One from another source than Debian is left as it is.
+need_node() {
+  local missing=()
+  command -v node >/dev/null || missing+=(nodejs)
+  command -v npm >/dev/null || missing+=(npm)
+  need_packages "${missing[@]}"
+  check_node
+}
+
+check_node() {
+  local version
+  if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
+    fail "Node.js 18 or later and npm are needed to bundle the web console. Install them, or run ./build, which does."
+  fi
+  version=$(node --version)
+  [[ $version =~ ^v([0-9]+) ]] && [ "${BASH_REMATCH[1]}" -ge 18 ] ||
+    fail "Node.js 18 or later is needed to bundle the web console, and $(command -v node) is $version."
+}
+
 # A folder of the checkout in which this user must be able to write, also below it: an earlier run may have been root's.
 need_writable() {
   local denied

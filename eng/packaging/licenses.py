@@ -8,6 +8,7 @@ from xml.etree import ElementTree
 from release import ROOT, PackagingError, run
 
 PROJECT = "src/Barnabas.Cli/Barnabas.Cli.csproj"
+PAGES = "src/Barnabas.WebConsole/web"
 RUNTIME_PACKS = ("Microsoft.NETCore.App.Runtime.NativeAOT.", "Microsoft.AspNetCore.App.Runtime.")
 # Their static archives are linked by NativeCodecs.targets.
 DEBIAN_PACKAGES = ("libzstd-dev", "liblz4-dev", "libsnappy-dev", "libstdc++6")
@@ -44,6 +45,8 @@ def third_party_notices(runtime: str) -> str:
             raise PackagingError(f"{path} is missing, which has the licence of a linked library. Install {package}, "
                                  "on a system that does not exclude copyright files")
         sections[f"{package}/{run('dpkg-query', '-W', '-f${Version} ', package).split()[0]}"] = read(path)
+
+    sections["The web console"] = run("eng/with-node-modules", PAGES, "node", f"{PAGES}/build/licenses.js", "--print")
 
     rule = "=" * 79
     return HEAD + "".join(f"\n{rule}\n{name.replace('/', ' ')}\n{rule}\n{text}" for name, text in sections.items())
