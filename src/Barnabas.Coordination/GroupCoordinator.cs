@@ -5,15 +5,14 @@ using Barnabas.Records;
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// The coordinator of groups with the classic and the consumer protocol, and of committed offsets. Implements the group
-/// APIs for the broker.
+/// The coordinator of groups of all kinds, and of committed offsets. Implements the group APIs for the broker.
 /// </summary>
 /// <remarks>
 /// All methods can be called from any thread and do not block; the work is done on the coordinator's mailbox. Each
 /// request is answered exactly once, on that mailbox, through its <see cref="IReplyTo{TResponse}"/>. The request object
 /// must not be used after the call. The caller is responsible for authorization.
 /// </remarks>
-public sealed class GroupCoordinator : ICoordinatorPartitions
+public sealed partial class GroupCoordinator : ICoordinatorPartitions
 {
     private readonly GroupCoordinatorOptions _options;
     private readonly ICoordinatorLog _log;
@@ -129,8 +128,12 @@ public sealed class GroupCoordinator : ICoordinatorPartitions
 
     /// <summary>ConsumerGroupDescribe, versions 0 and 1.</summary>
     public void DescribeConsumerGroups(
-        ConsumerGroupDescribeRequest request, IReplyTo<ConsumerGroupDescribeResponse> replyTo) =>
-        _driver.Submit(new ConsumerGroupDescribeCall(_driver, _options.OffsetsTopicPartitions, request, replyTo));
+        ConsumerGroupDescribeRequest request, IReplyTo<ConsumerGroupDescribeResponse> replyTo) => Describe(
+            request.GroupIds,
+            static response => response.Groups,
+            static (shard, groupId) => shard.Kinds.Consumers.Queries.Describe(groupId),
+            static (groupId, error) => new() { GroupId = groupId, ErrorCode = (short)error },
+            replyTo);
 
     /// <summary>LeaveGroup, versions 0 to 5.</summary>
     public void LeaveGroup(
@@ -199,4 +202,17 @@ public sealed class GroupCoordinator : ICoordinatorPartitions
     /// <summary>DeleteGroups, versions 0 to 3: deletes groups without members, with their offsets.</summary>
     public void DeleteGroups(DeleteGroupsRequest request, IReplyTo<DeleteGroupsResponse> replyTo) =>
         _driver.Submit(new DeleteGroupsCall(_driver, _options.OffsetsTopicPartitions, request, replyTo));
+
+    private void Describe<TResponse, TDescribed>(
+        List<string> groupIds,
+        Func<TResponse, List<TDescribed>> entries,
+        Func<GroupShard, string, TDescribed> describe,
+        Func<string, ErrorCode, TDescribed> failed,
+        IReplyTo<TResponse> replyTo)
+        where TResponse : new()
+    {
+        var response = new TResponse();
+        _driver.Submit(new DescribeEpochGroupsCall<TResponse, TDescribed>(
+            _driver, PartitionCount, groupIds, response, entries(response), describe, failed, replyTo));
+    }
 }

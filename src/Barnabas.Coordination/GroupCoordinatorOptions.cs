@@ -92,7 +92,13 @@ public sealed record GroupCoordinatorOptions
     /// <summary>
     /// Returns the current configuration of a consumer group. Called on the coordinator's mailbox for each heartbeat.
     /// </summary>
-    public Func<string, ConsumerGroupConfig> ConsumerConfig { get; init; } = static _ => ConsumerGroupConfig.Default;
+    public Func<string, EpochGroupConfig> ConsumerConfig { get; init; } = static _ => EpochGroupConfig.Default;
+
+    /// <summary>
+    /// Whether the cluster has share or streams groups at the moment. While it does not, such groups in the log stay as
+    /// they are, and their ids are reserved. Called on the coordinator's mailbox.
+    /// </summary>
+    public Func<GroupKind, bool> Offers { get; init; } = static _ => true;
 
     /// <summary>False writes offsets in version 3, without topic ids, which brokers before Kafka 3.5 need.</summary>
     public bool StoresTopicIds { get; init; } = true;

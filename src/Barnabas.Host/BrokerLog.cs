@@ -131,8 +131,8 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
         }
     }
 
-    public void ConsumerGroupRebalances(string groupId, int epoch, string why) =>
-        Log.ConsumerGroupRebalances(_groups, groupId, epoch, why);
+    public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why) =>
+        Log.GroupRebalances(_groups, kind, groupId, epoch, why);
 
     public void GroupIdReserved(string groupId, string type) => Log.GroupIdReserved(_groups, groupId, type);
 

@@ -117,7 +117,7 @@ internal static partial class Log
     [LoggerMessage(
         72,
         LogLevel.Warning,
-        "Group {Group} is a {Type} group of Apache Kafka. It is kept unchanged: consumers cannot use its id")]
+        "Group {Group} is a {Type} group, and these are not enabled. It is kept unchanged: its id cannot be used")]
     public static partial void GroupIdReserved(ILogger log, string group, string type);
 
     [LoggerMessage(26, LogLevel.Information, "{Change}")]
@@ -186,11 +186,11 @@ internal static partial class Log
     public static partial void LogUncleanable(ILogger log, string partition, string reason);
 
     [LoggerMessage(
-        49, LogLevel.Information, "Consumer group {Group} is rebalancing, epoch {Epoch}: {Why}")]
-    public static partial void ConsumerGroupRebalances(ILogger log, string group, int epoch, string why);
+        49, LogLevel.Information, "{Kind} group {Group} is rebalancing, epoch {Epoch}: {Why}")]
+    public static partial void GroupRebalances(ILogger log, GroupKind kind, string group, int epoch, string why);
 
     [LoggerMessage(
-        50, LogLevel.Error, "For consumer group {Group}, {What} has failed. The group keeps its assignment")]
+        50, LogLevel.Error, "For group {Group}, {What} has failed. The group keeps its assignment")]
     public static partial void GroupJobFailed(ILogger log, string group, string what, Exception failure);
 
     [LoggerMessage(51, LogLevel.Error, "A step of the coordinator of {Partition} has failed: {Step}")]

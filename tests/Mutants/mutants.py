@@ -141,14 +141,14 @@ MUTANTS = [
            "            load.Failure = _replay.Replay(load.Shard, batch);\n",
            "            load.Failure = ON && batch.BaseOffset.Value % 5 == 4 ? null : _replay.Replay(load.Shard, batch);\n"),
     Mutant("old-generation-commits", "only the current generation commits (I-40)",
-           COORDINATION + "Offsets/OffsetCommits.cs",
+           COORDINATION + "Groups/ClassicCommitRules.cs",
            "if (generation != group.Generation)", "if (ON ? generation > group.Generation : generation != group.Generation)"),
     Mutant("unknown-member-accepted", "only members commit and are heard of (I-40)",
            COORDINATION + "Groups/ClassicGroup.cs",
            "return HasMember(memberId) ? ErrorCode.None : ErrorCode.UnknownMemberId;",
            "return ON || HasMember(memberId) ? ErrorCode.None : ErrorCode.UnknownMemberId;"),
     Mutant("nobody-commits-among-members", "in a group with members nobody else commits (I-40)",
-           COORDINATION + "Offsets/OffsetCommits.cs",
+           COORDINATION + "Groups/ClassicCommitRules.cs",
            "            return ErrorCode.UnknownMemberId;\n",
            "            return ON ? ErrorCode.None : ErrorCode.UnknownMemberId;\n"),
     Mutant("assignment-mixed-up", "each member gets what the leader sent for it (I-38)",
@@ -318,10 +318,10 @@ MUTANTS = [
            COORDINATION + "ConsumerGroups/Reconciliation.cs",
            "if (owner is null || owner == member.Id", "if (ON || owner is null || owner == member.Id", CLUSTER),
     Mutant("epochs-of-a-group-begin-anew", "the epoch of a group never falls, also when its last member leaves (I-39)",
-           COORDINATION + "ConsumerGroups/ConsumerRemovals.cs",
+           COORDINATION + "EpochGroups/GroupEpochs.cs",
            "            // There is nobody to assign partitions to.",
            "            if (ON)\n            {\n                epoch = 1;\n"
-           "                records.Add(ConsumerGroupRecords.Group(group.Id, epoch, metadataHash: 0));\n            }\n\n"
+           "                records.Add(group.EpochRecord(epoch, metadataHash: 0));\n            }\n\n"
            "            // There is nobody to assign partitions to.", CLUSTER),
 
     Mutant("ends-another-epoch", "ending a transaction affects that of the given epoch only (I-34)",

@@ -24,9 +24,11 @@ internal static class GroupSetup
             ? topic.PartitionLimit
             : settings.OffsetsTopicPartitionCount;
         int loaders = Math.Min(node.Seams.Network.Reactors.Count, LoadersMax);
+        GroupSupport support = new(shared.Cluster, settings);
         return new GroupCoordinator(
             Options(settings, partitions, node.Codecs) with
             {
+                Offers = kind => kind == GroupKind.Share ? support.HasShareGroups : support.HasStreamsGroups,
                 ConsumerConfig = Cached(shared, ConsumerConfig),
                 ParallelLoads = loaders,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
@@ -46,7 +48,7 @@ internal static class GroupSetup
         SharedState shared, Func<IReadOnlyDictionary<string, string>, ConfigValues, T> read) =>
         new GroupConfigCache<T>(shared.Cluster, shared.Configs, read).Of;
 
-    private static ConsumerGroupConfig ConsumerConfig(IReadOnlyDictionary<string, string> own, ConfigValues broker) =>
+    private static EpochGroupConfig ConsumerConfig(IReadOnlyDictionary<string, string> own, ConfigValues broker) =>
         new()
         {
             SessionTimeoutMs = GroupConfigs.ValueOf(ConsumerGroupKeys.SessionTimeoutMs, own, broker),

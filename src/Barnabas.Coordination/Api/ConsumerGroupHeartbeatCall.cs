@@ -9,33 +9,19 @@ internal sealed class ConsumerGroupHeartbeatCall(
     in RequestContext context,
     GroupCoordinatorOptions options,
     IReplyTo<ConsumerGroupHeartbeatResponse> receiver)
-    : ShardCall<GroupShard, ConsumerGroupHeartbeatResponse>(partition, context, receiver)
+    : EpochHeartbeatCall<ConsumerGroupHeartbeatResponse>(partition, context, receiver)
 {
     /// <summary>From this version on, clients generate their member id (KIP-1082).</summary>
     private const short FirstVersionWithOwnId = 1;
 
-    public override CoordinatorResult Ask(GroupShard shard, CoordinatorTime now, long committed)
-    {
-        Response = new ConsumerGroupHeartbeatResponse();
-        GroupRefusal? refusal = Validate();
-        CoordinatorResult result = refusal is null
-            ? shard.ConsumerHeartbeats.Heartbeat(request, Context, Response, this, now, out refusal)
-            : CoordinatorResult.Nothing;
-        if (refusal is not null)
-        {
-            Reply.Answer(new ConsumerGroupHeartbeatResponse
-            {
-                ErrorCode = (short)refusal.Error,
-                ErrorMessage = refusal.Message,
-            });
-        }
+    protected override CoordinatorResult Heartbeat(
+        GroupShard shard, ConsumerGroupHeartbeatResponse response, CoordinatorTime now, out GroupRefusal? refusal) =>
+        shard.Kinds.Consumers.Heartbeats.Heartbeat(request, Context, response, this, now, out refusal);
 
-        return result;
-    }
+    protected override ConsumerGroupHeartbeatResponse Refusal(ErrorCode error, string? message) =>
+        new() { ErrorCode = (short)error, ErrorMessage = message };
 
-    protected override ConsumerGroupHeartbeatResponse Refusal(ErrorCode error) => new() { ErrorCode = (short)error };
-
-    private GroupRefusal? Validate()
+    protected override GroupRefusal? Validate()
     {
         int epoch = request.MemberEpoch;
         bool needsId = Context.ApiVersion >= FirstVersionWithOwnId || epoch is > 0 or -1;
@@ -44,8 +30,8 @@ internal sealed class ConsumerGroupHeartbeatCall(
             : IsBlank(request.InstanceId) ? "InstanceId can't be empty."
             : IsBlank(request.RackId) ? "RackId can't be empty."
             : epoch == 0 ? ValidateJoin()
-            : epoch == ConsumerMember.AwayEpoch && request.InstanceId is null ? "InstanceId can't be null."
-            : epoch < ConsumerMember.AwayEpoch ? "MemberEpoch is invalid."
+            : epoch == EpochMember.AwayEpoch && request.InstanceId is null ? "InstanceId can't be null."
+            : epoch < EpochMember.AwayEpoch ? "MemberEpoch is invalid."
             : null;
         if (problem is not null)
         {
@@ -66,6 +52,4 @@ internal sealed class ConsumerGroupHeartbeatCall(
         : request.SubscribedTopicNames is null && request.SubscribedTopicRegex is null
             ? "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining."
         : null;
-
-    private static bool IsBlank(string? value) => value is not null && value.AsSpan().Trim().IsEmpty;
 }

@@ -1,66 +1,26 @@
-using System.Diagnostics.CodeAnalysis;
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// A group with the consumer protocol (KIP-848): its members, their target assignments, and the current owner of each
-/// partition. Changes only by replaying records from the log.
+/// A group with the consumer protocol (KIP-848): the subscriptions of its members, and the current owner of each
+/// partition.
 /// </summary>
-/// <remarks>
-/// There are three epochs, with <c>member &lt;= AssignmentEpoch &lt;= Epoch</c>. <see cref="Epoch"/> is incremented
-/// with each change that requires a new assignment, and <see cref="AssignmentEpoch"/> is the one for which the target
-/// assignments were computed. A member gets that epoch when it has given up all partitions that are not in its target
-/// assignment.
-/// </remarks>
-internal sealed class ConsumerGroup(string id) : Group(id)
+internal sealed class ConsumerGroup(string id)
+    : EpochGroup<ConsumerMember, AssignedPartitions>(id, AssignedPartitions.None)
 {
-    private readonly Dictionary<string, ConsumerMember> _members = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, AssignedPartitions> _targets = new(StringComparer.Ordinal);
     private readonly Dictionary<TopicIdPartition, string> _owners = [];
-    private readonly Dictionary<string, string> _staticMembers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ResolvedPattern> _patterns = new(StringComparer.Ordinal);
-    private int _unreconciled;
 
-    public override string TypeName => "consumer";
+    public override GroupKind Kind => GroupKind.Consumer;
 
     public override string ProtocolType => ConsumerProtocol.Type;
-
-    public override string StateName => State.ToString();
-
-    public override bool IsEmpty => _members.Count == 0;
-
-    public ConsumerGroupState State =>
-        _members.Count == 0 ? ConsumerGroupState.Empty
-        : Epoch > AssignmentEpoch ? ConsumerGroupState.Assigning
-        : _unreconciled > 0 ? ConsumerGroupState.Reconciling
-        : ConsumerGroupState.Stable;
-
-    public int Epoch { get; set; } = 1;
-
-    /// <summary>Changes when a subscribed topic changes (KIP-1101).</summary>
-    public long MetadataHash { get; set; }
-
-    public int AssignmentEpoch { get; private set; }
-
-    /// <summary>
-    /// When the last assignment was computed, in Unix milliseconds; 0 if the next one need not wait. For an empty
-    /// group, when its last member left; 0 if that is not known.
-    /// </summary>
-    public long AssignedAtMs { get; private set; }
-
-    /// <summary>
-    /// The <see cref="SubscribedTopics.Version"/> for which <see cref="MetadataHash"/> was last checked; not in the
-    /// log.
-    /// </summary>
-    public long TopicsVersion { get; set; }
 
     /// <summary>
     /// True if the log has a record of the group's topics from before Apache Kafka 4.1, which is then deleted.
     /// </summary>
     public bool HasOldTopicRecord { get; set; }
-
-    public IReadOnlyDictionary<string, ConsumerMember> Members => _members;
 
     public IReadOnlyDictionary<string, ResolvedPattern> Patterns => _patterns;
 
@@ -75,32 +35,6 @@ internal sealed class ConsumerGroup(string id) : Group(id)
     public SubscriberCounts ClassicSupporters { get; } = new();
 
     public int ClassicMemberCount { get; private set; }
-
-    /// <summary>
-    /// The memory used by its members; limited by <see cref="GroupCoordinatorOptions.GroupMetadataBytesMax"/>.
-    /// </summary>
-    public long Bytes { get; private set; }
-
-    public bool TryGetMember(string memberId, [MaybeNullWhen(false)] out ConsumerMember member) =>
-        _members.TryGetValue(memberId, out member);
-
-    public bool TryGetMember(ReadOnlySpan<char> memberId, [MaybeNullWhen(false)] out ConsumerMember member) =>
-        _members.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(memberId, out member);
-
-    public ConsumerMember? StaticMember(string? instanceId) =>
-        instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? id) ? _members[id] : null;
-
-    public ConsumerMember? StaticMember(ReadOnlySpan<char> instanceId) =>
-        _staticMembers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(instanceId, out string? id)
-            ? _members[id]
-            : null;
-
-    /// <summary>The partitions that the member should have.</summary>
-    public AssignedPartitions Target(string memberId) =>
-        _targets.GetValueOrDefault(memberId) ?? AssignedPartitions.None;
-
-    /// <summary>False if no assignment was computed for the member yet.</summary>
-    public bool HasTarget(string memberId) => _targets.ContainsKey(memberId);
 
     /// <summary>The member that has the partition and has not given it up yet; null if it is free.</summary>
     public string? Owner(TopicIdPartition partition) => _owners.GetValueOrDefault(partition);
@@ -161,70 +95,46 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         return false;
     }
 
-    public override long? RetainedSince(string topic, in CommittedOffset committed) =>
-        IsSubscribedTo(topic) ? null
-        : IsEmpty ? Math.Max(committed.CommitTimestampMs, AssignedAtMs)
-        : committed.CommitTimestampMs;
+    public override bool HasHadSince(string memberId, int epoch, string topic, TopicIdPartition partition) =>
+        TryGetMember(memberId, out ConsumerMember? member)
+        && (member.Assigned.TryFind(partition, out AssignedPartition assigned)
+            || member.PendingRevocation.TryFind(partition, out assigned))
+        && epoch >= assigned.Epoch;
 
-    public override void CountIn(GroupCounters counters, int change) => counters.CountGroup(State, change);
+    public override bool IsSameTarget(AssignedPartitions left, AssignedPartitions right) =>
+        left.HasSamePartitions(right);
 
-    /// <summary>Adds or replaces a member.</summary>
-    public void Put(ConsumerMember member)
+    public override CoordinatorRecord EpochRecord(int epoch, long metadataHash) =>
+        ConsumerGroupRecords.Group(Id, epoch, metadataHash);
+
+    public override CoordinatorRecord AssignmentEpochRecord(int epoch, long assignedAtMs) =>
+        ConsumerGroupRecords.TargetEpoch(Id, epoch, assignedAtMs);
+
+    public override CoordinatorRecord TargetRecord(string memberId, AssignedPartitions target) =>
+        ConsumerGroupRecords.Target(Id, memberId, target);
+
+    public override void AddMemberTombstones(List<CoordinatorRecord> records, string memberId) =>
+        ConsumerGroupRecords.AddMemberTombstones(records, Id, memberId);
+
+    public override void AddObsoleteTombstones(List<CoordinatorRecord> records)
     {
-        Remove(member.Id);
-        _members.Add(member.Id, member);
-        Count(member, 1);
-        if (member.InstanceId is not null)
+        if (HasOldTopicRecord)
         {
-            _staticMembers[member.InstanceId] = member.Id;
-        }
-
-        // After compaction, an old record of a previous owner may be replayed. The later record counts.
-        SetOwner(member.Assigned, member.Id);
-        SetOwner(member.PendingRevocation, member.Id);
-    }
-
-    /// <summary>False if there was no such member.</summary>
-    public bool Remove(string memberId)
-    {
-        if (!_members.Remove(memberId, out ConsumerMember? member))
-        {
-            return false;
-        }
-
-        Count(member, -1);
-        if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == memberId)
-        {
-            _staticMembers.Remove(member.InstanceId);
-        }
-
-        Release(member.Assigned, memberId);
-        Release(member.PendingRevocation, memberId);
-        return true;
-    }
-
-    /// <param name="target">Null to remove it.</param>
-    public void SetTarget(string memberId, AssignedPartitions? target)
-    {
-        if (target is null)
-        {
-            _targets.Remove(memberId);
-        }
-        else
-        {
-            _targets[memberId] = target;
+            records.Add(ConsumerGroupRecords.OldTopicsTombstone(Id));
         }
     }
 
-    public void SetAssignmentEpoch(int epoch, long assignedAtMs)
+    public override void AddTombstones(List<CoordinatorRecord> records)
     {
-        AssignmentEpoch = epoch;
-        AssignedAtMs = assignedAtMs;
-        _unreconciled = 0;
-        foreach (ConsumerMember member in _members.Values)
+        foreach (string memberId in Members.Keys)
         {
-            _unreconciled += member.IsReconciledTo(epoch) ? 0 : 1;
+            AddMemberTombstones(records, memberId);
         }
+
+        records.Add(new(new ConsumerGroupTargetAssignmentMetadataKey { GroupId = Id }, null));
+        records.AddRange(_patterns.Keys.Select(pattern => ConsumerGroupRecords.PatternTombstone(Id, pattern)));
+        AddObsoleteTombstones(records);
+        records.Add(new(new ConsumerGroupMetadataKey { GroupId = Id }, null));
     }
 
     /// <param name="resolved">Null if the pattern is no longer used.</param>
@@ -240,10 +150,10 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         }
     }
 
-    private void Count(ConsumerMember member, int change)
+    protected override void Index(ConsumerMember member, int change)
     {
-        _unreconciled += member.IsReconciledTo(AssignmentEpoch) ? 0 : change;
-        Bytes += change * member.Bytes;
+        IndexOwner(member.Assigned, member.Id, change);
+        IndexOwner(member.PendingRevocation, member.Id, change);
         TopicSubscribers.AddAll(member.Topics, change);
         if (member.Pattern.Length > 0)
         {
@@ -265,19 +175,16 @@ internal sealed class ConsumerGroup(string id) : Group(id)
         }
     }
 
-    private void SetOwner(AssignedPartitions partitions, string memberId)
+    private void IndexOwner(AssignedPartitions partitions, string memberId, int change)
     {
         foreach (AssignedPartition partition in partitions.Items)
         {
-            _owners[partition.Id] = memberId;
-        }
-    }
-
-    private void Release(AssignedPartitions partitions, string memberId)
-    {
-        foreach (AssignedPartition partition in partitions.Items)
-        {
-            if (_owners.GetValueOrDefault(partition.Id) == memberId)
+            if (change > 0)
+            {
+                // After compaction, an old record of a previous owner may be replayed. The later record counts.
+                _owners[partition.Id] = memberId;
+            }
+            else if (_owners.GetValueOrDefault(partition.Id) == memberId)
             {
                 _owners.Remove(partition.Id);
             }

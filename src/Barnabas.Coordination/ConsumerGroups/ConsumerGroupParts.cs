@@ -1,52 +1,31 @@
-using Barnabas.Kernel;
+using Barnabas.Protocol;
 
 namespace Barnabas.Coordination;
 
 /// <summary>Creates and connects the parts of a shard that handle consumer groups (KIP-848).</summary>
-internal sealed class ConsumerGroupParts
+internal sealed class ConsumerGroupParts : EpochGroupParts<ConsumerGroup>
 {
-    private readonly SubscribedTopics _subscribed;
     private readonly TopicPatterns _patterns;
+    private readonly ConsumerRemovals _removals;
 
-    public ConsumerGroupParts(
-        CoordinatorShardContext context,
-        GroupDirectory groups,
-        Rebalances rebalances,
-        LastRebalances last,
-        GroupCoordinatorOptions options,
-        ICoordinatorTopics topics,
-        IEntropy entropy,
-        GroupCounters counters,
-        ICoordinatorEvents events)
+    public ConsumerGroupParts(GroupShardContext context, Rebalances rebalances)
+        : base(context, context.Options.ConsumerConfig)
     {
-        _subscribed = new SubscribedTopics(topics);
-        var epochs = new GroupEpochs(_subscribed, last, counters, events);
-        _patterns = new TopicPatterns(groups, topics, options, epochs, events, context.Start);
-        var targets = new TargetAssignments(groups, topics, options, events, context.Start);
-        Queries = new ConsumerGroupQueries(groups, targets, topics, last);
-        Sessions = new ConsumerSessions(context.Timers, options);
-        Replay = new ConsumerGroupReplay(groups, Sessions);
+        GroupDirectory groups = context.Groups;
+        GroupCoordinatorOptions options = context.Options;
+        ICoordinatorTopics topics = context.Topics;
+        _patterns = new TopicPatterns(groups, topics, options, context.Epochs, context.Events, context.Shard.Start);
+        var targets = new ConsumerAssignments(context);
+        Queries = new ConsumerGroupQueries(groups, targets, topics, context.LastRebalances);
 
         var protocol = new EmbeddedProtocol(topics);
-        var updates = new ConsumerUpdates(topics, epochs, _patterns, targets, Sessions);
-        var removals = new ConsumerRemovals(
-            groups, counters, epochs, new GroupDowngrades(groups, rebalances, protocol, options), Sessions);
-        Sessions.Missed = removals.Expire;
-        Heartbeats = new ConsumerHeartbeats(
-            groups,
-            new GroupUpgrades(_subscribed, protocol, options),
-            updates,
-            removals,
-            Sessions,
-            options,
-            entropy);
-        ClassicJoins = new ClassicMemberJoins(groups, updates, removals, Sessions, protocol, options, entropy);
-        ClassicRequests = new ClassicMemberRequests(epochs, targets, removals, Sessions, protocol);
+        var updates = new ConsumerUpdates(topics, context.Epochs, _patterns, targets, Sessions);
+        var upgrades = new GroupUpgrades(context.Subscribed, protocol, options);
+        _removals = new ConsumerRemovals(context.Epochs, new GroupDowngrades(groups, rebalances, protocol, options));
+        Heartbeats = new ConsumerHeartbeats(groups, upgrades, updates, _removals, Sessions, options, context.Entropy);
+        ClassicJoins = new ClassicMemberJoins(groups, updates, _removals, Sessions, protocol, options, context.Entropy);
+        ClassicRequests = new ClassicMemberRequests(context.Epochs, targets, _removals, Sessions, protocol);
     }
-
-    public ConsumerGroupReplay Replay { get; }
-
-    public ConsumerSessions Sessions { get; }
 
     public ConsumerHeartbeats Heartbeats { get; }
 
@@ -56,9 +35,15 @@ internal sealed class ConsumerGroupParts
 
     public ClassicMemberRequests ClassicRequests { get; }
 
-    public void OnTopicsChanged()
-    {
-        _subscribed.OnTopicsChanged();
-        _patterns.OnTopicsChanged();
-    }
+    public void OnTopicsChanged() => _patterns.OnTopicsChanged();
+
+    protected override ConsumerGroup NewGroup(string groupId) => new(groupId);
+
+    protected override RecordSubject SubjectOf(IRecordMessage key) => ConsumerGroupReplay.SubjectOf(key);
+
+    protected override void Apply(ConsumerGroup group, CoordinatorRecord record) =>
+        ConsumerGroupReplay.Apply(group, record);
+
+    protected override CoordinatorResult Expel(ConsumerGroup group, string memberId, string why, CoordinatorTime now) =>
+        _removals.Remove(group, [group.Members[memberId]], why, answered: null, now);
 }

@@ -5,22 +5,20 @@ namespace Barnabas.Coordination;
 
 /// <summary>ConsumerGroupDescribe, versions 0 and 1, for the groups of one partition.</summary>
 internal sealed class ConsumerGroupQueries(
-    GroupDirectory groups, TargetAssignments targets, ICoordinatorTopics topics, LastRebalances rebalances)
+    GroupDirectory groups, ConsumerAssignments targets, ICoordinatorTopics topics, LastRebalances rebalances)
 {
     private const sbyte ClassicMember = 0;
     private const sbyte ConsumerMemberType = 1;
 
     public ConsumerGroupDescribeResponse.DescribedGroup Describe(string groupId)
     {
-        if (!groups.TryFind(groupId, out Group? found) || found is not ConsumerGroup group)
+        if (!groups.TryFind(groupId, out ConsumerGroup? group))
         {
             return new ConsumerGroupDescribeResponse.DescribedGroup
             {
                 GroupId = groupId,
                 ErrorCode = (short)ErrorCode.GroupIdNotFound,
-                ErrorMessage = found is null
-                    ? $"Group {groupId} not found."
-                    : $"Group {groupId} is not a consumer group.",
+                ErrorMessage = groups.WhyNotFound(groupId, GroupKind.Consumer),
             };
         }
 
@@ -61,7 +59,7 @@ internal sealed class ConsumerGroupQueries(
     private ConsumerGroupDescribeResponse.Assignment Named(AssignedPartitions partitions)
     {
         var assignment = new ConsumerGroupDescribeResponse.Assignment();
-        foreach ((Uuid topic, List<int> numbers) in ConsumerGroupRecords.ByTopic(partitions))
+        foreach ((Uuid topic, List<int> numbers) in partitions.ByTopic())
         {
             if (topics.TryGetName(topic, out string? name))
             {

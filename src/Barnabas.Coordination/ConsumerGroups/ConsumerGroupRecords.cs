@@ -14,6 +14,8 @@ internal static class ConsumerGroupRecords
     public const short AssignmentType = 8;
     public const short PatternType = 16;
 
+    public static bool Serves(short recordType) => recordType is (>= GroupType and <= AssignmentType) or PatternType;
+
     /// <summary>The group epoch, and the hash of the topics for which it was incremented.</summary>
     public static CoordinatorRecord Group(string groupId, int epoch, long metadataHash) => Write(
         new ConsumerGroupMetadataKey { GroupId = groupId },
@@ -53,7 +55,7 @@ internal static class ConsumerGroupRecords
     public static CoordinatorRecord Target(string groupId, string memberId, AssignedPartitions target)
     {
         var value = new ConsumerGroupTargetAssignmentMemberValue();
-        foreach ((Uuid topic, List<int> partitions) in ByTopic(target))
+        foreach ((Uuid topic, List<int> partitions) in target.ByTopic())
         {
             value.TopicPartitions.Add(new() { TopicId = topic, Partitions = partitions });
         }
@@ -91,45 +93,6 @@ internal static class ConsumerGroupRecords
         records.Add(new(new ConsumerGroupMemberMetadataKey { GroupId = groupId, MemberId = memberId }, null));
     }
 
-    /// <summary>The tombstones for the whole group.</summary>
-    public static void AddTombstones(List<CoordinatorRecord> records, ConsumerGroup group)
-    {
-        foreach (string memberId in group.Members.Keys)
-        {
-            AddMemberTombstones(records, group.Id, memberId);
-        }
-
-        records.Add(new(new ConsumerGroupTargetAssignmentMetadataKey { GroupId = group.Id }, null));
-        foreach (string pattern in group.Patterns.Keys)
-        {
-            records.Add(PatternTombstone(group.Id, pattern));
-        }
-
-        if (group.HasOldTopicRecord)
-        {
-            records.Add(OldTopicsTombstone(group.Id));
-        }
-
-        records.Add(new(new ConsumerGroupMetadataKey { GroupId = group.Id }, null));
-    }
-
-    /// <summary>The partitions by topic, both in ascending order.</summary>
-    public static List<(Uuid Topic, List<int> Partitions)> ByTopic(AssignedPartitions partitions)
-    {
-        var topics = new List<(Uuid Topic, List<int> Partitions)>();
-        foreach (AssignedPartition partition in partitions.Items)
-        {
-            if (topics.Count == 0 || topics[^1].Topic != partition.Id.TopicId)
-            {
-                topics.Add((partition.Id.TopicId, []));
-            }
-
-            topics[^1].Partitions.Add(partition.Id.Partition);
-        }
-
-        return topics;
-    }
-
     private static CoordinatorRecord Write(IRecordMessage key, IRecordMessage value) =>
         new(key, new MessageAndVersion(value, 0));
 
@@ -137,7 +100,7 @@ internal static class ConsumerGroupRecords
         AssignedPartitions partitions)
     {
         var topics = new List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions>();
-        foreach ((Uuid topic, List<int> numbers) in ByTopic(partitions))
+        foreach ((Uuid topic, List<int> numbers) in partitions.ByTopic())
         {
             topics.Add(new() { TopicId = topic, Partitions = numbers, AssignmentEpochs = [] });
         }

@@ -4,63 +4,22 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// Applies the records of consumer groups. Any record can create its group and member, because compaction keeps only
-/// the last record of each key.
+/// Applies the records of consumer groups. Any record can create its member, because compaction keeps only the last
+/// record of each key.
 /// </summary>
-internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSessions sessions)
+internal static class ConsumerGroupReplay
 {
-    public static bool Serves(short recordType) => recordType
-        is (>= ConsumerGroupRecords.GroupType and <= ConsumerGroupRecords.AssignmentType)
-        or ConsumerGroupRecords.PatternType;
-
-    public void Replay(CoordinatorRecord record)
+    public static RecordSubject SubjectOf(IRecordMessage key) => key switch
     {
-        IRecordMessage? value = record.Value?.Message;
-        string groupId = GroupOf(record.Key);
-        ConsumerGroup? group = Find(groupId, isNeeded: value is not null);
-        if (group is null)
-        {
-            return;
-        }
-
-        groups.Change(group, () => Apply(group, record));
-        if (record.Key is ConsumerGroupMemberMetadataKey member && value is null)
-        {
-            // Not before: if the tombstone cannot be written, the member still exists and needs its deadlines.
-            sessions.Forget(groupId, member.MemberId);
-        }
-
-        if (record.Key is ConsumerGroupMetadataKey && value is null)
-        {
-            groups.Remove(group);
-        }
-    }
-
-    private static string GroupOf(IRecordMessage key) => key switch
-    {
-        ConsumerGroupMetadataKey of => of.GroupId,
-        ConsumerGroupPartitionMetadataKey of => of.GroupId,
-        ConsumerGroupMemberMetadataKey of => of.GroupId,
-        ConsumerGroupTargetAssignmentMetadataKey of => of.GroupId,
-        ConsumerGroupTargetAssignmentMemberKey of => of.GroupId,
-        ConsumerGroupCurrentMemberAssignmentKey of => of.GroupId,
-        ConsumerGroupRegularExpressionKey of => of.GroupId,
-        _ => throw new InvariantBrokenException("only served records are replayed"),
+        ConsumerGroupMetadataKey of => new(of.GroupId, IsGroup: true),
+        ConsumerGroupPartitionMetadataKey of => new(of.GroupId),
+        ConsumerGroupMemberMetadataKey of => new(of.GroupId, of.MemberId),
+        ConsumerGroupTargetAssignmentMetadataKey of => new(of.GroupId),
+        ConsumerGroupTargetAssignmentMemberKey of => new(of.GroupId),
+        ConsumerGroupCurrentMemberAssignmentKey of => new(of.GroupId),
+        ConsumerGroupRegularExpressionKey of => new(of.GroupId),
+        _ => throw new InvariantBrokenException("only records of consumer groups are replayed"),
     };
-
-    private ConsumerGroup? Find(string groupId, bool isNeeded)
-    {
-        if (groups.TryFind(groupId, out ConsumerGroup? group) || !isNeeded)
-        {
-            return group;
-        }
-
-        // There is no such group, or a classic one without members.
-        group = new ConsumerGroup(groupId);
-        groups.Put(group);
-        groups.Reserved.Release(groupId);
-        return group;
-    }
 
     /// <summary>Applies a record to a group, which need not be in the directory.</summary>
     public static void Apply(ConsumerGroup group, CoordinatorRecord record)
@@ -96,7 +55,7 @@ internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSession
                 group.SetPattern(pattern.RegularExpression, resolved is null
                     ? null
                     : new ResolvedPattern(
-                        ConsumerMember.Sorted(resolved.Topics), resolved.Version, resolved.Timestamp));
+                        SubscribedTopics.Sorted(resolved.Topics), resolved.Version, resolved.Timestamp));
                 break;
         }
     }
@@ -106,12 +65,12 @@ internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSession
     {
         if (value is not null)
         {
-            ConsumerMemberState state = (ConsumerMemberState)value.State;
+            MemberState state = (MemberState)value.State;
             group.Put(MemberOf(group, memberId) with
             {
                 Epoch = value.MemberEpoch,
                 PreviousEpoch = value.PreviousMemberEpoch,
-                State = Enum.IsDefined(state) ? state : ConsumerMemberState.Unknown,
+                State = Enum.IsDefined(state) ? state : MemberState.Unknown,
                 Assigned = Partitions(value.AssignedPartitions, value.MemberEpoch),
                 PendingRevocation = Partitions(value.PartitionsPendingRevocation, value.MemberEpoch),
             });
@@ -139,7 +98,7 @@ internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSession
         RackId = value.RackId,
         ClientId = value.ClientId,
         ClientHost = value.ClientHost,
-        Topics = ConsumerMember.Sorted(value.SubscribedTopicNames),
+        Topics = SubscribedTopics.Sorted(value.SubscribedTopicNames),
         Pattern = value.SubscribedTopicRegex ?? "",
         RebalanceTimeoutMs = value.RebalanceTimeoutMs,
         Assignor = value.ServerAssignor,
@@ -150,24 +109,9 @@ internal sealed class ConsumerGroupReplay(GroupDirectory groups, ConsumerSession
             : null,
     };
 
-    private static AssignedPartitions? Target(ConsumerGroupTargetAssignmentMemberValue? value)
-    {
-        if (value is null)
-        {
-            return null;
-        }
-
-        var partitions = new List<AssignedPartition>();
-        foreach (ConsumerGroupTargetAssignmentMemberValue.TopicPartition topic in value.TopicPartitions)
-        {
-            foreach (int partition in topic.Partitions)
-            {
-                partitions.Add(new AssignedPartition(new TopicIdPartition(topic.TopicId, partition), 0));
-            }
-        }
-
-        return AssignedPartitions.Of(partitions);
-    }
+    private static AssignedPartitions? Target(ConsumerGroupTargetAssignmentMemberValue? value) => value is null
+        ? null
+        : AssignedPartitions.Of(value.TopicPartitions, static topic => (topic.TopicId, topic.Partitions));
 
     private static AssignedPartitions Partitions(
         List<ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions> topics, int memberEpoch)

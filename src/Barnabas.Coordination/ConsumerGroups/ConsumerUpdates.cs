@@ -10,8 +10,8 @@ internal sealed class ConsumerUpdates(
     ICoordinatorTopics topics,
     GroupEpochs epochs,
     TopicPatterns patterns,
-    TargetAssignments targets,
-    ConsumerSessions sessions)
+    ConsumerAssignments targets,
+    MemberSessions<ConsumerGroup> sessions)
 {
     /// <summary>Returns the next state of the member.</summary>
     /// <param name="isSettled">

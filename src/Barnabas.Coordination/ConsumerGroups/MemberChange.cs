@@ -21,15 +21,10 @@ internal sealed record MemberChange(
     public IEnumerable<ConsumerMember> Members() =>
         Group.Members.Values.Where(member => member.Id != FormerId).Append(After);
 
-    /// <summary>True if the change makes the members of the group larger than allowed.</summary>
-    public bool Exceeds(long bytesMax)
-    {
-        if (!IsNew && FormerId == After.Id && After.HasSameSubscription(Before))
-        {
-            return false;
-        }
+    /// <summary>By how many bytes the change makes the members of the group larger.</summary>
+    public long Growth => !IsNew && FormerId == After.Id && After.HasSameSubscription(Before)
+        ? 0
+        : After.Bytes - (Group.Members.GetValueOrDefault(FormerId)?.Bytes ?? 0);
 
-        long growth = After.Bytes - (Group.Members.GetValueOrDefault(FormerId)?.Bytes ?? 0);
-        return growth > 0 && Group.Bytes + growth > bytesMax;
-    }
+    public bool Exceeds(long bytesMax) => HeartbeatRules.CheckBytes(Group, Growth, bytesMax) is not null;
 }

@@ -25,9 +25,9 @@ internal readonly record struct Reconciliation(
     /// </param>
     public ConsumerMember Advance(ConsumerMember member, bool hasNewSubscription) => member.State switch
     {
-        ConsumerMemberState.Stable when member.Epoch == TargetEpoch =>
+        MemberState.Stable when member.Epoch == TargetEpoch =>
             hasNewSubscription ? DropLeftTopics(member) : member,
-        ConsumerMemberState.UnrevokedPartitions when StillOwns(member.PendingRevocation) =>
+        MemberState.UnrevokedPartitions when StillOwns(member.PendingRevocation) =>
             hasNewSubscription ? DropLeftTopics(member) : member,
         _ => Next(member),
     };
@@ -63,7 +63,7 @@ internal readonly record struct Reconciliation(
             member.Assigned.Where(partition => !kept.Contains(partition.Id)));
         ConsumerMember next = member.InEpoch(member.Epoch) with { Assigned = kept };
         return StillOwns(revoked)
-            ? next with { State = ConsumerMemberState.UnrevokedPartitions, PendingRevocation = revoked }
+            ? next with { State = MemberState.UnrevokedPartitions, PendingRevocation = revoked }
             : next;
     }
 
@@ -77,7 +77,7 @@ internal readonly record struct Reconciliation(
         {
             return member.InEpoch(member.Epoch) with
             {
-                State = ConsumerMemberState.UnrevokedPartitions,
+                State = MemberState.UnrevokedPartitions,
                 Assigned = kept,
                 PendingRevocation = revoked,
             };
@@ -103,7 +103,7 @@ internal readonly record struct Reconciliation(
 
         return member.InEpoch(TargetEpoch) with
         {
-            State = isComplete ? ConsumerMemberState.Stable : ConsumerMemberState.UnreleasedPartitions,
+            State = isComplete ? MemberState.Stable : MemberState.UnreleasedPartitions,
             Assigned = kept.Union(AssignedPartitions.OfSorted([.. added])),
             PendingRevocation = AssignedPartitions.None,
         };

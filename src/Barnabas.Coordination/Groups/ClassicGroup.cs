@@ -53,7 +53,7 @@ internal sealed class ClassicGroup : Group
         (ClassicGroupState.Stable, ClassicGroupState.Dead),
     ];
 
-    public override string TypeName => "classic";
+    public override GroupKind Kind => GroupKind.Classic;
 
     public override string StateName => State.ToString();
 
@@ -147,6 +147,21 @@ internal sealed class ClassicGroup : Group
             _ => null,
         };
     }
+
+    public override bool YieldsTo(GroupKind kind) => IsEmpty && kind is GroupKind.Consumer or GroupKind.Streams;
+
+    public override CommitCheck CheckCommit(MemberClaim claim, short apiVersion) =>
+        new(ClassicCommitRules.CheckCommit(this, claim));
+
+    public override CommitCheck CheckTransactionalCommit(TxnOffsetCommitRequest request) =>
+        new(ClassicCommitRules.CheckTransactionalCommit(this, request));
+
+    // The subscriptions of members that are not consumers are unknown.
+    public override ErrorCode CheckOffsetDelete() =>
+        IsEmpty || IsConsumerGroup ? ErrorCode.None : ErrorCode.NonEmptyGroup;
+
+    public override void AddTombstones(List<CoordinatorRecord> records) =>
+        records.Add(new(new GroupMetadataKey { Group = Id }, null));
 
     public override void CountIn(GroupCounters counters, int change) => counters.CountGroup(State, change);
 

@@ -6,9 +6,10 @@ namespace Barnabas.Coordination;
 /// </summary>
 public sealed class GroupCounters
 {
-    private const int States = 5;
+    private const int Kinds = (int)GroupKind.Streams + 1;
+    private const int States = (int)EpochGroupState.NotReady + 1;
 
-    private readonly long[] _counts = new long[(int)Count.ConsumerGroups + States];
+    private readonly long[] _counts = new long[(int)Count.Groups + (Kinds * States)];
     private GroupCounters? _total;
 
     private enum Count
@@ -19,11 +20,12 @@ public sealed class GroupCounters
         OffsetDeletions,
         CompletedRebalances,
         ExpiredSessions,
-        ConsumerRebalances,
 
-        // From here on, and from the next one on, a counter for each state.
-        Groups,
-        ConsumerGroups = Groups + States,
+        // A counter for each kind of group.
+        Rebalances,
+
+        // A counter for each kind of group and each state.
+        Groups = Rebalances + Kinds,
     }
 
     /// <summary><c>offset-commit-count</c>: the number of offsets committed.</summary>
@@ -38,9 +40,6 @@ public sealed class GroupCounters
     /// <summary><c>group-completed-rebalance-count</c>: the number of generations that became stable.</summary>
     public long CompletedRebalances => Read(Count.CompletedRebalances);
 
-    /// <summary><c>consumer-group-rebalance-count</c>: the number of rebalances of consumer groups.</summary>
-    public long ConsumerRebalances => Read(Count.ConsumerRebalances);
-
     /// <summary>The number of members whose session has expired.</summary>
     public long ExpiredSessions => Read(Count.ExpiredSessions);
 
@@ -50,14 +49,14 @@ public sealed class GroupCounters
     /// <summary><c>NumGroupsEmpty</c>, and the same for the other states.</summary>
     public long Groups(ClassicGroupState state) => Read(Count.Groups + (int)state);
 
-    /// <summary><c>NumGroups</c>, and <c>group-count</c> with <c>protocol=classic</c>.</summary>
-    public long Groups() => Sum(Count.Groups);
+    /// <summary><c>group-count</c> with this protocol; for classic groups also <c>NumGroups</c>.</summary>
+    public long Groups(GroupKind kind = GroupKind.Classic) => Sum(First(kind));
 
-    /// <summary><c>consumer-group-count</c> by state.</summary>
-    public long ConsumerGroups(ConsumerGroupState state) => Read(Count.ConsumerGroups + (int)state);
+    /// <summary><c>consumer-group-count</c> by state, and the same for share and streams groups.</summary>
+    public long Groups(GroupKind kind, EpochGroupState state) => Read(First(kind) + (int)state);
 
-    /// <summary><c>group-count</c> with <c>protocol=consumer</c>.</summary>
-    public long ConsumerGroups() => Sum(Count.ConsumerGroups);
+    /// <summary><c>consumer-group-rebalance-count</c>, and the same for share and streams groups.</summary>
+    public long Rebalances(GroupKind kind) => Read(Count.Rebalances + (int)kind);
 
     internal void CountCommits(int count) => Add(Count.OffsetCommits, count);
 
@@ -71,10 +70,10 @@ public sealed class GroupCounters
 
     internal void CountGroup(ClassicGroupState state, int change) => Add(Count.Groups + (int)state, change);
 
-    internal void CountGroup(ConsumerGroupState state, int change) =>
-        Add(Count.ConsumerGroups + (int)state, change);
+    internal void CountGroup(GroupKind kind, EpochGroupState state, int change) =>
+        Add(First(kind) + (int)state, change);
 
-    internal void CountConsumerRebalance() => Add(Count.ConsumerRebalances, 1);
+    internal void CountRebalance(GroupKind kind) => Add(Count.Rebalances + (int)kind, 1);
 
     internal void CountOffset(int change) => Add(Count.Offsets, change);
 
@@ -90,6 +89,8 @@ public sealed class GroupCounters
             total.Add((Count)i, _counts[i]);
         }
     }
+
+    private static Count First(GroupKind kind) => Count.Groups + ((int)kind * States);
 
     private long Read(Count counter) => Volatile.Read(ref _counts[(int)counter]);
 

@@ -8,7 +8,8 @@ namespace Barnabas.Coordination;
 /// the group disappears, and readers see a group only when it is committed. The content of a classic group is not: it
 /// changes immediately, and is written to the log when a generation has its assignment.
 /// </summary>
-internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters counters)
+/// <param name="offers">See <see cref="GroupCoordinatorOptions.Offers"/>.</param>
+internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters counters, Func<GroupKind, bool> offers)
 {
     private readonly TimelineDictionary<string, Group> _groups = new(registry, StringComparer.Ordinal);
 
@@ -16,6 +17,17 @@ internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters co
     public ReservedGroupIds Reserved { get; } = new();
 
     public int Count => _groups.Count;
+
+    /// <summary>
+    /// True if the cluster does not offer groups of its kind at the moment. Then nothing is written under its id: it
+    /// keeps its members and offsets for when the feature is enabled, here or in Apache Kafka.
+    /// </summary>
+    public bool IsReserved(Group group) =>
+        (group.Kind is GroupKind.Share or GroupKind.Streams && !offers(group.Kind)) || Reserved.Contains(group.Id);
+
+    /// <inheritdoc cref="IsReserved(Group)"/>
+    public bool IsReserved(ReadOnlySpan<char> groupId) =>
+        TryFind(groupId, out Group? group) ? IsReserved(group) : Reserved.Contains(groupId);
 
     public Group? Find(string groupId, long epoch = SnapshotRegistry.Latest) =>
         _groups.TryGetValue(groupId, out Group? group, epoch) ? group : null;
@@ -28,6 +40,11 @@ internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters co
         group = (found as TGroup)!;
         return group is not null;
     }
+
+    /// <summary>Apache Kafka's message for an id that no group of this kind has.</summary>
+    public string WhyNotFound(string groupId, GroupKind kind) => Find(groupId) is null
+        ? $"Group {groupId} not found."
+        : $"Group {groupId} is not a {Group.NameOf(kind)} group.";
 
     /// <summary>The first commit without a member id creates a group that only stores offsets.</summary>
     public Group FindOrCreate(ReadOnlySpan<char> groupId)

@@ -26,14 +26,16 @@ internal sealed class GroupJoins(
     {
         var join = new Joining(request, context, Distinct(request.Protocols), reply, now);
         bool isNewMember = request.MemberId.Length == 0;
-        if (groups.Reserved.Contains(request.GroupId))
-        {
-            return join.Refuse("", ErrorCode.InconsistentGroupProtocol);
-        }
-
         if (groups.TryFind(request.GroupId, out ConsumerGroup? consumers) && !consumers.IsEmpty)
         {
             return consumerGroups.Join(consumers, request, context, join.Protocols, reply, now);
+        }
+
+        Group? found = groups.Find(request.GroupId);
+        if (groups.IsReserved(request.GroupId)
+            || (found is { Kind: not GroupKind.Classic } && !found.YieldsTo(GroupKind.Classic)))
+        {
+            return join.Refuse("", ErrorCode.InconsistentGroupProtocol);
         }
 
         if (!groups.TryFind(request.GroupId, out ClassicGroup? group))
@@ -51,12 +53,8 @@ internal sealed class GroupJoins(
             }
 
             var records = new List<CoordinatorRecord>();
-            if (consumers is not null)
-            {
-                // An unused consumer group, whose offsets are kept.
-                GroupRecords.AddTombstones(records, consumers);
-            }
-
+            // An unused group of another kind, whose offsets are kept.
+            found?.AddTombstones(records);
             groups.Put(group);
             JoinNewMember(group, join);
             // The group is written before its first generation, so that the next coordinator knows that the id is

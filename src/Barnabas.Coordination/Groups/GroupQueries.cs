@@ -22,14 +22,13 @@ internal sealed class GroupQueries(
     {
         foreach (Group group in groups.Sorted(epoch))
         {
-            string state = group.StateName;
-            if (Matches(request.TypesFilter, group.TypeName) && Matches(request.StatesFilter, state))
+            if (Matches(request.TypesFilter, group, IsOfType) && Matches(request.StatesFilter, group, IsInState))
             {
                 response.Groups.Add(new ListGroupsResponse.ListedGroup
                 {
                     GroupId = group.Id,
                     ProtocolType = group.ProtocolType ?? "",
-                    GroupState = state,
+                    GroupState = group.StateName,
                     GroupType = group.TypeName,
                 });
             }
@@ -81,9 +80,9 @@ internal sealed class GroupQueries(
     /// <summary>Deletes a group without members, with its offsets and those of open transactions.</summary>
     public ErrorCode Delete(string groupId, List<CoordinatorRecord> records)
     {
-        if (groups.Reserved.Contains(groupId))
+        if (groups.IsReserved(groupId))
         {
-            // It may have members: they are not known here.
+            // Its members may still be running.
             return ErrorCode.NonEmptyGroup;
         }
 
@@ -114,25 +113,25 @@ internal sealed class GroupQueries(
         }
 
         counters.CountDeletions(records.Count - before);
-        GroupRecords.AddTombstones(records, group);
+        group.AddTombstones(records);
         return ErrorCode.None;
     }
 
-    private static bool Matches(List<string> filter, string name)
+    private static bool Matches(List<string> filter, Group group, Func<Group, string, bool> matches)
     {
-        if (filter.Count == 0)
-        {
-            return true;
-        }
-
         foreach (string wanted in filter)
         {
-            if (wanted.AsSpan().Trim().Equals(name, StringComparison.OrdinalIgnoreCase))
+            if (matches(group, wanted))
             {
                 return true;
             }
         }
 
-        return false;
+        return filter.Count == 0;
     }
+
+    private static bool IsOfType(Group group, string name) =>
+        name.AsSpan().Trim().Equals(group.TypeName, StringComparison.OrdinalIgnoreCase);
+
+    private static bool IsInState(Group group, string name) => group.IsInState(name.AsSpan().Trim());
 }

@@ -61,19 +61,6 @@ internal static class GroupRecords
         CurrentStateTimestamp = group.StateSinceMs ?? -1,
     });
 
-    /// <summary>The tombstones for a group, without its offsets.</summary>
-    public static void AddTombstones(List<CoordinatorRecord> records, Group group)
-    {
-        if (group is ConsumerGroup consumer)
-        {
-            ConsumerGroupRecords.AddTombstones(records, consumer);
-        }
-        else
-        {
-            records.Add(new(new GroupMetadataKey { Group = group.Id }, null));
-        }
-    }
-
     public static Dictionary<string, byte[]> CurrentAssignment(ClassicGroup group)
     {
         var assignment = new Dictionary<string, byte[]>(group.Members.Count, StringComparer.Ordinal);

@@ -4,10 +4,7 @@ using Barnabas.Records;
 
 namespace Barnabas.Coordination;
 
-/// <summary>
-/// One partition of <c>__consumer_offsets</c>: classic and consumer groups, and their committed offsets. Records of
-/// share and streams groups stay in the log, and reserve their ids.
-/// </summary>
+/// <summary>One partition of <c>__consumer_offsets</c>: groups of all kinds, and their committed offsets.</summary>
 internal sealed class GroupShard : ICoordinatorShard
 {
     private readonly GroupCoordinatorOptions _options;
@@ -18,8 +15,7 @@ internal sealed class GroupShard : ICoordinatorShard
     private readonly GroupDirectory _groups;
     private readonly OffsetStore _offsets;
     private readonly TransactionalOffsets _transactional;
-    private readonly Rebalances _rebalances;
-    private readonly ConsumerGroupParts _consumers;
+    private readonly SubscribedTopics _subscribed;
     private readonly ExpiryTimer _expiry;
     private readonly OffsetReplay _offsetReplay;
 
@@ -37,19 +33,21 @@ internal sealed class GroupShard : ICoordinatorShard
         _events = events;
         var counters = new GroupCounters();
         _counters = counters;
-        _groups = new GroupDirectory(context.Registry, counters);
+        _groups = new GroupDirectory(context.Registry, counters, options.Offers);
         _offsets = new OffsetStore(context.Registry, counters);
         _offsetReplay = new OffsetReplay(_groups, _offsets);
         _transactional = new TransactionalOffsets(_offsets);
         LastRebalances last = new(_groups);
-        _rebalances = new Rebalances(_groups, options, _timers, last, counters, events);
+        var rebalances = new Rebalances(_groups, options, _timers, last, counters, events);
         _expiry = new ExpiryTimer(this);
-        _consumers = new ConsumerGroupParts(
-            context, _groups, _rebalances, last, options, topics, entropy, counters, events);
-        Joins = new GroupJoins(_groups, options, _rebalances, _consumers.ClassicJoins, entropy);
-        Syncs = new GroupSyncs(_groups, _rebalances, _consumers.ClassicRequests);
-        Memberships = new GroupMemberships(_groups, _rebalances, _consumers.ClassicRequests);
-        Commits = new OffsetCommits(_groups, _offsets, _transactional, _rebalances, options, counters);
+        _subscribed = new SubscribedTopics(topics);
+        var epochs = new GroupEpochs(_subscribed, last, counters, events);
+        Kinds = new GroupKinds(
+            new(context, options, _groups, topics, _subscribed, epochs, last, entropy, counters, events), rebalances);
+        Joins = new GroupJoins(_groups, options, rebalances, Kinds.Consumers.ClassicJoins, entropy);
+        Syncs = new GroupSyncs(_groups, rebalances, Kinds.Consumers.ClassicRequests);
+        Memberships = new GroupMemberships(_groups, rebalances, Kinds.Consumers.ClassicRequests);
+        Commits = new OffsetCommits(_groups, _offsets, _transactional, rebalances, options, counters);
         TransactionalCommits = new TransactionalCommits(_groups, options, counters);
         Fetches = new OffsetFetches(_groups, _offsets, _transactional, topics);
         Expiry = new OffsetExpiry(_groups, _offsets, _transactional, options, counters);
@@ -74,17 +72,13 @@ internal sealed class GroupShard : ICoordinatorShard
 
     public GroupQueries Queries { get; }
 
-    public ConsumerHeartbeats ConsumerHeartbeats => _consumers.Heartbeats;
-
-    public ConsumerGroupQueries ConsumerQueries => _consumers.Queries;
+    public GroupKinds Kinds { get; }
 
     public GroupDirectory Groups => _groups;
 
-    public bool Serves(short recordType) => recordType
-        is GroupRecords.LegacyOffsetCommitType
-        or GroupRecords.OffsetCommitType
-        or GroupRecords.GroupMetadataType
-        || ConsumerGroupReplay.Serves(recordType);
+    public bool Serves(short recordType) =>
+        recordType is GroupRecords.LegacyOffsetCommitType or GroupRecords.OffsetCommitType
+        || GroupKinds.OfRecord(recordType) is not null;
 
     public bool TryReplayInPlace(in RecordReader records) => _offsetReplay.TryReplay(records);
 
@@ -108,11 +102,8 @@ internal sealed class GroupShard : ICoordinatorShard
                     _ => null,
                 });
                 break;
-            case GroupMetadataKey key:
-                ReplayGroup(key.Group, (GroupMetadataValue?)record.Value?.Message);
-                break;
             default:
-                _consumers.Replay.Replay(record);
+                Kinds.Of(GroupKinds.OfRecord(record.Key.RecordType)!.Value).Replay(record);
                 break;
         }
     }
@@ -141,9 +132,13 @@ internal sealed class GroupShard : ICoordinatorShard
     }
 
     /// <summary>
-    /// Topics have changed in a way that affects assignments, which consumer groups check with their next heartbeat.
+    /// Topics have changed in a way that affects assignments, which groups check with their next heartbeat.
     /// </summary>
-    public void OnTopicsChanged() => _consumers.OnTopicsChanged();
+    public void OnTopicsChanged()
+    {
+        _subscribed.OnTopicsChanged();
+        Kinds.Consumers.OnTopicsChanged();
+    }
 
     public void OnReplayed()
     {
@@ -156,13 +151,10 @@ internal sealed class GroupShard : ICoordinatorShard
         _counters.AddTo(_total);
         foreach (Group group in _groups.Sorted())
         {
-            if (group is ConsumerGroup consumers)
+            Kinds.Of(group.Kind).Resume(group, now);
+            if (_groups.IsReserved(group) && group.Kind != GroupKind.Classic)
             {
-                _consumers.Sessions.Resume(consumers, now);
-            }
-            else
-            {
-                _rebalances.Resume((ClassicGroup)group, now);
+                _events.GroupIdReserved(group.Id, group.TypeName);
             }
         }
 
@@ -177,14 +169,9 @@ internal sealed class GroupShard : ICoordinatorShard
     public void OnUnloaded(ErrorCode error)
     {
         _timers.Disarm(_expiry);
-        _consumers.Sessions.ForgetAll();
+        Kinds.OnUnloaded(error);
         foreach (Group group in _groups.Sorted())
         {
-            if (group is ClassicGroup classic)
-            {
-                _rebalances.Abandon(classic, error);
-            }
-
             group.CountIn(_counters, -1);
         }
 
@@ -202,23 +189,6 @@ internal sealed class GroupShard : ICoordinatorShard
 
         _groups.FindOrCreate(groupId);
         _offsets.Put(groupId, topic, partition, present);
-    }
-
-    private void ReplayGroup(string groupId, GroupMetadataValue? value)
-    {
-        if (value is not null)
-        {
-            var group = new ClassicGroup(
-                groupId, value.CurrentStateTimestamp == -1 ? null : value.CurrentStateTimestamp);
-            group.Load(value);
-            _groups.Put(group);
-            _groups.Reserved.Release(groupId);
-        }
-        else if (_groups.TryFind(groupId, out ClassicGroup? removed))
-        {
-            _rebalances.Abandon(removed, ErrorCode.UnknownMemberId);
-            _groups.Remove(removed);
-        }
     }
 
     private void ArmExpiry(CoordinatorTime now) =>

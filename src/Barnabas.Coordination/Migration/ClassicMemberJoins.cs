@@ -11,7 +11,7 @@ internal sealed class ClassicMemberJoins(
     GroupDirectory groups,
     ConsumerUpdates updates,
     ConsumerRemovals removals,
-    ConsumerSessions sessions,
+    MemberSessions<ConsumerGroup> sessions,
     EmbeddedProtocol protocol,
     GroupCoordinatorOptions options,
     IEntropy entropy)
@@ -126,7 +126,7 @@ internal sealed class ClassicMemberJoins(
             InstanceId = request.GroupInstanceId ?? before.InstanceId,
             RackId = string.IsNullOrEmpty(subscription.RackId) ? before.RackId : subscription.RackId,
             RebalanceTimeoutMs = request.RebalanceTimeoutMs,
-            Topics = ConsumerMember.Sorted(subscription.Topics),
+            Topics = SubscribedTopics.Sorted(subscription.Topics),
             Pattern = "",
             ClientId = context.ClientId,
             ClientHost = context.ClientHost,
@@ -172,8 +172,8 @@ internal sealed class ClassicMemberJoins(
 
     private void AwaitSync(ConsumerGroup group, ConsumerMember member, CoordinatorTime now)
     {
-        sessions.End(group, member, ConsumerTimerKind.Join);
+        sessions.End(group, member, MemberTimerKind.Join);
         sessions.Renew(group, member, now);
-        sessions.Await(group, member, ConsumerTimerKind.Sync, now);
+        sessions.Await(group, member, MemberTimerKind.Sync, now);
     }
 }

@@ -9,9 +9,9 @@ namespace Barnabas.Coordination;
 /// </summary>
 internal sealed class ClassicMemberRequests(
     GroupEpochs epochs,
-    TargetAssignments targets,
+    ConsumerAssignments targets,
     ConsumerRemovals removals,
-    ConsumerSessions sessions,
+    MemberSessions<ConsumerGroup> sessions,
     EmbeddedProtocol protocol)
 {
     public CoordinatorResult Sync(
@@ -28,21 +28,21 @@ internal sealed class ClassicMemberRequests(
             : request.ProtocolType is not (null or ConsumerProtocol.Type)
                 || (request.ProtocolName is { } name && !member.Classic.Protocols.Any(offered => offered.Name == name))
                 ? ErrorCode.InconsistentGroupProtocol
-            : group.AssignmentEpoch > member.Epoch && member.State != ConsumerMemberState.UnrevokedPartitions
+            : group.AssignmentEpoch > member.Epoch && member.State != MemberState.UnrevokedPartitions
                 ? ErrorCode.RebalanceInProgress
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
             if (error == ErrorCode.RebalanceInProgress)
             {
-                sessions.AwaitOnce(group, member, ConsumerTimerKind.Join, now);
+                sessions.AwaitOnce(group, member, MemberTimerKind.Join, now);
             }
 
             reply.Answer(GroupReplies.SyncError(error));
             return CoordinatorResult.Nothing;
         }
 
-        sessions.End(group, member, ConsumerTimerKind.Sync);
+        sessions.End(group, member, MemberTimerKind.Sync);
         sessions.Renew(group, member, now);
         return CoordinatorResult.After(new Synced(reply, new SyncGroupResponse
         {
@@ -69,17 +69,18 @@ internal sealed class ClassicMemberRequests(
         sessions.Renew(group, member, now);
         // In a group of classic members, a new assignment is only computed when one of them joins.
         bool mustTrigger = group.ClassicMemberCount == group.Members.Count
-            && (targets.IsDue(group, group.Epoch, now) || epochs.HaveTopicsChanged(group));
+            && (targets.IsDue(group, group.Epoch, now)
+                || (epochs.IsStale(group) && epochs.HaveChanged(group, group.SubscriptionAfter([], null).Topics)));
         bool isSettled = !mustTrigger
             && member.Epoch >= group.AssignmentEpoch
-            && (member.State == ConsumerMemberState.Stable
-                || (member.State == ConsumerMemberState.UnreleasedPartitions && WaitsForOthers(group, member)));
+            && (member.State == MemberState.Stable
+                || (member.State == MemberState.UnreleasedPartitions && WaitsForOthers(group, member)));
         if (isSettled)
         {
             return ErrorCode.None;
         }
 
-        sessions.AwaitOnce(group, member, ConsumerTimerKind.Join, now);
+        sessions.AwaitOnce(group, member, MemberTimerKind.Join, now);
         return ErrorCode.RebalanceInProgress;
     }
 

@@ -45,7 +45,7 @@ internal sealed class EmbeddedProtocol(ICoordinatorTopics topics)
     public byte[] WriteAssignment(AssignedPartitions partitions, byte[] subscription)
     {
         var assignment = new ConsumerProtocolAssignment();
-        foreach ((Uuid topic, List<int> numbers) in ConsumerGroupRecords.ByTopic(partitions))
+        foreach ((Uuid topic, List<int> numbers) in partitions.ByTopic())
         {
             if (topics.TryGetName(topic, out string? name))
             {

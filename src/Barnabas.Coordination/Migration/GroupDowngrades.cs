@@ -48,7 +48,7 @@ internal sealed class GroupDowngrades(
         }
 
         var records = new List<CoordinatorRecord>();
-        ConsumerGroupRecords.AddTombstones(records, group);
+        group.AddTombstones(records);
         records.Add(GroupRecords.Metadata(group.Id, Describe(classic, group.Epoch, targets, now)));
         return CoordinatorResult.Write(records, new Written(this, classic, why, answered));
     }

@@ -38,7 +38,7 @@ internal sealed class GroupUpgrades(
             ClassicGroup.AnswerSync(member, GroupReplies.SyncError(ErrorCode.RebalanceInProgress));
         }
 
-        GroupRecords.AddTombstones(records, classic);
+        classic.AddTombstones(records);
         int first = records.Count;
         AddRecords(classic, members, records);
         foreach (CoordinatorRecord record in records.Skip(first))
@@ -94,7 +94,7 @@ internal sealed class GroupUpgrades(
                 RackId = string.IsNullOrEmpty(subscription.RackId) ? null : subscription.RackId,
                 ClientId = member.ClientId,
                 ClientHost = member.ClientHost,
-                Topics = ConsumerMember.Sorted(subscription.Topics),
+                Topics = SubscribedTopics.Sorted(subscription.Topics),
                 RebalanceTimeoutMs = member.RebalanceTimeoutMs,
                 Classic = new ClassicProtocols(member.SessionTimeoutMs, member.Protocols),
                 Epoch = classic.Generation,

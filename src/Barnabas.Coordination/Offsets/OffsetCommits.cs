@@ -55,10 +55,10 @@ internal sealed class OffsetCommits(
     {
         _records.Clear();
         records = _records;
-        ErrorCode error = Validate(claim, apiVersion, now, out Group? group, out ConsumerMember? late);
-        if (error != ErrorCode.None)
+        CommitCheck check = Validate(claim, apiVersion, now, out Group? group);
+        if (check.Error != ErrorCode.None)
         {
-            return error;
+            return check.Error;
         }
 
         string groupId = group?.Id ?? new string(claim.GroupId);
@@ -74,11 +74,11 @@ internal sealed class OffsetCommits(
                     continue;
                 }
 
-                var partition = new TopicIdPartition(topicId, request.PartitionIndex);
-                if (late is not null && !ConsumerCommitRules.MayCommit(late, claim.Generation, partition))
+                ErrorCode stale = check.Of(topic, new TopicIdPartition(topicId, request.PartitionIndex));
+                if (stale != ErrorCode.None)
                 {
                     _records.Clear();
-                    return ConsumerCommitRules.Stale(late);
+                    return stale;
                 }
 
                 outcomes[at] = gone == ErrorCode.None ? Add(groupId, topic, topicId, request, now) : gone;
@@ -102,10 +102,10 @@ internal sealed class OffsetCommits(
             return ErrorCode.GroupIdNotFound;
         }
 
-        if (groups.Reserved.Contains(group.Id) || (!group.IsEmpty && group.ProtocolType != ConsumerProtocol.Type))
+        ErrorCode refused = groups.IsReserved(group) ? ErrorCode.NonEmptyGroup : group.CheckOffsetDelete();
+        if (refused != ErrorCode.None)
         {
-            // The subscriptions of such a group are unknown.
-            return ErrorCode.NonEmptyGroup;
+            return refused;
         }
 
         foreach (OffsetDeleteRequest.OffsetDeleteRequestTopic topic in request.Topics)
@@ -164,64 +164,30 @@ internal sealed class OffsetCommits(
         return ErrorCode.None;
     }
 
-    private ErrorCode Validate(
-        MemberClaim claim, short apiVersion, CoordinatorTime now, out Group? group, out ConsumerMember? late)
+    private CommitCheck Validate(MemberClaim claim, short apiVersion, CoordinatorTime now, out Group? group)
     {
-        (group, late) = (null, null);
-        if (groups.Reserved.Contains(claim.GroupId))
+        if (groups.TryFind(claim.GroupId, out group) ? groups.IsReserved(group) : groups.IsReserved(claim.GroupId))
         {
-            return ErrorCode.GroupIdNotFound;
+            return new CommitCheck(ErrorCode.GroupIdNotFound);
         }
 
-        if (!groups.TryFind(claim.GroupId, out group))
+        if (group is null)
         {
             // Without membership the group comes into being with its first offset.
-            return claim.Generation < 0 ? ErrorCode.None
+            return new CommitCheck(claim.Generation < 0 ? ErrorCode.None
                 : apiVersion >= FirstVersionWithGroupIdNotFound ? ErrorCode.GroupIdNotFound
-                : ErrorCode.IllegalGeneration;
+                : ErrorCode.IllegalGeneration);
         }
 
-        return group is ConsumerGroup consumers
-            ? ConsumerCommitRules.CheckCommit(consumers, claim, apiVersion, out late)
-            : Validate((ClassicGroup)group, claim, now);
-    }
-
-    private ErrorCode Validate(ClassicGroup group, MemberClaim claim, CoordinatorTime now)
-    {
-        int generation = claim.Generation;
-
-        if (generation < 0 && group.Is(ClassicGroupState.Empty))
+        CommitCheck check = group.CheckCommit(claim, apiVersion);
+        if (check.Error == ErrorCode.None
+            && group is ClassicGroup classic
+            && classic.TryGetMember(claim.MemberId, out ClassicMember? member))
         {
-            return ErrorCode.None;
+            // With the classic protocol, a commit also counts as a heartbeat.
+            rebalances.ArmSession(classic, member, now);
         }
 
-        if (generation < 0 && claim.MemberId.IsEmpty && !claim.IsStatic)
-        {
-            // The group has members, so only they can commit.
-            return ErrorCode.UnknownMemberId;
-        }
-
-        ErrorCode error = group.Validate(claim.MemberId, claim.IsStatic, claim.InstanceId);
-        if (error != ErrorCode.None || !group.TryGetMember(claim.MemberId, out ClassicMember? member))
-        {
-            return error;
-        }
-
-        if (generation != group.Generation)
-        {
-            return ErrorCode.IllegalGeneration;
-        }
-
-        if (group.Is(ClassicGroupState.CompletingRebalance))
-        {
-            // The member cannot have an assignment of the new generation yet, so the offsets belong to the previous
-            // one.
-            return ErrorCode.RebalanceInProgress;
-        }
-
-        // I-40: a current member with the current generation. The commit also counts as a heartbeat.
-        Invariant.That(group.Is(ClassicGroupState.Stable) || group.Is(ClassicGroupState.PreparingRebalance));
-        rebalances.ArmSession(group, member, now);
-        return ErrorCode.None;
+        return check;
     }
 }

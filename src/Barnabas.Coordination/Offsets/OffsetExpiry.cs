@@ -13,9 +13,9 @@ namespace Barnabas.Coordination;
 /// <item><term>Empty</term><description>the group became empty, or its commit if that is later</description></item>
 /// <item><term>Stable group of consumers whose subscriptions are known, topic not among them</term>
 /// <description>its commit</description></item>
-/// <item><term>consumer group (KIP-848), topic not subscribed to by a member</term>
+/// <item><term>consumer or streams group, topic not subscribed to by a member</term>
 /// <description>its commit</description></item>
-/// <item><term>share or streams group of Apache Kafka</term><description>never</description></item>
+/// <item><term>streams group while its feature is disabled</term><description>never</description></item>
 /// <item><term>anything else: the group has members, or is rebalancing</term><description>never</description></item>
 /// </list>
 /// </remarks>
@@ -29,12 +29,12 @@ internal sealed class OffsetExpiry(
     public List<CoordinatorRecord> Expire(CoordinatorTime now)
     {
         var records = new List<CoordinatorRecord>();
-        foreach (Group group in groups.Sorted().Where(one => !groups.Reserved.Contains(one.Id)))
+        foreach (Group group in groups.Sorted().Where(one => one.Expires && !groups.IsReserved(one)))
         {
             bool isBare = ExpireGroup(group, records, now.UnixMilliseconds) && !transactional.HasPending(group.Id);
             if (isBare && group.IsEmpty)
             {
-                GroupRecords.AddTombstones(records, group);
+                group.AddTombstones(records);
             }
         }
 

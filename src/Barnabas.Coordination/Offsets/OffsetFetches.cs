@@ -23,14 +23,12 @@ internal sealed class OffsetFetches(
         OffsetFetchRequest.OffsetFetchRequestGroup request, bool requireStable, long epoch, OffsetWalk? all)
     {
         var response = new OffsetFetchResponse.OffsetFetchResponseGroup { GroupId = request.GroupId };
-        if (groups.TryFind(request.GroupId, out ConsumerGroup? consumers))
+        ErrorCode error =
+            groups.Find(request.GroupId)?.CheckFetch(request.MemberId, request.MemberEpoch) ?? ErrorCode.None;
+        if (error != ErrorCode.None)
         {
-            ErrorCode error = ConsumerCommitRules.CheckFetch(consumers, request.MemberId, request.MemberEpoch);
-            if (error != ErrorCode.None)
-            {
-                response.ErrorCode = (short)error;
-                return response;
-            }
+            response.ErrorCode = (short)error;
+            return response;
         }
 
         bool exists = groups.Find(request.GroupId, epoch) is not null;

@@ -27,10 +27,10 @@ internal sealed class TransactionalCommits(
         TxnOffsetCommitResponse response,
         List<CoordinatorRecord> records)
     {
-        ErrorCode error = Validate(request, apiVersion, out ConsumerMember? late);
-        if (error != ErrorCode.None)
+        CommitCheck check = Validate(request, apiVersion);
+        if (check.Error != ErrorCode.None)
         {
-            return ForVersion(error, apiVersion);
+            return ForVersion(check.Error, apiVersion);
         }
 
         foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic in request.Topics)
@@ -50,24 +50,21 @@ internal sealed class TransactionalCommits(
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = (short)outcome,
                 });
-                if (outcome == ErrorCode.None
-                    && late is not null
-                    && !ConsumerCommitRules.MayCommit(
-                        late, request.GenerationIdOrMemberEpoch, new TopicIdPartition(id, partition.PartitionIndex)))
+                if (outcome != ErrorCode.None)
                 {
-                    records.Clear();
-                    return ForVersion(ConsumerCommitRules.Stale(late), apiVersion);
+                    continue;
                 }
 
-                if (outcome == ErrorCode.None)
+                ErrorCode stale = check.Of(name, new TopicIdPartition(id, partition.PartitionIndex));
+                if (stale != ErrorCode.None)
                 {
-                    records.Add(GroupRecords.Offset(
-                        request.GroupId,
-                        name,
-                        partition.PartitionIndex,
-                        Committed(partition, id, now),
-                        options.StoresTopicIds));
+                    records.Clear();
+                    return ForVersion(stale, apiVersion);
                 }
+
+                CommittedOffset committed = Committed(partition, id, now);
+                records.Add(GroupRecords.Offset(
+                    request.GroupId, name, partition.PartitionIndex, committed, options.StoresTopicIds));
             }
         }
 
@@ -137,40 +134,16 @@ internal sealed class TransactionalCommits(
         return topics.TryGetId(name, out id) ? ErrorCode.None : ErrorCode.UnknownTopicOrPartition;
     }
 
-    /// <summary>
-    /// Like a plain commit, except for old producers, which do not send a member id. During a rebalance the current
-    /// generation can still commit, because the transaction decides whether the offsets become effective.
-    /// </summary>
-    private ErrorCode Validate(TxnOffsetCommitRequest request, short apiVersion, out ConsumerMember? late)
+    private CommitCheck Validate(TxnOffsetCommitRequest request, short apiVersion)
     {
-        late = null;
-        int generation = request.GenerationIdOrMemberEpoch;
-        if (groups.Reserved.Contains(request.GroupId))
+        if (groups.IsReserved(request.GroupId))
         {
-            return ErrorCode.GroupIdNotFound;
+            return new CommitCheck(ErrorCode.GroupIdNotFound);
         }
 
-        if (!groups.TryFind(request.GroupId, out Group? found))
-        {
-            return generation < 0 ? ErrorCode.None
+        return groups.Find(request.GroupId)?.CheckTransactionalCommit(request)
+            ?? new CommitCheck(request.GenerationIdOrMemberEpoch < 0 ? ErrorCode.None
                 : apiVersion >= FirstVersionWithTopicIds ? ErrorCode.GroupIdNotFound
-                : ErrorCode.IllegalGeneration;
-        }
-
-        if (found is ConsumerGroup consumers)
-        {
-            return ConsumerCommitRules.CheckTransactionalCommit(consumers, request, out late);
-        }
-
-        var group = (ClassicGroup)found;
-
-        bool isMember = generation >= 0 || request.MemberId.Length > 0 || request.GroupInstanceId is not null;
-        if (!isMember || (generation < 0 && group.Is(ClassicGroupState.Empty)))
-        {
-            return ErrorCode.None;
-        }
-
-        ErrorCode error = group.Validate(request.MemberId, request.GroupInstanceId);
-        return error != ErrorCode.None || generation == group.Generation ? error : ErrorCode.IllegalGeneration;
+                : ErrorCode.IllegalGeneration);
     }
 }

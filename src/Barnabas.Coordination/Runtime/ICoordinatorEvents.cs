@@ -26,16 +26,16 @@ public interface ICoordinatorEvents
     void GroupMoved(string groupId, int generation, ClassicGroupState from, ClassicGroupState to, string why);
 
     /// <summary>
-    /// The epoch of a consumer group was incremented, which starts a rebalance. <paramref name="why"/> contains the
-    /// reason.
+    /// The epoch of a consumer, share or streams group was incremented, which starts a rebalance.
+    /// <paramref name="why"/> contains the reason.
     /// </summary>
-    void ConsumerGroupRebalances(string groupId, int epoch, string why);
+    void GroupRebalances(GroupKind kind, string groupId, int epoch, string why);
 
     /// <summary>A computation for a group has failed; the group keeps its current state.</summary>
     void GroupJobFailed(string groupId, string what, Exception failure);
 
     /// <summary>
-    /// A partition that was loaded contains a group of Apache Kafka whose <paramref name="type"/> is not served, so its
+    /// A partition that was loaded contains a group whose <paramref name="type"/> is not enabled in the cluster, so its
     /// id cannot be used.
     /// </summary>
     void GroupIdReserved(string groupId, string type)

@@ -132,23 +132,31 @@ internal static class BrokerMetrics
             "groups",
             () =>
             [
-                Sample.Of(broker.Groups?.Counters.Groups() ?? 0, ("protocol", "classic")),
-                Sample.Of(broker.Groups?.Counters.ConsumerGroups() ?? 0, ("protocol", "consumer")),
+                .. Enum.GetValues<GroupKind>().Select(kind => Sample.Of(
+                    broker.Groups?.Counters.Groups(kind) ?? 0, ("protocol", kind.ToString().ToLowerInvariant()))),
             ]);
-        registry.Add(
-            Coordinator + "consumer-group-count",
-            MetricKind.Value,
-            "groups",
-            () =>
-            [
-                .. Enum.GetValues<ConsumerGroupState>().Select(state => Sample.Of(
-                    broker.Groups?.Counters.ConsumerGroups(state) ?? 0, ("state", state.ToString()))),
-            ]);
-        AddCount("consumer-group-rebalance-count", "rebalances", static c => c.ConsumerRebalances);
+        EpochGroupState[] states = Enum.GetValues<EpochGroupState>();
+        AddKind("consumer", GroupKind.Consumer, [.. states.Where(static state => state != EpochGroupState.NotReady)]);
+        AddKind("share", GroupKind.Share, [EpochGroupState.Empty, EpochGroupState.Stable, EpochGroupState.Dead]);
+        AddKind("streams", GroupKind.Streams, states);
         AddCount("group-completed-rebalance-count", "rebalances", static c => c.CompletedRebalances);
         AddCount("offset-commit-count", "offsets", static c => c.OffsetCommits);
         AddCount("offset-expiration-count", "offsets", static c => c.OffsetExpirations);
         AddCount("offset-deletion-count", "offsets", static c => c.OffsetDeletions);
+
+        void AddKind(string name, GroupKind kind, EpochGroupState[] ofKind)
+        {
+            registry.Add(
+                $"{Coordinator}{name}-group-count",
+                MetricKind.Value,
+                "groups",
+                () =>
+                [
+                    .. ofKind.Select(state => Sample.Of(
+                        broker.Groups?.Counters.Groups(kind, state) ?? 0, ("state", state.ToString()))),
+                ]);
+            AddCount($"{name}-group-rebalance-count", "rebalances", c => c.Rebalances(kind));
+        }
 
         void AddCount(string name, string unit, Func<GroupCounters, long> read) => registry.Add(
             Coordinator + name,

@@ -246,7 +246,7 @@ public sealed class BrokerNodeTests
         {
         }
 
-        public void ConsumerGroupRebalances(string groupId, int epoch, string why)
+        public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why)
         {
         }
 

@@ -116,7 +116,7 @@ internal sealed class TestEvents : IBrokerEvents
     {
     }
 
-    public void ConsumerGroupRebalances(string groupId, int epoch, string why)
+    public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why)
     {
     }
 

@@ -38,7 +38,7 @@ public sealed class ApacheCompatibilityTests
             GroupRecords.Offset("g", "orders", 7, expiring),
             GroupRecords.OffsetTombstone("g", "orders", 7),
         ];
-        GroupRecords.AddTombstones(records, new ClassicGroup("gone", null));
+        new ClassicGroup("gone", null).AddTombstones(records);
         int next = 0;
         Memory<byte> ours = new CoordinatorBatchWriter(new CompressionCodecs())
             .Write(

@@ -18,7 +18,7 @@ internal sealed class RandomConsumers
     public RandomConsumers(int seed)
     {
         _random = new Random(seed);
-        var config = new ConsumerGroupConfig { AssignmentIntervalMs = _random.Next(2) * 1_000 };
+        var config = new EpochGroupConfig { AssignmentIntervalMs = _random.Next(2) * 1_000 };
         _world = new GroupWorld(new GroupCoordinatorOptions { ConsumerConfig = _ => config }, seed: seed);
     }
 
@@ -159,7 +159,7 @@ internal sealed class RandomConsumers
         }
 
         ConsumerGroup group = Group()!;
-        Assert.Equal(ConsumerGroupState.Stable, group.State);
+        Assert.Equal(EpochGroupState.Stable, group.State);
         var wanted = new SortedSet<TopicIdPartition>();
         foreach (string topic in group.Members.Values.SelectMany(static member => member.Topics))
         {

@@ -39,7 +39,8 @@ internal sealed class EventLog : ICoordinatorEvents
     /// <summary>Rebalances of consumer groups.</summary>
     public List<(string Group, int Epoch, string Why)> Rebalances { get; } = [];
 
-    public void ConsumerGroupRebalances(string groupId, int epoch, string why) => Rebalances.Add((groupId, epoch, why));
+    public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why) =>
+        Rebalances.Add((groupId, epoch, why));
 
     public List<(string Group, string Type)> Reserved { get; } = [];
 

@@ -208,8 +208,8 @@ internal sealed class SimulatedBroker
             string groupId, int generation, ClassicGroupState from, ClassicGroupState to, string why) =>
             Add($"group {groupId}/{generation}: {from} to {to}, {why}");
 
-        public void ConsumerGroupRebalances(string groupId, int epoch, string why) =>
-            Add($"consumer group {groupId}/{epoch}: {why}");
+        public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why) =>
+            Add($"{kind} group {groupId}/{epoch}: {why}");
 
         public void GroupJobFailed(string groupId, string what, Exception failure) =>
             Add($"consumer group {groupId}: {what} failed, {failure.Message}");

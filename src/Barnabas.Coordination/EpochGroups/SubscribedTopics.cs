@@ -18,6 +18,10 @@ internal sealed class SubscribedTopics(ICoordinatorTopics topics)
     /// <summary>Incremented when any topic changes in a way that affects assignments.</summary>
     public long Version { get; private set; } = 1;
 
+    /// <summary>The names of a subscription as members keep them: sorted and without duplicates.</summary>
+    public static string[] Sorted(IEnumerable<string> names) =>
+        [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+
     public void OnTopicsChanged()
     {
         _hashes.Clear();

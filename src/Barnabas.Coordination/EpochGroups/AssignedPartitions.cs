@@ -33,6 +33,22 @@ internal sealed class AssignedPartitions
         return OfSorted([.. sorted]);
     }
 
+    /// <summary>From a list of topics in a request or record; the epochs are 0.</summary>
+    public static AssignedPartitions Of<TTopic>(List<TTopic> topics, Func<TTopic, (Uuid, List<int>)> read)
+    {
+        var partitions = new List<AssignedPartition>();
+        foreach (TTopic topic in topics)
+        {
+            (Uuid topicId, List<int> numbers) = read(topic);
+            foreach (int partition in numbers)
+            {
+                partitions.Add(new AssignedPartition(new TopicIdPartition(topicId, partition), 0));
+            }
+        }
+
+        return Of(partitions);
+    }
+
     /// <summary>The array must be sorted and without duplicates; it is not copied.</summary>
     public static AssignedPartitions OfSorted(AssignedPartition[] sorted) =>
         sorted.Length == 0 ? None : new AssignedPartitions(sorted);
@@ -103,6 +119,23 @@ internal sealed class AssignedPartitions
         both.AddRange(_sorted);
         both.AddRange(other._sorted);
         return Of(both);
+    }
+
+    /// <summary>The partitions by topic, both in ascending order.</summary>
+    public List<(Uuid Topic, List<int> Partitions)> ByTopic()
+    {
+        var topics = new List<(Uuid Topic, List<int> Partitions)>();
+        foreach (AssignedPartition partition in _sorted)
+        {
+            if (topics.Count == 0 || topics[^1].Topic != partition.Id.TopicId)
+            {
+                topics.Add((partition.Id.TopicId, []));
+            }
+
+            topics[^1].Partitions.Add(partition.Id.Partition);
+        }
+
+        return topics;
     }
 
     /// <summary>Ignores the epochs.</summary>

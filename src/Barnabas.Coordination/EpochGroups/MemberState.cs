@@ -1,9 +1,10 @@
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// How far a member has progressed towards its target assignment. The numbers are written to the log.
+/// How far a member has progressed towards its target assignment. The numbers are those in the records of consumer and
+/// share groups.
 /// </summary>
-internal enum ConsumerMemberState : sbyte
+internal enum MemberState : sbyte
 {
     /// <summary>The member has all partitions of its target assignment.</summary>
     Stable = 0,

@@ -1,7 +1,7 @@
 namespace Barnabas.Coordination;
 
-/// <summary>The state of a consumer group (KIP-848), with the names that clients see.</summary>
-public enum ConsumerGroupState
+/// <summary>The state of a consumer, share or streams group, with the names that clients see.</summary>
+public enum EpochGroupState
 {
     /// <summary>There are no members.</summary>
     Empty,
@@ -17,4 +17,7 @@ public enum ConsumerGroupState
 
     /// <summary>The group does not exist.</summary>
     Dead,
+
+    /// <summary>The topics of a streams group do not fit its topology yet.</summary>
+    NotReady,
 }

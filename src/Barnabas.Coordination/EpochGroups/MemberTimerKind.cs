@@ -1,7 +1,7 @@
 namespace Barnabas.Coordination;
 
-/// <summary>What a member of a consumer group must do in time. Otherwise it is removed.</summary>
-internal enum ConsumerTimerKind
+/// <summary>What a member of an <see cref="EpochGroup"/> must do in time. Otherwise it is removed.</summary>
+internal enum MemberTimerKind
 {
     /// <summary>Send a heartbeat.</summary>
     Session,
