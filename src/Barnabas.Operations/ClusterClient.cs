@@ -1,0 +1,49 @@
+using Barnabas.Client;
+
+namespace Barnabas.Operations;
+
+/// <summary>
+/// Reads the state of a cluster of Barnabas or Apache Kafka, with the permissions of one user. Unlike
+/// <see cref="KafkaAdmin"/> it asks all nodes at once and does not retry, so a node that hangs costs one timeout and
+/// becomes part of the result. Thread-safe.
+/// </summary>
+public sealed class ClusterClient : IAsyncDisposable
+{
+    /// <summary>Connects with the first call.</summary>
+    public ClusterClient(AdminOptions options)
+    {
+        if (options.UsesControllers)
+        {
+            throw new OperationException("Controllers do not describe brokers and partitions. Use --bootstrap-server.");
+        }
+
+        Admin = new KafkaAdmin(options);
+        Nodes = new NodeCalls(options);
+        Time = options.Time;
+    }
+
+    /// <summary>An admin client with the same options. It is disposed with this object.</summary>
+    public KafkaAdmin Admin { get; }
+
+    internal NodeCalls Nodes { get; }
+
+    internal TimeProvider Time { get; }
+
+    /// <summary>Returns within <see cref="StatusScope.Timeout"/>, also without an active controller.</summary>
+    /// <param name="scope">Null for all topics, without offsets.</param>
+    /// <exception cref="KafkaException">No broker answers, or the login fails.</exception>
+    public Task<ClusterStatus> ReadStatusAsync(StatusScope? scope = null, CancellationToken cancellation = default) =>
+        StatusReader.ReadAsync(Nodes, scope ?? new StatusScope(), Time, cancellation);
+
+    /// <summary>The recent events that the brokers which are up remember, the oldest first.</summary>
+    /// <param name="cluster">Names the brokers.</param>
+    public async Task<IReadOnlyList<NodeEvent>> ReadEventsAsync(
+        ClusterStatus cluster, CancellationToken cancellation = default) =>
+        NodeReports.Events(await NodeReports.ReadAsync(this, cluster, new(), cancellation).ConfigureAwait(false));
+
+    public async ValueTask DisposeAsync()
+    {
+        await Admin.DisposeAsync().ConfigureAwait(false);
+        await Nodes.DisposeAsync().ConfigureAwait(false);
+    }
+}

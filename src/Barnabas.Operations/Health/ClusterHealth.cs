@@ -1,0 +1,60 @@
+namespace Barnabas.Operations;
+
+/// <summary>Checks the health of a cluster. Pure.</summary>
+public static class ClusterHealth
+{
+    /// <param name="cluster">With all topics.</param>
+    public static HealthReport Check(ClusterStatus cluster)
+    {
+        PartitionStatus[] partitions = [.. cluster.Partitions()];
+        List<BrokerSummary> brokers = Summarize(cluster, partitions);
+        HealthFinding[] findings =
+        [
+            .. NodeChecks.Controllers(cluster),
+            .. NodeChecks.Brokers(cluster, brokers),
+            .. cluster.Brokers.SelectMany(NodeChecks.Disks),
+            .. PartitionChecks.Replication(cluster, partitions),
+            .. PartitionChecks.Moves(cluster, partitions),
+            .. cluster.Gaps.Select(static gap => new HealthFinding(
+                Severity.Warning,
+                "not-checked",
+                "The check is incomplete",
+                gap,
+                "Repeat it as a user with Describe on the cluster and DescribeConfigs on all topics")),
+        ];
+        return new HealthReport(
+            cluster.ClusterId,
+            cluster.Time,
+            cluster.UsesZooKeeper,
+            cluster.Controller,
+            cluster.Quorum,
+            brokers,
+            new PartitionCounts(
+                cluster.Topics.Count,
+                partitions.Length,
+                partitions.Count(static partition => partition.Leader is null),
+                partitions.Count(static partition => partition.IsBelowMinimum),
+                partitions.Count(static partition => partition.IsUnderReplicated),
+                partitions.Count(static partition => partition.IsReassigning)),
+            [.. findings.OrderByDescending(static finding => finding.Severity)]);
+    }
+
+    private static List<BrokerSummary> Summarize(ClusterStatus cluster, PartitionStatus[] partitions)
+    {
+        Dictionary<int, int> leaders = partitions.CountBy(static partition => partition.Leader ?? -1).ToDictionary();
+        Dictionary<int, int> replicas = partitions.SelectMany(static partition => partition.Replicas)
+            .CountBy(static replica => replica.Broker).ToDictionary();
+        return
+        [
+            .. cluster.Brokers.Select(broker => new BrokerSummary(
+                broker.Id,
+                broker.Address,
+                broker.Rack,
+                broker.State,
+                leaders.GetValueOrDefault(broker.Id),
+                replicas.GetValueOrDefault(broker.Id) + broker.HiddenReplicas,
+                broker.Disks.Count == 0 ? null : broker.Disks.Sum(static disk => disk.LogBytes),
+                broker.Disks.Max(NodeChecks.UsedPercent))),
+        ];
+    }
+}

@@ -1,0 +1,26 @@
+namespace Barnabas.Operations;
+
+/// <summary>One problem, with all partitions that share its cause.</summary>
+/// <param name="Code">Identifies the kind of problem for programs, such as <c>broker-down</c>.</param>
+/// <param name="Summary">What is wrong, and with which broker, voter, partition or disk.</param>
+/// <param name="Cause">Why, as far as the cluster tells.</param>
+/// <param name="NextStep">What to do.</param>
+public sealed record HealthFinding(Severity Severity, string Code, string Summary, string Cause, string NextStep)
+{
+    /// <summary>The limit for <see cref="Partitions"/>.</summary>
+    public const int PartitionsMax = 100;
+
+    /// <summary>The brokers or voters that it is about.</summary>
+    public IReadOnlyList<int> Nodes { get; init; } = [];
+
+    /// <summary>The first of the affected partitions, as <c>topic-number</c>.</summary>
+    public IReadOnlyList<string> Partitions { get; init; } = [];
+
+    public int PartitionCount { get; init; }
+
+    internal HealthFinding About(IReadOnlyCollection<PartitionStatus> partitions) => this with
+    {
+        Partitions = [.. partitions.Take(PartitionsMax).Select(static partition => partition.Id.ToString())],
+        PartitionCount = partitions.Count,
+    };
+}

@@ -1,0 +1,126 @@
+using static Barnabas.Operations.Wording;
+
+namespace Barnabas.Operations;
+
+/// <summary>Decides whether a node can be stopped. What is unknown counts as an obstacle (I-120). Pure.</summary>
+public static class StopCheck
+{
+    /// <param name="cluster">With all topics.</param>
+    /// <param name="node">A broker or a voter.</param>
+    /// <exception cref="OperationException">The cluster has no such node.</exception>
+    public static StopVerdict Check(ClusterStatus cluster, int node)
+    {
+        bool knowsVoters = cluster.UsesZooKeeper || cluster.Quorum is not null;
+        int[] ids =
+        [
+            .. cluster.Brokers.Select(static broker => broker.Id)
+                .Union(cluster.Quorum?.Voters.Select(static voter => voter.Id) ?? []).Order(),
+        ];
+        if (knowsVoters && !ids.Contains(node))
+        {
+            throw new OperationException($"The cluster has no node {node}. Its nodes are {string.Join(", ", ids)}.");
+        }
+
+        HealthFinding[] findings = [.. Unknowns(cluster, node), .. Quorum(cluster, node), .. Replicas(cluster, node)];
+        return new StopVerdict(node, [.. findings.OrderByDescending(static finding => finding.Severity)]);
+    }
+
+    private static IEnumerable<HealthFinding> Unknowns(ClusterStatus cluster, int node)
+    {
+        if (cluster.ControllerProblem is not null)
+        {
+            yield return NodeChecks.Controllers(cluster).First();
+        }
+
+        string[] hidden = cluster.FindBroker(node) is { HiddenReplicas: > 0 and int count }
+            ? [$"broker {node} has {Count(count, "replica")} of topics that this user cannot see"]
+            : [];
+        foreach (string gap in cluster.Gaps.Concat(hidden))
+        {
+            yield return new HealthFinding(
+                Severity.Warning,
+                "not-checked",
+                "The check is incomplete",
+                gap,
+                "Repeat it as a user with Describe on the cluster, and Describe and DescribeConfigs on all topics");
+        }
+    }
+
+    private static IEnumerable<HealthFinding> Quorum(ClusterStatus cluster, int node)
+    {
+        if (cluster.Quorum?.Voters is not { } voters || voters.All(voter => voter.Id != node))
+        {
+            yield break;
+        }
+
+        // The leader notices a voter that has just died only after a while, so its broker counts as well.
+        int[] missing =
+        [
+            .. voters.Where(voter => voter.Id != node
+                && (!voter.IsHealthy || cluster.FindBroker(voter.Id)?.State is BrokerState.Unreachable
+                    or BrokerState.Down)).Select(static voter => voter.Id),
+        ];
+        int left = voters.Count - 1 - missing.Length;
+        int majority = (voters.Count / 2) + 1;
+        if (left < majority)
+        {
+            yield return new HealthFinding(
+                Severity.Critical,
+                "quorum-lost",
+                $"The quorum would be lost: it needs {majority} of {Count(voters.Count, "voter")}, and {left} would "
+                + "be left",
+                missing.Length > 0
+                    ? $"{Nodes("voter", missing)} {Verb(missing.Length, "is", "are")} missing or behind"
+                    : "it takes three voters to do without one",
+                missing.Length > 0
+                    ? $"Bring back {Nodes("node", missing)} first"
+                    : "Add voters, or accept that there is no controller meanwhile")
+            {
+                Nodes = missing,
+            };
+        }
+    }
+
+    private static IEnumerable<HealthFinding> Replicas(ClusterStatus cluster, int node)
+    {
+        // The in-sync replicas still contain a broker that has just died.
+        HashSet<int> others =
+            [.. cluster.Brokers.Where(one => one.State == BrokerState.Up && one.Id != node).Select(static b => b.Id)];
+        var losses = cluster.Partitions()
+            .Where(partition => partition.FindReplica(node)?.IsInSync == true)
+            .Select(partition => (
+                Partition: partition,
+                Left: partition.Replicas.Count(replica => replica.IsInSync && others.Contains(replica.Broker))))
+            .Where(static loss => loss.Left < (loss.Partition.MinInSync ?? 1))
+            .GroupBy(
+                static loss => (
+                    IsOffline: loss.Left == 0,
+                    HasNoSpare: loss.Partition.Replicas.Count(static replica => !replica.IsAdding)
+                        <= (loss.Partition.MinInSync ?? 1)),
+                static loss => loss.Partition);
+        foreach (var loss in losses)
+        {
+            PartitionStatus[] partitions = [.. loss];
+            int[] missing =
+            [
+                .. partitions.SelectMany(static partition => partition.Replicas)
+                    .Where(one => one.Broker != node && !one.IsAdding && !(one.IsInSync && others.Contains(one.Broker)))
+                    .Select(static replica => replica.Broker).Distinct().Order(),
+            ];
+            yield return new HealthFinding(
+                Severity.Critical,
+                loss.Key.IsOffline ? "partition-offline" : "partition-below-minimum",
+                (loss.Key.IsOffline ? "Would have no leader: " : "Would refuse writes with acks=all: ")
+                + Partitions(partitions),
+                loss.Key.HasNoSpare
+                    ? "the replication factor is not above min.insync.replicas, so every replica is needed"
+                    : $"the replicas on {Nodes("broker", missing)} are not in sync, or do not answer",
+                loss.Key.HasNoSpare
+                    ? $"Add replicas with barnabas reassign-partitions, or run: barnabas cluster drain --broker {node}"
+                    : $"Wait until {Nodes("broker", missing)} {Verb(missing.Length, "is", "are")} in sync")
+            {
+                Nodes = missing,
+            }.About(partitions);
+        }
+    }
+}

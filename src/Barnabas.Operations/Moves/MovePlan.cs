@@ -1,0 +1,21 @@
+namespace Barnabas.Operations;
+
+/// <summary>The moves that drain brokers or balance a cluster.</summary>
+/// <param name="Drained">The brokers that are to become empty; none for a balance.</param>
+/// <param name="Moves">In their order: those that are running already, leaders, replicas.</param>
+/// <param name="Blocked">What the plan has to leave as it is.</param>
+/// <param name="BytesPerSecond">The throttle for what each broker sends, and for what it receives.</param>
+/// <param name="EstimatedSeconds">What the busiest broker needs at that rate.</param>
+public sealed record MovePlan(
+    IReadOnlyList<int> Drained,
+    IReadOnlyList<PlannedMove> Moves,
+    IReadOnlyList<BlockedMove> Blocked,
+    IReadOnlyList<BrokerLoad> Brokers,
+    long BytesPerSecond,
+    long EstimatedSeconds)
+{
+    /// <summary>What the user should know before the plan is executed.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    public long Bytes => Moves.Sum(static move => move.Bytes);
+}

@@ -1,0 +1,49 @@
+using System.Globalization;
+
+namespace Barnabas.Operations;
+
+/// <summary>
+/// Tells the throttles of drain and balance from those of the operator. The marks are in the values themselves, so any
+/// later run, on any machine and also against Apache Kafka, can remove what a killed one has left (I-122).
+/// </summary>
+/// <remarks>
+/// A rate ends in the digits 9973. An entry <c>partition:broker</c> in the list of a topic is accompanied by the same
+/// entry with a leading zero, which names the same replica or none.
+/// </remarks>
+internal static class OwnThrottles
+{
+    private const long RateStep = 10_000;
+    private const long RateMark = 9_973;
+
+    /// <summary>The highest marked rate that does not exceed a limit, if there is one.</summary>
+    public static long Rate(long limit) => ((limit - RateMark) / RateStep * RateStep) + RateMark;
+
+    public static bool IsOwn(ThrottleRate rate) => !rate.IsInherited && rate.BytesPerSecond % RateStep == RateMark;
+
+    /// <summary>The entries that throttle a replica; none if the operator's list does that already.</summary>
+    public static IEnumerable<string> EntriesToAdd(IReadOnlyList<string> list, int partition, int broker)
+    {
+        string entry = $"{partition}:{broker}";
+        return list.Contains("*") || (list.Contains(entry) && !list.Contains($"0{entry}")) ? [] : [entry, $"0{entry}"];
+    }
+
+    /// <summary>The marks in a list and the entries that they accompany, with their partitions.</summary>
+    public static IEnumerable<(int Partition, string Entry)> EntriesIn(IEnumerable<string> list)
+    {
+        foreach (string mark in list)
+        {
+            if (mark.Split(':') is [['0', _, ..] digits, _]
+                && int.TryParse(digits, CultureInfo.InvariantCulture, out int partition))
+            {
+                yield return (partition, mark);
+                yield return (partition, mark[1..]);
+            }
+        }
+    }
+
+    public static bool HasAny(TopicStatus topic) => PartitionsIn(topic).Count > 0;
+
+    /// <summary>The partitions of a topic that a drain or balance has throttled.</summary>
+    public static HashSet<int> PartitionsIn(TopicStatus topic) =>
+        [.. EntriesIn(topic.ThrottledLeaders.Concat(topic.ThrottledFollowers)).Select(static own => own.Partition)];
+}

@@ -1,0 +1,24 @@
+namespace Barnabas.Operations;
+
+/// <summary>How far a running reassignment is, whoever has started it.</summary>
+/// <param name="Bytes">What has to be copied in all.</param>
+public sealed record ReassignmentProgress(
+    string Topic, int Partition, IReadOnlyList<int> Adding, IReadOnlyList<int> Removing, long Bytes, long BytesDone)
+{
+    /// <summary>All reassignments in a status.</summary>
+    public static IReadOnlyList<ReassignmentProgress> Of(ClusterStatus cluster) =>
+        [.. cluster.Partitions().Where(static partition => partition.IsReassigning).Select(Of)];
+
+    internal static ReassignmentProgress Of(PartitionStatus partition)
+    {
+        ReplicaStatus[] adding = [.. partition.Replicas.Where(static replica => replica.IsAdding)];
+        long size = partition.Bytes ?? 0;
+        return new ReassignmentProgress(
+            partition.Topic,
+            partition.Partition,
+            [.. adding.Select(static replica => replica.Broker)],
+            [.. partition.Replicas.Where(static one => one.IsRemoving).Select(static one => one.Broker)],
+            size * adding.Length,
+            adding.Sum(replica => replica.IsInSync ? size : replica.Bytes ?? 0));
+    }
+}

@@ -1,0 +1,19 @@
+using Barnabas.Client;
+using Barnabas.Protocol;
+
+namespace Barnabas.Operations;
+
+/// <summary>What one broker has said about itself. Responses are null if it was not asked or did not answer.</summary>
+/// <param name="Failure">Why it did not answer all requests.</param>
+internal sealed record BrokerAnswers(BrokerInfo Broker, KafkaException? Failure)
+{
+    public DescribeClusterResponse? Node { get; init; }
+
+    public DescribeLogDirsResponse? Directories { get; init; }
+
+    public DescribeConfigsResponse? Configs { get; init; }
+
+    public ListOffsetsResponse? LogEnds { get; init; }
+
+    public ListOffsetsResponse? HighWatermarks { get; init; }
+}

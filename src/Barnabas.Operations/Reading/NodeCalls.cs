@@ -1,0 +1,63 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Operations;
+
+/// <summary>Sends a request once to a certain node. A failure or a timeout is a result. Thread-safe.</summary>
+internal sealed class NodeCalls(AdminOptions options) : IAsyncDisposable
+{
+    // A failed connection is reported with its broker, and the next call tries again without a long pause.
+    private readonly BrokerConnections _connections = new(options with
+    {
+        ConnectionFailed = static _ => { },
+        EventRaised = null,
+        ReconnectBackoffMax = options.ReconnectBackoff,
+    });
+
+    private volatile IReadOnlyList<BrokerInfo> _known = [];
+
+    /// <summary>The bootstrap addresses, with negative ids, and the brokers that were found before.</summary>
+    public IEnumerable<BrokerInfo> Seeds => options.BootstrapServers
+        .Select(static (address, index) => new BrokerInfo(-1 - index, address, null))
+        .Concat(_known)
+        .DistinctBy(static seed => seed.Address);
+
+    public void Remember(IReadOnlyList<BrokerInfo> brokers) => _known = brokers;
+
+    public Task<Answer<T>> AskAsync<T>(BrokerInfo node, IApiMessage request, Deadline deadline)
+        where T : class, IMessage<T>, new() =>
+        AskAsync<T>(node, _ => request, ConnectionPurpose.Data, deadline);
+
+    /// <summary>Uses another connection, because a request that waits for the controller blocks later ones.</summary>
+    public Task<Answer<T>> AskControllerAsync<T>(BrokerInfo node, IApiMessage request, Deadline deadline)
+        where T : class, IMessage<T>, new() =>
+        AskAsync<T>(node, _ => request, ConnectionPurpose.Coordination, deadline);
+
+    public async Task<Answer<T>> AskAsync<T>(
+        BrokerInfo node, Func<BrokerVersions, IApiMessage> request, ConnectionPurpose purpose, Deadline deadline)
+        where T : class, IMessage<T>, new()
+    {
+        try
+        {
+            KafkaConnection connection =
+                await _connections.GetAsync(node.Id, purpose, node.Address, deadline.Token).ConfigureAwait(false);
+            return new(
+                await connection.SendAsync<T>(request(connection.Versions), cancellation: deadline.Token)
+                    .ConfigureAwait(false),
+                null);
+        }
+        catch (KafkaException failure)
+        {
+            return new(null, failure);
+        }
+        catch (OperationCanceledException) when (!deadline.Cancellation.IsCancellationRequested)
+        {
+            return new(null, new KafkaException(
+                ErrorCode.RequestTimedOut,
+                $"no answer from {node.Address} within {Wording.Duration(deadline.Timeout)}"));
+        }
+    }
+
+    public ValueTask DisposeAsync() => _connections.DisposeAsync();
+}

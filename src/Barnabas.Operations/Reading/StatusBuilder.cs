@@ -1,0 +1,267 @@
+using System.Globalization;
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Config = Barnabas.Protocol.DescribeConfigsResponse.DescribeConfigsResourceResult;
+using Reassignment = Barnabas.Protocol.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
+
+namespace Barnabas.Operations;
+
+/// <summary>Makes a <see cref="ClusterStatus"/> of the responses. Pure; used once.</summary>
+internal sealed class StatusBuilder(ClusterAnswers cluster, IReadOnlyList<BrokerAnswers> brokers, bool hasAllTopics)
+{
+    private readonly List<string> _gaps = [];
+    private readonly Dictionary<(int Broker, TopicPartition Partition), (string Path, long Bytes)> _logs = [];
+    private readonly Dictionary<(int Broker, TopicPartition Partition), long> _logEnds = [];
+    private readonly Dictionary<(int Broker, TopicPartition Partition), long> _highWatermarks = [];
+    private readonly Dictionary<TopicPartition, Reassignment> _reassignments = [];
+
+    public ClusterStatus Build(DateTimeOffset now)
+    {
+        HashSet<string?> visible = [.. cluster.Metadata.Topics.Select(static topic => topic.Name)];
+        Dictionary<int, BrokerStatus> listed =
+            brokers.ToDictionary(static one => one.Broker.Id, one => ReadBroker(one, visible));
+        bool knowsReassignments = ReadReassignments();
+        List<TopicStatus> topics = ReadTopics();
+        foreach (ReplicaStatus replica in topics.SelectMany(static topic => topic.Partitions)
+            .SelectMany(static partition => partition.Replicas).Where(replica => !listed.ContainsKey(replica.Broker)))
+        {
+            listed[replica.Broker] = new BrokerStatus(replica.Broker, null, null, BrokerState.Down);
+        }
+
+        ClusterStatus status = WithController(
+            new(cluster.Source.ClusterId, now, [.. listed.Values.OrderBy(static broker => broker.Id)], topics));
+        if (!knowsReassignments && status.ControllerProblem is null)
+        {
+            NoteGap("reassignments", cluster.Reassignments.Failure, cluster.Reassignments.Response?.ErrorCode);
+        }
+
+        return status with { KnowsReassignments = knowsReassignments, Gaps = [.. _gaps.Distinct()] };
+    }
+
+    private static void ReadOffsets(
+        ListOffsetsResponse? response, int broker, Dictionary<(int, TopicPartition), long> offsets)
+    {
+        foreach (ListOffsetsResponse.ListOffsetsTopicResponse topic in response?.Topics ?? [])
+        {
+            foreach (var partition in topic.Partitions.Where(static one => one is { ErrorCode: 0, Offset: >= 0 }))
+            {
+                offsets[(broker, new TopicPartition(topic.Name, partition.PartitionIndex))] = partition.Offset;
+            }
+        }
+    }
+
+    private static long? Number(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private static string[] Entries(string? list) =>
+        list?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+
+    private static QuorumStatus ReadQuorum(DescribeQuorumResponse response, DescribeQuorumResponse.PartitionData quorum)
+    {
+        // The leader reports its own clock as its last fetch.
+        long now = quorum.CurrentVoters.Max(static voter => voter.LastFetchTimestamp);
+        return new QuorumStatus(quorum.LeaderId, quorum.LeaderEpoch, quorum.HighWatermark, [
+            .. quorum.CurrentVoters.OrderBy(static voter => voter.ReplicaId).Select(voter => new VoterStatus(
+                voter.ReplicaId,
+                response.Nodes.Find(node => node.NodeId == voter.ReplicaId)?.Listeners is [var first, ..]
+                    ? new BrokerAddress(first.Host, first.Port).ToString()
+                    : null,
+                Math.Max(0, quorum.HighWatermark - Math.Max(0, voter.LogEndOffset)),
+                Since(voter, voter.LastFetchTimestamp),
+                Since(voter, voter.LastCaughtUpTimestamp))),
+        ]);
+
+        long? Since(DescribeQuorumResponse.ReplicaState voter, long ms) =>
+            voter.ReplicaId == quorum.LeaderId ? 0 : ms < 0 ? null : Math.Max(0, now - ms);
+    }
+
+    private ClusterStatus WithController(ClusterStatus status)
+    {
+        (DescribeQuorumResponse? response, KafkaException? failure) = cluster.Quorum;
+        if (failure?.ErrorCode == ErrorCode.UnsupportedVersion)
+        {
+            int controller = cluster.Metadata.ControllerId;
+            return status with
+            {
+                UsesZooKeeper = true,
+                Controller = controller < 0 ? null : controller,
+                ControllerProblem = controller < 0
+                    ? cluster.Source.ControllerProblem ?? "no broker is registered as the controller in ZooKeeper"
+                    : null,
+            };
+        }
+
+        if (response is { ErrorCode: 0, Topics: [{ Partitions: [{ ErrorCode: 0 } quorum] }] })
+        {
+            return status with { Controller = quorum.LeaderId, Quorum = ReadQuorum(response, quorum) };
+        }
+
+        if (response?.ErrorCode == (short)ErrorCode.ClusterAuthorizationFailed)
+        {
+            NoteGap("the quorum", null, response.ErrorCode);
+            return status;
+        }
+
+        return status with
+        {
+            ControllerProblem = cluster.Source.ControllerProblem
+                ?? "the brokers get no answer from one; a majority of the voters must run and reach each other",
+        };
+    }
+
+    private BrokerStatus ReadBroker(BrokerAnswers answers, HashSet<string?> visible)
+    {
+        (BrokerInfo broker, KafkaException? failure) = answers;
+        ReadOffsets(answers.LogEnds, broker.Id, _logEnds);
+        ReadOffsets(answers.HighWatermarks, broker.Id, _highWatermarks);
+        if (answers.Directories is { ErrorCode: not 0 } refused)
+        {
+            NoteGap("disks", null, refused.ErrorCode);
+        }
+
+        BrokerState state = (broker.IsFenced, failure is null) switch
+        {
+            (false, true) => BrokerState.Up,
+            (false, false) => BrokerState.Unreachable,
+            (true, true) => BrokerState.Fenced,
+            (true, false) => BrokerState.Down,
+        };
+        List<DescribeLogDirsResponse.DescribeLogDirsResult> directories = answers.Directories?.Results ?? [];
+        return new BrokerStatus(broker.Id, broker.Address.ToString(), broker.Rack, state)
+        {
+            Failure = failure?.Message,
+            Started = answers.Node?.StartedMs is > 0 and long ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null,
+            ControllerProblem = answers.Node?.ControllerProblem,
+            Problems = answers.Node?.Problems ?? [],
+            Disks = [.. directories.Select(directory => ReadDisk(answers, directory))],
+            HiddenReplicas = !hasAllTopics ? 0 : directories.SelectMany(static directory => directory.Topics)
+                .Where(topic => !visible.Contains(topic.Name)).Sum(static topic => topic.Partitions.Count),
+            Throttles = [.. ReadThrottles(answers.Configs)],
+        };
+    }
+
+    private static IEnumerable<ThrottleRate> ReadThrottles(DescribeConfigsResponse? response)
+    {
+        foreach (Config config in response?.Results is [var own] ? own.Configs : [])
+        {
+            ConfigSource source = (ConfigSource)config.ConfigSource;
+            if (source != ConfigSource.Default && Number(config.Value) is { } rate)
+            {
+                yield return new ThrottleRate(config.Name, rate, IsInherited: source != ConfigSource.DynamicBroker);
+            }
+        }
+    }
+
+    private DiskStatus ReadDisk(BrokerAnswers answers, DescribeLogDirsResponse.DescribeLogDirsResult directory)
+    {
+        long bytes = 0;
+        int replicas = 0;
+        foreach (DescribeLogDirsResponse.DescribeLogDirsTopic topic in directory.Topics)
+        {
+            foreach (var log in topic.Partitions.Where(static log => !log.IsFutureKey))
+            {
+                _logs[(answers.Broker.Id, new(topic.Name, log.PartitionIndex))] = (directory.LogDir, log.PartitionSize);
+                bytes += log.PartitionSize;
+                replicas++;
+            }
+        }
+
+        bool hasSpace = directory is { TotalBytes: > 0, UsableBytes: >= 0 };
+        return new DiskStatus(
+            directory.LogDir,
+            IsOnline: directory.ErrorCode == 0,
+            hasSpace ? directory.TotalBytes : null,
+            hasSpace ? directory.UsableBytes : null,
+            bytes,
+            replicas)
+        {
+            IsCordoned = directory.IsCordoned,
+            OfflineReason = answers.Node?.OfflineDirectories.Find(one => one.Path == directory.LogDir)?.Reason,
+        };
+    }
+
+    private bool ReadReassignments()
+    {
+        if (cluster.Reassignments.Response is not { ErrorCode: 0 } response)
+        {
+            return false;
+        }
+
+        foreach (ListPartitionReassignmentsResponse.OngoingTopicReassignment topic in response.Topics)
+        {
+            topic.Partitions.ForEach(one => _reassignments[new TopicPartition(topic.Name, one.PartitionIndex)] = one);
+        }
+
+        return true;
+    }
+
+    private List<TopicStatus> ReadTopics()
+    {
+        Dictionary<string, DescribeConfigsResponse.DescribeConfigsResult> described =
+            (cluster.TopicConfigs.Response?.Results ?? []).ToDictionary(static result => result.ResourceName);
+        List<TopicStatus> topics = [];
+        foreach (var topic in cluster.Metadata.Topics.Where(static topic => topic.Partitions.Count > 0))
+        {
+            string name = topic.Name!;
+            var result = described.GetValueOrDefault(name);
+            if ((ErrorCode?)result?.ErrorCode is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+            {
+                NoteGap($"{StatusRequests.MinInSyncKey} of topics", cluster.TopicConfigs.Failure, result?.ErrorCode);
+            }
+
+            int? minInSync = (int?)Number(Value(StatusRequests.MinInSyncKey));
+            topics.Add(new TopicStatus(name, topic.IsInternal, [
+                .. topic.Partitions.OrderBy(static partition => partition.PartitionIndex)
+                    .Select(partition => ReadPartition(new(name, partition.PartitionIndex), partition, minInSync)),
+            ])
+            {
+                ThrottledLeaders = Entries(Value(ThrottleKeys.LeaderReplicas)),
+                ThrottledFollowers = Entries(Value(ThrottleKeys.FollowerReplicas)),
+            });
+
+            string? Value(string key) => result?.Configs.Find(config => config.Name == key)?.Value;
+        }
+
+        topics.Sort(static (left, right) => string.CompareOrdinal(left.Name, right.Name));
+        return topics;
+    }
+
+    private PartitionStatus ReadPartition(
+        TopicPartition id, MetadataResponse.MetadataResponsePartition partition, int? minInSync)
+    {
+        // The controller may be ahead of the broker whose metadata these are.
+        Reassignment? move = _reassignments.GetValueOrDefault(id);
+        List<ReplicaStatus> replicas = [];
+        foreach (int broker in move?.Replicas ?? partition.ReplicaNodes)
+        {
+            bool hasLog = _logs.TryGetValue((broker, id), out (string Path, long Bytes) log);
+            replicas.Add(new ReplicaStatus(broker, partition.IsrNodes.Contains(broker))
+            {
+                IsAdding = move?.AddingReplicas.Contains(broker) == true,
+                IsRemoving = move?.RemovingReplicas.Contains(broker) == true,
+                Bytes = hasLog ? log.Bytes : null,
+                Directory = log.Path,
+                LogEndOffset = _logEnds.TryGetValue((broker, id), out long end) ? end : null,
+            });
+        }
+
+        int leader = partition.LeaderId;
+        return new PartitionStatus(id.Topic, id.Partition, leader < 0 ? null : leader, partition.LeaderEpoch, replicas)
+        {
+            MinInSync = minInSync is { } configured
+                ? Math.Min(configured, replicas.Count(static replica => !replica.IsAdding))
+                : null,
+            HighWatermark = _highWatermarks.TryGetValue((leader, id), out long mark) ? mark : null,
+        };
+    }
+
+    private void NoteGap(string what, KafkaException? failure, short? error) =>
+        _gaps.Add($"{what} could not be read: " + (ErrorCode?)error switch
+        {
+            ErrorCode.ClusterAuthorizationFailed => "this user lacks the permission Describe on the cluster",
+            ErrorCode.TopicAuthorizationFailed => "this user lacks the permission DescribeConfigs on them",
+            null => failure?.Message ?? "the broker has left them out",
+            ErrorCode other => other.ToString(),
+        });
+}

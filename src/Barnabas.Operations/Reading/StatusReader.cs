@@ -1,0 +1,149 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Operations;
+
+/// <summary>Sends the requests for one <see cref="ClusterStatus"/>, to all brokers at once.</summary>
+internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvider time, Deadline deadline)
+{
+    /// <summary>Fenced brokers, and a better source of metadata, are awaited for this part of the timeout.</summary>
+    private const double Grace = 0.25;
+
+    public static async Task<ClusterStatus> ReadAsync(
+        NodeCalls nodes, StatusScope scope, TimeProvider time, CancellationToken cancellation)
+    {
+        using Deadline deadline = new(scope.Timeout, time, cancellation);
+        return await new StatusReader(nodes, scope, time, deadline).ReadAsync().ConfigureAwait(false);
+    }
+
+    private static List<BrokerInfo> BrokersOf(DescribeClusterResponse cluster) =>
+    [
+        .. cluster.Brokers.Select(static one =>
+            new BrokerInfo(one.BrokerId, new BrokerAddress(one.Host, one.Port), one.Rack) { IsFenced = one.IsFenced }),
+    ];
+
+    private async Task<ClusterStatus> ReadAsync()
+    {
+        (BrokerInfo Node, DescribeClusterResponse State) seed = await BootstrapAsync().ConfigureAwait(false);
+        using Deadline grace = new(scope.Timeout * Grace, time, deadline.Cancellation);
+        Dictionary<BrokerInfo, Task<Answer<DescribeClusterResponse>>> probes = BrokersOf(seed.State).ToDictionary(
+            static broker => broker, broker => ProbeAsync(broker, broker.IsFenced ? grace : deadline));
+        await ((Task)Task.WhenAll(probes.Values)).WaitAsync(grace.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A broker that is cut off from the controller, or still starting, has outdated metadata.
+        (BrokerInfo source, DescribeClusterResponse state) = probes
+            .Where(static probe => probe.Value is { IsCompletedSuccessfully: true, Result.Response.ErrorCode: 0 })
+            .Select(static probe => (Node: probe.Key, State: probe.Value.Result.Response!))
+            .Where(probe => probe.State.ClusterId == seed.State.ClusterId)
+            .Append(seed)
+            .OrderBy(static probe => probe.State.ControllerProblem is not null)
+            .ThenByDescending(static probe => probe.State.MetadataOffset)
+            .ThenBy(static probe => probe.Node.IsFenced)
+            .First();
+        List<BrokerInfo> brokers = BrokersOf(state);
+        nodes.Remember(brokers.FindAll(static broker => !broker.IsFenced));
+
+        Task<Answer<DescribeQuorumResponse>> quorum =
+            nodes.AskControllerAsync<DescribeQuorumResponse>(source, StatusRequests.Quorum(), deadline);
+        Task<Answer<ListPartitionReassignmentsResponse>> reassignments =
+            ListReassignmentsAsync(quorum, source, brokers.Find(broker => broker.Id == state.ControllerId));
+        Answer<MetadataResponse> answer = await nodes
+            .AskAsync<MetadataResponse>(source, StatusRequests.Metadata(scope), deadline).ConfigureAwait(false);
+        MetadataResponse metadata = answer.Response ?? throw answer.Failure!;
+        Task<Answer<DescribeConfigsResponse>> configs =
+            nodes.AskAsync<DescribeConfigsResponse>(source, StatusRequests.TopicConfigs(metadata), deadline);
+        BrokerAnswers[] answers = await Task.WhenAll(brokers.Select(broker =>
+            ReadBrokerAsync(broker, probes.GetValueOrDefault(broker) ?? ProbeAsync(broker, deadline), metadata)))
+            .ConfigureAwait(false);
+        ClusterAnswers cluster = new(
+            state,
+            metadata,
+            await configs.ConfigureAwait(false),
+            await quorum.ConfigureAwait(false),
+            await reassignments.ConfigureAwait(false));
+        return new StatusBuilder(cluster, answers, hasAllTopics: scope.Topics is null).Build(time.GetUtcNow());
+    }
+
+    /// <summary>Asks all seeds at once, so that one that hangs does not hide the others.</summary>
+    private async Task<(BrokerInfo Node, DescribeClusterResponse State)> BootstrapAsync()
+    {
+        Dictionary<Task<Answer<DescribeClusterResponse>>, BrokerInfo> seeds =
+            nodes.Seeds.ToDictionary(seed => ProbeAsync(seed, deadline));
+        List<KafkaException> failures = [];
+        await foreach (Task<Answer<DescribeClusterResponse>> probe in Task.WhenEach(seeds.Keys).ConfigureAwait(false))
+        {
+            (DescribeClusterResponse? state, KafkaException? failure) = await probe.ConfigureAwait(false);
+            if (state is { ErrorCode: 0 })
+            {
+                return (seeds[probe], state);
+            }
+
+            failures.Add(failure ?? new KafkaException(
+                (ErrorCode)state!.ErrorCode,
+                $"{seeds[probe].Address}: {state.ErrorMessage ?? ((ErrorCode)state.ErrorCode).ToString()}"));
+        }
+
+        throw failures.Find(static failure => !failure.IsRetriable) ?? new KafkaException(
+            failures[0].ErrorCode,
+            $"no broker answers: {string.Join("; ", failures.Select(static failure => failure.Message))}");
+    }
+
+    /// <summary>With ZooKeeper only the controller lists them; with KRaft every broker forwards the request.</summary>
+    private async Task<Answer<ListPartitionReassignmentsResponse>> ListReassignmentsAsync(
+        Task<Answer<DescribeQuorumResponse>> quorum, BrokerInfo source, BrokerInfo? controller)
+    {
+        bool usesZooKeeper = (await quorum.ConfigureAwait(false)).Failure?.ErrorCode == ErrorCode.UnsupportedVersion;
+        return await nodes.AskControllerAsync<ListPartitionReassignmentsResponse>(
+            usesZooKeeper ? controller ?? source : source, new ListPartitionReassignmentsRequest(), deadline)
+            .ConfigureAwait(false);
+    }
+
+    private Task<Answer<DescribeClusterResponse>> ProbeAsync(BrokerInfo node, Deadline limit) =>
+        nodes.AskAsync<DescribeClusterResponse>(node, StatusRequests.Node, ConnectionPurpose.Data, limit);
+
+    private async Task<BrokerAnswers> ReadBrokerAsync(
+        BrokerInfo broker, Task<Answer<DescribeClusterResponse>> probe, MetadataResponse metadata)
+    {
+        (DescribeClusterResponse? node, KafkaException? failure) = await probe.ConfigureAwait(false);
+        if (node is null || node.ClusterId != metadata.ClusterId)
+        {
+            return new BrokerAnswers(broker, failure ?? new KafkaException(
+                ErrorCode.InconsistentClusterId,
+                $"a node of the cluster {node!.ClusterId} answers at {broker.Address}"));
+        }
+
+        DescribeConfigsResponse? configs =
+            await AskAsync<DescribeConfigsResponse>(StatusRequests.BrokerConfigs(broker.Id)).ConfigureAwait(false);
+        DescribeLogDirsResponse? directories = await AskAsync<DescribeLogDirsResponse>(
+            StatusRequests.Directories(scope.Topics is null ? null : metadata)).ConfigureAwait(false);
+        ListOffsetsResponse? marks = null;
+        ListOffsetsResponse? ends = null;
+        if (scope.WithOffsets)
+        {
+            // In this order, no log end is below the high watermark of the same broker.
+            marks = await AskAsync<ListOffsetsResponse>(StatusRequests.HighWatermarks(metadata, broker.Id))
+                .ConfigureAwait(false);
+            ends = await AskAsync<ListOffsetsResponse>(StatusRequests.LogEnds(metadata, broker.Id))
+                .ConfigureAwait(false);
+        }
+
+        return new BrokerAnswers(broker, failure)
+        {
+            Node = node,
+            Configs = configs,
+            Directories = directories,
+            HighWatermarks = marks,
+            LogEnds = ends,
+        };
+
+        async Task<T?> AskAsync<T>(IApiMessage request)
+            where T : class, IMessage<T>, new()
+        {
+            Answer<T> answer = await nodes.AskAsync<T>(broker, request, deadline).ConfigureAwait(false);
+            failure ??= answer.Failure;
+            return answer.Response;
+        }
+    }
+}

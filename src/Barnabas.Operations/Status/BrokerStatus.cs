@@ -1,0 +1,27 @@
+namespace Barnabas.Operations;
+
+/// <summary>A broker as the cluster lists it, and what it has reported itself.</summary>
+/// <param name="Address"><c>host:port</c>; null if the cluster does not list the broker.</param>
+public sealed record BrokerStatus(int Id, string? Address, string? Rack, BrokerState State)
+{
+    /// <summary>Why the broker did not answer; null if it did, or has no address.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>When its process started; null for Apache Kafka.</summary>
+    public DateTimeOffset? Started { get; init; }
+
+    /// <summary>Why this broker has no contact with an active controller; null if it has, or does not tell.</summary>
+    public string? ControllerProblem { get; init; }
+
+    /// <summary>Other problems that the broker reports, such as those with ZooKeeper.</summary>
+    public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>Empty if the broker has not reported them.</summary>
+    public IReadOnlyList<DiskStatus> Disks { get; init; } = [];
+
+    /// <summary>The number of its logs that belong to topics which the user cannot see.</summary>
+    public int HiddenReplicas { get; init; }
+
+    /// <summary>The limits for replicas that are being copied, if any are set.</summary>
+    public IReadOnlyList<ThrottleRate> Throttles { get; init; } = [];
+}

@@ -1,0 +1,29 @@
+namespace Barnabas.Operations;
+
+/// <summary>What the nodes of a cluster have reported at one moment. Immutable; the input of all checks.</summary>
+/// <param name="Brokers">By id, including those that are down and those that only partitions still name.</param>
+/// <param name="Topics">By name; those that the user may describe.</param>
+public sealed record ClusterStatus(
+    string ClusterId, DateTimeOffset Time, IReadOnlyList<BrokerStatus> Brokers, IReadOnlyList<TopicStatus> Topics)
+{
+    public bool UsesZooKeeper { get; init; }
+
+    /// <summary>The id of the active controller; null if there is none, or if it is unknown.</summary>
+    public int? Controller { get; init; }
+
+    /// <summary>Why there is no active controller; null if there is one, or if the user may not ask.</summary>
+    public string? ControllerProblem { get; init; }
+
+    /// <summary>Null with ZooKeeper, without an active controller, and if the user may not ask.</summary>
+    public QuorumStatus? Quorum { get; init; }
+
+    /// <summary>False if the reassignments could not be listed; then no partition has any.</summary>
+    public bool KnowsReassignments { get; init; } = true;
+
+    /// <summary>What could not be read although a node answered, and why: one sentence each.</summary>
+    public IReadOnlyList<string> Gaps { get; init; } = [];
+
+    public IEnumerable<PartitionStatus> Partitions() => Topics.SelectMany(static topic => topic.Partitions);
+
+    public BrokerStatus? FindBroker(int id) => Brokers.FirstOrDefault(broker => broker.Id == id);
+}

@@ -1,0 +1,15 @@
+namespace Barnabas.Operations;
+
+/// <summary>A log directory of a broker.</summary>
+/// <param name="TotalBytes">The size of its volume; null if it is unknown.</param>
+/// <param name="FreeBytes">The usable space on its volume; null if it is unknown.</param>
+/// <param name="LogBytes">The size of the replicas in it.</param>
+public sealed record DiskStatus(
+    string Path, bool IsOnline, long? TotalBytes, long? FreeBytes, long LogBytes, int Replicas)
+{
+    /// <summary>It gets no new replicas (KIP-1066).</summary>
+    public bool IsCordoned { get; init; }
+
+    /// <summary>Why it is offline, if the broker tells.</summary>
+    public string? OfflineReason { get; init; }
+}

@@ -1,0 +1,20 @@
+namespace Barnabas.Operations;
+
+/// <summary>The replica of a partition on one broker.</summary>
+public sealed record ReplicaStatus(int Broker, bool IsInSync)
+{
+    /// <summary>A reassignment is creating it.</summary>
+    public bool IsAdding { get; init; }
+
+    /// <summary>A reassignment will delete it.</summary>
+    public bool IsRemoving { get; init; }
+
+    /// <summary>Null if the broker has reported no log for it.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>Its log directory; null if the broker has reported no log for it.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>Null unless offsets were asked for and the broker has answered.</summary>
+    public long? LogEndOffset { get; init; }
+}

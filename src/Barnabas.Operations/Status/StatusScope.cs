@@ -1,0 +1,14 @@
+namespace Barnabas.Operations;
+
+/// <summary>What <see cref="ClusterClient.ReadStatusAsync"/> reads, and for how long it waits.</summary>
+public sealed record StatusScope
+{
+    /// <summary>Null for all topics. Those that do not exist are left out of the result.</summary>
+    public IReadOnlyCollection<string>? Topics { get; init; }
+
+    /// <summary>Also reads the high watermark of each partition and the log end of each replica.</summary>
+    public bool WithOffsets { get; init; }
+
+    /// <summary>Nodes that have not answered after this time are reported as such.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(4);
+}

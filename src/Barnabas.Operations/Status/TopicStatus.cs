@@ -1,0 +1,11 @@
+namespace Barnabas.Operations;
+
+/// <summary>A topic with its partitions, in the order of their numbers.</summary>
+public sealed record TopicStatus(string Name, bool IsInternal, IReadOnlyList<PartitionStatus> Partitions)
+{
+    /// <summary>The entries of <c>leader.replication.throttled.replicas</c>.</summary>
+    public IReadOnlyList<string> ThrottledLeaders { get; init; } = [];
+
+    /// <summary>The entries of <c>follower.replication.throttled.replicas</c>.</summary>
+    public IReadOnlyList<string> ThrottledFollowers { get; init; } = [];
+}
