@@ -100,6 +100,9 @@ public sealed record GroupCoordinatorOptions
     /// </summary>
     public Func<GroupKind, bool> Offers { get; init; } = static _ => true;
 
+    /// <summary>Called with the group and the reason when a rebalance begins. Must not block.</summary>
+    public Action<string, string>? Rebalanced { get; init; }
+
     /// <summary>False writes offsets in version 3, without topic ids, which brokers before Kafka 3.5 need.</summary>
     public bool StoresTopicIds { get; init; } = true;
 

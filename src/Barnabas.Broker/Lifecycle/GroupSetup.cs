@@ -31,6 +31,7 @@ internal static class GroupSetup
                 Offers = kind => kind == GroupKind.Share ? support.HasShareGroups : support.HasStreamsGroups,
                 ConsumerConfig = Cached(shared, ConsumerConfig),
                 ParallelLoads = loaders,
+                Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
             },
             new CoordinatorLog(InternalTopics.ConsumerOffsets, topics, appender),

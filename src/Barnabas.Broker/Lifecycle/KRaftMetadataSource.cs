@@ -33,9 +33,8 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             [.. storage.All])
         {
             RoomChanged = OnMetadataRoom,
-            ReachChanged = events.QuorumReachChanged,
-            LeaderChanged = (leader, epoch) =>
-                events.ClusterChanged($"Node {leader} is the active controller, epoch {epoch}"),
+            ReachChanged = OnReachChanged,
+            LeaderChanged = OnLeaderChanged,
             Refused = node.Refused,
             CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
         };
@@ -96,6 +95,22 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         {
             AwaitsBroker = awaitsBroker,
         };
+
+    private void OnReachChanged(string? lack)
+    {
+        _node.Events.QuorumReachChanged(lack);
+        if (lack is not null)
+        {
+            _node.RecentEvents.Add(new RecentEvent(RecentEvent.OfController, $"No active controller: {lack}"));
+        }
+    }
+
+    private void OnLeaderChanged(BrokerId leader, int epoch)
+    {
+        string text = $"Node {leader} is the active controller, epoch {epoch}";
+        _node.Events.ClusterChanged(text);
+        _node.RecentEvents.Add(new RecentEvent(RecentEvent.OfController, text));
+    }
 
     private void OnMetadataRoom(string? reason)
     {

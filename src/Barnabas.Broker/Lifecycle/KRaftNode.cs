@@ -75,7 +75,10 @@ internal sealed class KRaftNode : IClusterNode
         }
 
         _source.Subscribe(new ClusterChangeLogger(
-            _node.Events, _source.Quorum.FencingReasons, _node.Traffic.Replication.UncleanElections));
+            _node.Events,
+            _node.RecentEvents,
+            _source.Quorum.FencingReasons,
+            _node.Traffic.Replication.UncleanElections));
         LeaderlessPartitions leaderless = new(_node.Events, _source.Mailbox);
         _source.Subscribe(leaderless);
         leaderless.Start(_source.Image);

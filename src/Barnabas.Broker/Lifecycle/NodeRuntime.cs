@@ -241,6 +241,8 @@ internal sealed class NodeRuntime
     private void OnDirectoryOffline(LogDirectory directory, string reason)
     {
         _events.DirectoryOffline(directory.Path, reason);
+        string text = $"Log directory {directory.Path} of broker {_node.Self} went offline";
+        _node.RecentEvents.Add(new RecentEvent(RecentEvent.OfDisk, $"{text}: {reason}") { Broker = _node.Self });
         if (directory == _storage.Metadata)
         {
             _failure.Fail($"The log directory of the metadata has failed, {directory.Path}: {reason}");

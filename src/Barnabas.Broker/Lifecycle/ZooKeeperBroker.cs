@@ -156,8 +156,8 @@ internal sealed class ZooKeeperBroker
         table.Limit(Kafka3Apis.HighestVersion);
         Runtime.StartBroker(broker);
         _source.Subscribe(_source.LocalController);
-        _source.Subscribe(
-            new ClusterChangeLogger(_node.Events, new FencingReasons(), _node.Traffic.Replication.UncleanElections));
+        _source.Subscribe(new ClusterChangeLogger(
+            _node.Events, _node.RecentEvents, new FencingReasons(), _node.Traffic.Replication.UncleanElections));
         LeaderlessPartitions leaderless = new(_node.Events, _source.Mailbox);
         _source.Subscribe(leaderless);
         leaderless.Start(_source.Image);

@@ -9,7 +9,8 @@ namespace Barnabas.Broker;
 /// </summary>
 /// <param name="reasons">Those of this node's controller; other nodes only know that a broker was fenced.</param>
 /// <param name="uncleanElections">Counts them.</param>
-internal sealed class ClusterChangeLogger(IBrokerEvents events, FencingReasons reasons, Counter uncleanElections)
+internal sealed class ClusterChangeLogger(
+    IBrokerEvents events, RecentEvents recent, FencingReasons reasons, Counter uncleanElections)
     : IMetadataSubscriber
 {
     /// <summary>If more happened to brokers or to partitions at once, only this much is reported.</summary>
@@ -22,10 +23,26 @@ internal sealed class ClusterChangeLogger(IBrokerEvents events, FencingReasons r
             return;
         }
 
-        Tell(Brokers(delta.Before, image, delta.ChangedBrokers), "brokers");
+        List<(string Sentence, bool IsAlarming)> ofBrokers = [];
+        foreach (BrokerId broker in delta.ChangedBrokers)
+        {
+            foreach ((string Sentence, bool IsAlarming) news in Changes(delta.Before, image, broker))
+            {
+                ofBrokers.Add(news);
+                recent.Add(new RecentEvent(RecentEvent.OfBroker, news.Sentence) { Broker = broker });
+            }
+        }
+
+        Tell(ofBrokers, "brokers");
         if (delta.ChangedTopics.Count > 0)
         {
-            Tell(new PartitionChangeLogger(delta).Sentences, "partitions");
+            PartitionChangeLogger partitions = new(image, delta);
+            Tell(partitions.Sentences, "partitions");
+            foreach (RecentEvent happened in partitions.Events)
+            {
+                recent.Add(happened);
+            }
+
             uncleanElections.Add(delta.ChangedTopics.Values.Sum(static topic => topic.UncleanlyElected.Count));
         }
     }
@@ -56,37 +73,34 @@ internal sealed class ClusterChangeLogger(IBrokerEvents events, FencingReasons r
         }
     }
 
-    private IEnumerable<(string Sentence, bool IsAlarming)> Brokers(
-        MetadataImage before, MetadataImage after, IEnumerable<BrokerId> changed)
+    private IEnumerable<(string Sentence, bool IsAlarming)> Changes(
+        MetadataImage before, MetadataImage after, BrokerId id)
     {
-        foreach (BrokerId id in changed)
+        before.TryGetBroker(id, out BrokerRegistration? old);
+        if (!after.TryGetBroker(id, out BrokerRegistration? now))
         {
-            before.TryGetBroker(id, out BrokerRegistration? old);
-            if (!after.TryGetBroker(id, out BrokerRegistration? now))
-            {
-                yield return ($"Broker {id} was unregistered", false);
-            }
-            else if (old is null)
-            {
-                yield return ($"Broker {id} has registered", false);
-            }
-            else if (old.IncarnationId != now.IncarnationId)
-            {
-                yield return ($"Broker {id} was started again and has registered", false);
-            }
-            else if (now.Fenced && !old.Fenced)
-            {
-                yield return Fenced(now);
-            }
-            else if (now.InControlledShutdown && !old.InControlledShutdown)
-            {
-                yield return ($"Broker {id} is shutting down and hands over its leaderships", false);
-            }
+            yield return ($"Broker {id} was unregistered", false);
+        }
+        else if (old is null)
+        {
+            yield return ($"Broker {id} has registered", false);
+        }
+        else if (old.IncarnationId != now.IncarnationId)
+        {
+            yield return ($"Broker {id} was started again and has registered", false);
+        }
+        else if (now.Fenced && !old.Fenced)
+        {
+            yield return Fenced(now);
+        }
+        else if (now.InControlledShutdown && !old.InControlledShutdown)
+        {
+            yield return ($"Broker {id} is shutting down and hands over its leaderships", false);
+        }
 
-            if (now is { Fenced: false } && old is not { Fenced: false })
-            {
-                yield return ($"Broker {id} is unfenced and serves", false);
-            }
+        if (now is { Fenced: false } && old is not { Fenced: false })
+        {
+            yield return ($"Broker {id} is unfenced and serves", false);
         }
     }
 

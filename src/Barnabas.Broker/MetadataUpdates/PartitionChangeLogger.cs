@@ -10,24 +10,15 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class PartitionChangeLogger
 {
-    private readonly SortedDictionary<(Kind Kind, BrokerId Broker, BrokerId Before), PartitionNames> _changes = [];
+    private readonly SortedDictionary<(PartitionChange Change, BrokerId Broker, BrokerId Before), PartitionNames>
+        _changes = [];
+
     private readonly MetadataImage _before;
+    private readonly PartitionEvents _events;
 
-    /// <summary>In the order of their importance.</summary>
-    private enum Kind
+    public PartitionChangeLogger(MetadataImage image, MetadataDelta delta)
     {
-        UncleanlyElected,
-        Recovered,
-        LeaderLost,
-        LeaderChanged,
-        LeftIsr,
-        JoinedIsr,
-        Reassigned,
-        ReassignmentCancelled,
-    }
-
-    public PartitionChangeLogger(MetadataDelta delta)
-    {
+        _events = new PartitionEvents(delta.Before, image);
         _before = delta.Before;
         foreach (TopicDelta topic in delta.ChangedTopics.Values.Where(static topic => !topic.IsNew))
         {
@@ -43,76 +34,73 @@ internal sealed class PartitionChangeLogger
 
     /// <summary>The most important first; true for those that need attention.</summary>
     public IEnumerable<(string Sentence, bool IsAlarming)> Sentences => _changes.Select(static change =>
-        (Describe(change.Key.Kind, change.Key.Broker, change.Key.Before, change.Value.ToString()),
-            change.Key.Kind <= Kind.LeaderLost));
+        (Describe(change.Key.Change, change.Key.Broker, change.Key.Before, change.Value.ToString()),
+            change.Key.Change <= PartitionChange.LeaderLost));
 
-    private static string Describe(Kind kind, BrokerId broker, BrokerId before, string names) => kind switch
+    /// <summary>The same changes for <see cref="RecentEvents"/>.</summary>
+    public IEnumerable<RecentEvent> Events => _events.Events;
+
+    private static string Describe(PartitionChange kind, BrokerId broker, BrokerId before, string names) => kind switch
     {
-        Kind.UncleanlyElected => $"Unclean election, which may have lost records: broker {broker}, which was not in "
-            + $"sync, leads {names}",
-        Kind.Recovered => $"Unclean election: no replica was known to be complete. Broker {broker} has the best log of "
-            + $"those that reported, and leads {names}",
-        Kind.LeaderLost => $"No leader for {names}, which broker {before} led",
-        Kind.LeaderChanged when before == BrokerId.None => $"Broker {broker} leads {names}, which had no leader",
-        Kind.LeaderChanged => $"Broker {broker} leads {names} in place of broker {before}",
-        Kind.LeftIsr => $"Broker {broker} is no longer in sync for {names}",
-        Kind.JoinedIsr => $"Broker {broker} is in sync for {names}",
-        Kind.Reassigned => $"The reassignment of {names} is complete",
+        PartitionChange.UncleanlyElected => $"Unclean election, which may have lost records: broker {broker}, which "
+            + $"was not in sync, leads {names}",
+        PartitionChange.Recovered => $"Unclean election: no replica was known to be complete. Broker {broker} has "
+            + $"the best log of those that reported, and leads {names}",
+        PartitionChange.LeaderLost => $"No leader for {names}, which broker {before} led",
+        PartitionChange.LeaderChanged when before == BrokerId.None =>
+            $"Broker {broker} leads {names}, which had no leader",
+        PartitionChange.LeaderChanged => $"Broker {broker} leads {names} in place of broker {before}",
+        PartitionChange.LeftIsr => $"Broker {broker} is no longer in sync for {names}",
+        PartitionChange.JoinedIsr => $"Broker {broker} is in sync for {names}",
+        PartitionChange.Reassigned => $"The reassignment of {names} is complete",
         _ => $"The reassignment of {names} was cancelled",
     };
 
     private void Compare(TopicDelta topic, int number, PartitionImage before, PartitionImage now)
     {
+        TopicPartition id = new(topic.Name, number);
         if (topic.UncleanlyElected.Contains(number))
         {
-            Kind kind = UncleanRecovery.IsPending(_before, before) ? Kind.Recovered : Kind.UncleanlyElected;
-            Add(kind, now.Leader, BrokerId.None, topic.Name, number);
+            bool isRecovered = UncleanRecovery.IsPending(_before, before);
+            Add(isRecovered ? PartitionChange.Recovered : PartitionChange.UncleanlyElected, now.Leader, BrokerId.None);
         }
         else if (now.Leader != before.Leader)
         {
-            Add(now.HasLeader ? Kind.LeaderChanged : Kind.LeaderLost, now.Leader, before.Leader, topic.Name, number);
+            Add(now.HasLeader ? PartitionChange.LeaderChanged : PartitionChange.LeaderLost, now.Leader, before.Leader);
         }
 
-        // Replicas that a reassignment has removed are not missed.
-        Compare(before.Isr, now.Isr, now.Replicas, Kind.LeftIsr, topic.Name, number);
-        Compare(now.Isr, before.Isr, now.Replicas, Kind.JoinedIsr, topic.Name, number);
+        AddMissing(before.Isr, now.Isr, PartitionChange.LeftIsr);
+        AddMissing(now.Isr, before.Isr, PartitionChange.JoinedIsr);
         if (before.IsReassigning && !now.IsReassigning)
         {
             bool isComplete = before.Adding.All(now.Replicas.Contains) && !before.Removing.Any(now.Replicas.Contains);
             Add(
-                isComplete ? Kind.Reassigned : Kind.ReassignmentCancelled,
+                isComplete ? PartitionChange.Reassigned : PartitionChange.ReassignmentCancelled,
                 BrokerId.None,
-                BrokerId.None,
-                topic.Name,
-                number);
+                BrokerId.None);
         }
-    }
 
-    /// <summary>Adds the replicas that are in one of the sets only.</summary>
-    private void Compare(
-        ImmutableArray<BrokerId> one,
-        ImmutableArray<BrokerId> other,
-        ImmutableArray<BrokerId> replicas,
-        Kind kind,
-        string topic,
-        int number)
-    {
-        foreach (BrokerId broker in one)
+        // Adds the replicas that are in the first set only. Those that a reassignment has removed are not missed.
+        void AddMissing(ImmutableArray<BrokerId> one, ImmutableArray<BrokerId> other, PartitionChange change)
         {
-            if (!other.Contains(broker) && replicas.Contains(broker))
+            foreach (BrokerId broker in one)
             {
-                Add(kind, broker, BrokerId.None, topic, number);
+                if (!other.Contains(broker) && now.Replicas.Contains(broker))
+                {
+                    Add(change, broker, BrokerId.None);
+                }
             }
         }
-    }
 
-    private void Add(Kind kind, BrokerId broker, BrokerId before, string topic, int number)
-    {
-        if (!_changes.TryGetValue((kind, broker, before), out PartitionNames? names))
+        void Add(PartitionChange change, BrokerId broker, BrokerId former)
         {
-            _changes[(kind, broker, before)] = names = new PartitionNames();
-        }
+            if (!_changes.TryGetValue((change, broker, former), out PartitionNames? names))
+            {
+                _changes[(change, broker, former)] = names = new PartitionNames();
+            }
 
-        names.Add(new TopicPartition(topic, number));
+            names.Add(id);
+            _events.Add(change, broker, former, id, now);
+        }
     }
 }

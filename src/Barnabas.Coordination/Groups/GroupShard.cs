@@ -37,7 +37,7 @@ internal sealed class GroupShard : ICoordinatorShard
         _offsets = new OffsetStore(context.Registry, counters);
         _offsetReplay = new OffsetReplay(_groups, _offsets);
         _transactional = new TransactionalOffsets(_offsets);
-        LastRebalances last = new(_groups);
+        LastRebalances last = new(_groups, options.Rebalanced);
         var rebalances = new Rebalances(_groups, options, _timers, last, counters, events);
         _expiry = new ExpiryTimer(this);
         _subscribed = new SubscribedTopics(topics);

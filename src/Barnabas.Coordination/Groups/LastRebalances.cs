@@ -4,7 +4,8 @@ namespace Barnabas.Coordination;
 /// The last rebalance of each group, classic or not, for those who describe it. Not in the log: a new coordinator
 /// knows of no rebalance before its time.
 /// </summary>
-internal sealed class LastRebalances(GroupDirectory groups)
+/// <param name="rebalanced">See <see cref="GroupCoordinatorOptions.Rebalanced"/>.</param>
+internal sealed class LastRebalances(GroupDirectory groups, Action<string, string>? rebalanced)
 {
     /// <summary>Members can give any reason for leaving or joining.</summary>
     private const int WhyCharsMax = 300;
@@ -24,7 +25,9 @@ internal sealed class LastRebalances(GroupDirectory groups)
             }
         }
 
-        _byGroup[groupId] = new LastRebalance(Printable(why), now.UnixMilliseconds);
+        string printable = Printable(why);
+        _byGroup[groupId] = new LastRebalance(printable, now.UnixMilliseconds);
+        rebalanced?.Invoke(groupId, printable);
     }
 
     /// <summary>Null if there was none since this node coordinates the group.</summary>

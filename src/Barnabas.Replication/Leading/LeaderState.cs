@@ -154,6 +154,12 @@ internal sealed class LeaderState
         return kept.Length < _leadership.InSyncReplicas.Length ? Propose(kept) : null;
     }
 
+    public FollowerLag[] FollowerLags(Offset leaderEnd, MonotonicTime now) =>
+        Array.ConvertAll(_followers, follower => new FollowerLag(
+            follower.Id,
+            follower.LogEndOffset == Offset.None ? -1 : Math.Max(0, leaderEnd.Value - follower.LogEndOffset.Value),
+            follower.LogEndOffset >= leaderEnd ? TimeSpan.Zero : now - follower.LastCaughtUp));
+
     /// <summary>True if the controller was asked to take this replica into the ISR. From any thread.</summary>
     public bool Proposes(BrokerId replica) => Volatile.Read(ref _pending)?.Isr.Contains(replica) == true;
 

@@ -397,6 +397,20 @@ public sealed class Partition
         return proposal;
     }
 
+    /// <summary>How far the followers are behind; empty unless this broker leads the partition.</summary>
+    public FollowerLag[] FollowerLags(MonotonicTime now)
+    {
+        if (!IsOnline)
+        {
+            return [];
+        }
+
+        using (_replica.Enter())
+        {
+            return _leading?.FollowerLags(Log.LogEndOffset, now) ?? [];
+        }
+    }
+
     /// <summary>The controller has refused a proposal, or found nothing to change.</summary>
     public void Withdraw(IsrProposal proposal)
     {

@@ -9,6 +9,7 @@ public sealed class ClusterChangeLoggerTests
     private static readonly Uuid Orders = new(1, 2);
 
     private readonly TestEvents _events = new();
+    private readonly RecentEvents _recent = new(TimeProvider.System);
     private readonly FencingReasons _reasons = new();
     private readonly Counter _uncleanElections = new();
     private MetadataImage _image = MetadataImage.Empty;
@@ -176,6 +177,6 @@ public sealed class ClusterChangeLoggerTests
         }
 
         _image = delta.Apply(0, 0, 0);
-        new ClusterChangeLogger(_events, _reasons, _uncleanElections).Apply(_image, delta);
+        new ClusterChangeLogger(_events, _recent, _reasons, _uncleanElections).Apply(_image, delta);
     }
 }

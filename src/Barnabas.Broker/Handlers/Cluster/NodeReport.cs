@@ -1,0 +1,117 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Adds our own fields to a response of DescribeCluster: the state of this node and its recent events. Only for a
+/// client that asks for them and may describe the cluster.
+/// </summary>
+/// <param name="problems">See <see cref="BrokerNode.Problems"/>.</param>
+internal sealed class NodeReport(
+    IControllerChannel controller,
+    LogDirectories directories,
+    LocalTopics topics,
+    RecentEvents events,
+    Func<IReadOnlyList<string>> problems,
+    TimeProvider time)
+{
+    private readonly long _startedMs = time.UnixMilliseconds;
+
+    public static bool IsAskedFor(DescribeClusterRequest message) =>
+        message.IncludeNodeState || message.RecentEventsMax > 0;
+
+    public void AddTo(DescribeClusterResponse response, Request request, DescribeClusterRequest message)
+    {
+        if (message.IncludeNodeState)
+        {
+            AddState(response);
+        }
+
+        if (message.RecentEventsMax <= 0)
+        {
+            return;
+        }
+
+        response.RecentEvents.AddRange(Events(request, message).TakeLast(message.RecentEventsMax));
+        if (message is { EventsOfTopic: { } topic, EventsOfPartition: >= 0 }
+            && request.Sees(Permission.Topic(AccessOperation.Describe), topic)
+            && topics.Find(new TopicPartition(topic, message.EventsOfPartition)) is { } partition)
+        {
+            response.ReplicaProblem = partition.IsOnline ? partition.Log.OfflineReason : partition.OfflineReason;
+            response.Followers.AddRange(partition.FollowerLags(time.Monotonic).Select(static follower =>
+                new DescribeClusterResponse.FollowerLag
+                {
+                    BrokerId = follower.Id.Value,
+                    Records = follower.Records,
+                    BehindMs = follower.Behind is { } behind ? (long)behind.TotalMilliseconds : -1,
+                }));
+        }
+    }
+
+    private void AddState(DescribeClusterResponse response)
+    {
+        response.StartedMs = _startedMs;
+        response.ControllerProblem = controller.UnavailableReason;
+        response.Problems.AddRange(problems());
+        response.OfflineDirectories.AddRange(directories.All
+            .Where(static directory => directory.OfflineReason is not null)
+            .Select(static directory => KeyValuePair.Create(directory.Path, directory.OfflineReason!))
+            .Concat(directories.Unusable)
+            .Select(static one => new DescribeClusterResponse.OfflineDirectory { Path = one.Key, Reason = one.Value }));
+    }
+
+    private IEnumerable<DescribeClusterResponse.RecentEvent> Events(Request request, DescribeClusterRequest message)
+    {
+        Dictionary<string, bool> visible = new(StringComparer.Ordinal);
+        foreach (RecentEvent happened in events.All())
+        {
+            if (SubjectOf(happened) is { } subject)
+            {
+                yield return new DescribeClusterResponse.RecentEvent
+                {
+                    TimeMs = happened.TimeMs,
+                    Kind = happened.Kind,
+                    BrokerId = happened.Broker.Value,
+                    Subject = subject,
+                    Text = happened.Text,
+                };
+            }
+        }
+
+        // Null for an event that the client has not asked for, or may not see.
+        string? SubjectOf(RecentEvent happened)
+        {
+            if (happened.Group is { } group)
+            {
+                bool isWanted = message.EventsOfGroup is { } asked ? asked == group : message.EventsOfTopic is null;
+                return isWanted && request.Sees(Permission.Group(AccessOperation.Describe), group) ? group : null;
+            }
+
+            return message.EventsOfGroup is not null ? null
+                : happened.Partitions.Length == 0 ? ""
+                : PartitionNames.Of(happened.Partitions.Where(IsShown)) is { Length: > 0 } names ? names
+                : null;
+        }
+
+        bool IsShown(TopicPartition partition)
+        {
+            if ((message.EventsOfTopic ?? partition.Topic) != partition.Topic
+                || (message.EventsOfPartition >= 0 && message.EventsOfPartition != partition.Partition))
+            {
+                return false;
+            }
+
+            if (!visible.TryGetValue(partition.Topic, out bool isVisible))
+            {
+                isVisible = request.Sees(Permission.Topic(AccessOperation.Describe), partition.Topic);
+                visible[partition.Topic] = isVisible;
+            }
+
+            return isVisible;
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>Something that has happened to brokers, partitions or a group, for <c>barnabas why</c>.</summary>
+/// <param name="Kind">One of the constants of this type.</param>
+/// <param name="Text">What happened, a colon, and why. It names no topic or group, because ACLs may hide them.</param>
+internal sealed record RecentEvent(string Kind, string Text)
+{
+    public const string OfLeader = "leader";
+    public const string OfIsr = "isr";
+    public const string OfReassignment = "reassignment";
+    public const string OfBroker = "broker";
+    public const string OfController = "controller";
+    public const string OfDisk = "disk";
+    public const string OfRebalance = "rebalance";
+
+    /// <summary>In Unix milliseconds; set when it is recorded.</summary>
+    public long TimeMs { get; init; }
+
+    public BrokerId Broker { get; init; } = BrokerId.None;
+
+    public TopicPartition[] Partitions { get; init; } = [];
+
+    public string? Group { get; init; }
+
+    /// <summary>An estimate of the memory that it keeps alive. Topic names are shared with the metadata.</summary>
+    public long Bytes => 128 + (2L * (Text.Length + (Group?.Length ?? 0))) + (16L * Partitions.Length);
+}

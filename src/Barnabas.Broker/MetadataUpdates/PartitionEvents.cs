@@ -1,0 +1,73 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Turns the changes of partitions in one delta into events, with reasons. The metadata contain no reasons, so they
+/// are concluded from what else has changed.
+/// </summary>
+internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
+{
+    private readonly Dictionary<(PartitionChange Change, BrokerId Broker, BrokerId Former, string Why),
+        List<TopicPartition>> _changes = [];
+
+    public IEnumerable<RecentEvent> Events => _changes.Select(static change =>
+        Describe(change.Key.Change, change.Key.Broker, change.Key.Former, change.Key.Why) with
+        {
+            Broker = change.Key.Broker,
+            Partitions = [.. change.Value],
+        });
+
+    /// <param name="former">The leader before, if the leader has changed.</param>
+    public void Add(PartitionChange change, BrokerId broker, BrokerId former, TopicPartition id, PartitionImage now)
+    {
+        string why = change switch
+        {
+            PartitionChange.LeftIsr =>
+                Absence(broker, now) ?? "had not caught up with the leader for replica.lag.time.max.ms",
+            PartitionChange.LeaderLost => Absence(former, now) ?? "became unavailable",
+            PartitionChange.LeaderChanged when former != BrokerId.None => Absence(former, now)
+                ?? (now.HasPreferredLeader ? "is not the preferred leader" : "gave up the leadership"),
+            _ => "",
+        };
+        if (!_changes.TryGetValue((change, broker, former, why), out List<TopicPartition>? partitions))
+        {
+            _changes[(change, broker, former, why)] = partitions = [];
+        }
+
+        partitions.Add(id);
+    }
+
+    private static RecentEvent Describe(PartitionChange change, BrokerId broker, BrokerId former, string why) =>
+        change switch
+        {
+            PartitionChange.UncleanlyElected => new(
+                RecentEvent.OfLeader,
+                $"Broker {broker} became the leader: an unclean election, which may have lost records"),
+            PartitionChange.Recovered => new(
+                RecentEvent.OfLeader,
+                $"Broker {broker} became the leader: no replica was known to be complete, and it has the best log"),
+            PartitionChange.LeaderLost => new(
+                RecentEvent.OfLeader, $"No leader: broker {former} {why}, and no other replica is eligible"),
+            PartitionChange.LeaderChanged when former == BrokerId.None => new(
+                RecentEvent.OfLeader, $"Broker {broker} became the leader: there was none"),
+            PartitionChange.LeaderChanged => new(
+                RecentEvent.OfLeader, $"Broker {broker} became the leader: broker {former} {why}"),
+            PartitionChange.LeftIsr => new(RecentEvent.OfIsr, $"Broker {broker} left the in-sync replicas: it {why}"),
+            PartitionChange.JoinedIsr => new(RecentEvent.OfIsr, $"Broker {broker} joined the in-sync replicas"),
+            PartitionChange.Reassigned => new(RecentEvent.OfReassignment, "The reassignment is complete"),
+            _ => new(RecentEvent.OfReassignment, "The reassignment was cancelled"),
+        };
+
+    /// <summary>Why a broker cannot serve a partition; null if it can.</summary>
+    private string? Absence(BrokerId id, PartitionImage partition) =>
+        !partition.Replicas.Contains(id) ? "was removed by a reassignment"
+        : !after.TryGetBroker(id, out BrokerRegistration? broker) ? "is no longer registered"
+        : broker.InControlledShutdown ? "is shutting down"
+        : before.TryGetBroker(id, out BrokerRegistration? old) && old.IncarnationId != broker.IncarnationId
+            ? "was restarted"
+        : broker.Fenced ? "was fenced"
+        : !broker.HasOnline(partition.DirectoryOf(id)) ? "lost the log directory"
+        : null;
+}
