@@ -64,6 +64,9 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
         return new CoordinatorRead(ErrorCode.None, count, read.FirstBatchSize, log.LogEndOffset, log.HighWatermark);
     }
 
+    public bool DeleteBefore(int partition, LeaderEpoch epoch, Offset offset) =>
+        Find(partition) is { } found && Leads(found, epoch) && found.DeleteRecords(offset, out _) == ErrorCode.None;
+
     private static bool Leads(Partition partition, LeaderEpoch epoch) =>
         partition.Leadership is { IsLocal: true } leadership && leadership.Epoch == epoch;
 

@@ -34,4 +34,10 @@ public interface ICoordinatorLog
     /// is later. On the coordinator's loading mailbox; may block. Not limited by the high watermark.
     /// </summary>
     CoordinatorRead Read(int partition, LeaderEpoch epoch, Offset from, Span<byte> destination);
+
+    /// <summary>
+    /// Deletes the records before a committed offset. False if this node does not lead the partition in this epoch. On
+    /// a mailbox that may block.
+    /// </summary>
+    bool DeleteBefore(int partition, LeaderEpoch epoch, Offset offset);
 }

@@ -21,4 +21,17 @@ public sealed record ShareStateResult(ErrorCode Error, string? Message)
 
     /// <summary>Not in a summary. Ordered by offset, without overlaps, and not below the start offset.</summary>
     public IReadOnlyList<ShareStateBatch> Batches { get; init; } = [];
+
+    /// <summary>A failure with the usual message of its error.</summary>
+    public static ShareStateResult Failed(ErrorCode error) => new(error, error switch
+    {
+        ErrorCode.FencedLeaderEpoch => "A later leader of the partition has taken over the share partition.",
+        ErrorCode.FencedStateEpoch => "The share partition was initialized again in a later state epoch.",
+        ErrorCode.UnknownTopicOrPartition => "This server does not host this topic-partition.",
+        ErrorCode.NotCoordinator => "This is not the correct coordinator.",
+        ErrorCode.CoordinatorNotAvailable => "The share coordinator is not available.",
+        ErrorCode.CoordinatorLoadInProgress => "The share coordinator is loading its state.",
+        ErrorCode.ClusterAuthorizationFailed => "Cluster authorization failed.",
+        _ => $"The share coordinator has failed: {error}.",
+    });
 }

@@ -9,4 +9,21 @@ namespace Barnabas.Coordination;
 /// </param>
 /// <param name="Batches">Only the ranges that have changed. The array must not be changed afterwards.</param>
 public readonly record struct ShareStateUpdate(
-    int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount, ShareStateBatch[] Batches);
+    int StateEpoch, int LeaderEpoch, long StartOffset, int DeliveryCompleteCount, ShareStateBatch[] Batches)
+{
+    /// <summary>Nothing is given.</summary>
+    public static ShareStateUpdate None { get; } = new(-1, -1, -1, -1, []);
+
+    /// <summary>
+    /// One update with the effect of this one followed by <paramref name="later"/>, which has the same epochs. The
+    /// start offset never goes back, and the count belongs to the start offset that it came with.
+    /// </summary>
+    public ShareStateUpdate FollowedBy(ShareStateUpdate later)
+    {
+        long start = Math.Max(StartOffset, later.StartOffset);
+        int complete = later.StartOffset > StartOffset ? later.DeliveryCompleteCount
+            : later.StartOffset < StartOffset ? DeliveryCompleteCount
+            : Math.Max(DeliveryCompleteCount, later.DeliveryCompleteCount);
+        return new(StateEpoch, LeaderEpoch, start, complete, ShareStateBatches.Combine(Batches, later.Batches, start));
+    }
+}

@@ -1,0 +1,52 @@
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+
+using Asked = Barnabas.Protocol.DeleteShareGroupStateRequest;
+using Told = Barnabas.Protocol.DeleteShareGroupStateResponse;
+
+namespace Barnabas.Broker;
+
+/// <summary>DeleteShareGroupState (86). Sent by group coordinators.</summary>
+internal sealed class DeleteShareGroupStateApi : ShareStateApi<Asked, Told>
+{
+    public override ShareStateOperationKind Kind => ShareStateOperationKind.Delete;
+
+    protected override Asked Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics) => new()
+    {
+        GroupId = groupId,
+        Topics =
+        [
+            .. topics.Select(static topic =>
+                new Asked.DeleteStateData { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
+        ],
+    };
+
+    protected override IEnumerable<IEnumerable<ShareStateEntry>> Topics(Asked request) =>
+        request.Topics.Select(topic => topic.Partitions.Select(asked => new ShareStateEntry(
+            new SharePartitionKey(request.GroupId, topic.TopicId, asked.Partition), ShareStateUpdate.None)));
+
+    protected override Told Response(IEnumerable<IGrouping<Uuid, ShareStateAnswer>> topics) => new()
+    {
+        Results =
+        [
+            .. topics.Select(static topic =>
+                new Told.DeleteStateResult { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
+        ],
+    };
+
+    protected override IEnumerable<ShareStateAnswer> Answers(Told response) =>
+        response.Results.SelectMany(static topic => topic.Partitions.Select(told =>
+            new ShareStateAnswer(topic.TopicId, told.Partition, ResultOf(told.ErrorCode, told.ErrorMessage))));
+
+    private static Asked.PartitionData Write(ShareStateEntry entry) => new()
+    {
+        Partition = entry.Key.Partition,
+    };
+
+    private static Told.PartitionResult Write(ShareStateAnswer answer) => new()
+    {
+        Partition = answer.Partition,
+        ErrorCode = (short)answer.Result.Error,
+        ErrorMessage = answer.Result.Message,
+    };
+}

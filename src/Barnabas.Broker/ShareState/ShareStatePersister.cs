@@ -1,0 +1,34 @@
+using Barnabas.Coordination;
+
+namespace Barnabas.Broker;
+
+/// <summary>The state of share partitions, on this broker or another one.</summary>
+/// <param name="router">Created by the first operation, with its mailbox.</param>
+internal sealed class ShareStatePersister(Lazy<ShareStateRouter> router) : IShareStatePersister
+{
+    public void Initialize(SharePartitionKey key, int stateEpoch, long startOffset, Action<ShareStateResult> done) =>
+        Submit(
+            ShareStateOperationKind.Initialize,
+            key,
+            ShareStateUpdate.None with { StateEpoch = stateEpoch, StartOffset = startOffset },
+            done);
+
+    public void Read(SharePartitionKey key, int leaderEpoch, Action<ShareStateResult> done) =>
+        Submit(ShareStateOperationKind.Read, key, ShareStateUpdate.None with { LeaderEpoch = leaderEpoch }, done);
+
+    public void Write(SharePartitionKey key, ShareStateUpdate update, Action<ShareStateResult> done) =>
+        Submit(ShareStateOperationKind.Write, key, update, done);
+
+    public void Delete(SharePartitionKey key, Action<ShareStateResult> done) =>
+        Submit(ShareStateOperationKind.Delete, key, ShareStateUpdate.None, done);
+
+    public void ReadSummary(SharePartitionKey key, Action<ShareStateResult> done) =>
+        Submit(ShareStateOperationKind.ReadSummary, key, ShareStateUpdate.None, done);
+
+    private void Submit(
+        ShareStateOperationKind kind, SharePartitionKey key, ShareStateUpdate arguments, Action<ShareStateResult> done)
+    {
+        ShareStateRouter routes = router.Value;
+        routes.Submit([new RoutedShareOperation(routes, kind, key, arguments, done)]);
+    }
+}

@@ -1,0 +1,160 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Coordination;
+
+/// <summary>Decides what an operation does to the state of a share partition. Changes nothing itself.</summary>
+internal sealed class ShareStateRules(ICoordinatorTopics topics, int updatesPerSnapshot)
+{
+    /// <param name="state">Null if the share partition is not initialized.</param>
+    /// <param name="logEnd">The record will have this offset or a later one.</param>
+    public ShareStateStep Decide(ShareStateOperation operation, StoredShareState? state, long logEnd, long nowMs)
+    {
+        (SharePartitionKey key, ShareStateUpdate arguments) = (operation.Key, operation.Arguments);
+        if ((Malformed(operation) ?? Refusal(operation, state)) is { } refusal)
+        {
+            return new ShareStateStep(refusal);
+        }
+
+        return operation.Kind switch
+        {
+            ShareStateOperationKind.Initialize => Initialize(key, arguments, state, logEnd, nowMs),
+            ShareStateOperationKind.Read => Read(key, arguments.LeaderEpoch, state!, logEnd, nowMs),
+            ShareStateOperationKind.Write => Write(key, arguments, state!, logEnd, nowMs),
+            ShareStateOperationKind.Delete =>
+                new ShareStateStep(ShareStateResult.Success, state is null ? null : ShareStateRecords.Tombstone(key)),
+            _ => new ShareStateStep(Summary(state)),
+        };
+    }
+
+    private static ShareStateResult? Malformed(ShareStateOperation operation)
+    {
+        string? reason = (operation.Kind, operation.Arguments) switch
+        {
+            _ when operation.Key.Partition < 0 => "The partition id cannot be a negative number.",
+            (ShareStateOperationKind.Read or ShareStateOperationKind.Write, { LeaderEpoch: < 0 }) =>
+                "The leader epoch cannot be a negative number.",
+            (ShareStateOperationKind.Initialize or ShareStateOperationKind.Write, { StateEpoch: < 0 }) =>
+                "The state epoch cannot be a negative number.",
+            (ShareStateOperationKind.Write, { Batches: var all }) when !all.All(ShareStateBatches.IsValid) =>
+                "A state batch has a negative offset, or ends before it begins.",
+            _ => null,
+        };
+        return reason is null ? null : new ShareStateResult(ErrorCode.InvalidRequest, reason);
+    }
+
+    private ShareStateResult? Refusal(ShareStateOperation operation, StoredShareState? state)
+    {
+        ShareStateOperationKind kind = operation.Kind;
+        if (kind is ShareStateOperationKind.Read or ShareStateOperationKind.Write)
+        {
+            if (state is null)
+            {
+                return new ShareStateResult(
+                    ErrorCode.InvalidRequest, $"{kind} operation on uninitialized share partition not allowed.");
+            }
+
+            if (operation.Arguments.LeaderEpoch < state.HighestLeaderEpoch)
+            {
+                return ShareStateResult.Failed(ErrorCode.FencedLeaderEpoch);
+            }
+        }
+
+        if (kind is ShareStateOperationKind.Initialize or ShareStateOperationKind.Write
+            && operation.Arguments.StateEpoch < state?.StateEpoch)
+        {
+            return ShareStateResult.Failed(ErrorCode.FencedStateEpoch);
+        }
+
+        return topics.HasPartition(operation.Key.TopicId, operation.Key.Partition)
+            ? null
+            : ShareStateResult.Failed(ErrorCode.UnknownTopicOrPartition);
+    }
+
+    private static ShareStateStep Initialize(
+        SharePartitionKey key, ShareStateUpdate arguments, StoredShareState? state, long logEnd, long nowMs)
+    {
+        if (arguments.StartOffset == -1 && arguments.StateEpoch == state?.StateEpoch)
+        {
+            // A request that was repeated, and arrives late, must not forget what has been delivered since.
+            return new ShareStateStep(ShareStateResult.Success);
+        }
+
+        StoredShareState empty = new()
+        {
+            SnapshotEpoch = state?.SnapshotEpoch ?? -1,
+            StateEpoch = arguments.StateEpoch,
+            HighestLeaderEpoch = state?.HighestLeaderEpoch ?? -1,
+            StartOffset = arguments.StartOffset,
+            DeliveryCompleteCount = arguments.StartOffset == -1 ? -1 : 0,
+        };
+        return Snapshot(key, empty, logEnd, nowMs);
+    }
+
+    /// <summary>
+    /// Writes even if the leader epoch is the stored one: a coordinator that was replaced without knowing it cannot
+    /// commit, so it cannot return an outdated state (I-111).
+    /// </summary>
+    private ShareStateStep Read(SharePartitionKey key, int leaderEpoch, StoredShareState state, long logEnd, long nowMs)
+    {
+        StoredShareState next = state with
+        {
+            LeaderEpoch = leaderEpoch,
+            HighestLeaderEpoch = leaderEpoch,
+            Updates = state.Updates + 1,
+        };
+        return Store(key, next, [], logEnd, nowMs) with
+        {
+            Result = ShareStateResult.Success with
+            {
+                StateEpoch = state.StateEpoch,
+                StartOffset = state.StartOffset,
+                Batches = state.Batches,
+            },
+        };
+    }
+
+    private ShareStateStep Write(
+        SharePartitionKey key, ShareStateUpdate update, StoredShareState state, long logEnd, long nowMs)
+    {
+        ShareStateUpdate sum = new ShareStateUpdate(
+            state.StateEpoch, state.LeaderEpoch, state.StartOffset, state.DeliveryCompleteCount, state.Batches)
+            .FollowedBy(update);
+        StoredShareState next = state with
+        {
+            StartOffset = sum.StartOffset,
+            DeliveryCompleteCount = sum.DeliveryCompleteCount,
+            Batches = sum.Batches,
+            Updates = state.Updates + 1,
+        };
+        return Store(key, next, ShareStateBatches.Combine([], update.Batches, sum.StartOffset), logEnd, nowMs);
+    }
+
+    private ShareStateStep Store(
+        SharePartitionKey key, StoredShareState next, ShareStateBatch[] changed, long logEnd, long nowMs) =>
+        next.Updates > updatesPerSnapshot
+            ? Snapshot(key, next, logEnd, nowMs)
+            : new ShareStateStep(ShareStateResult.Success, ShareStateRecords.Update(key, next, changed), next);
+
+    private static ShareStateStep Snapshot(SharePartitionKey key, StoredShareState state, long logEnd, long nowMs)
+    {
+        StoredShareState next = state with
+        {
+            SnapshotEpoch = state.SnapshotEpoch + 1,
+            CreateTimestamp = nowMs,
+            WriteTimestamp = nowMs,
+            Updates = 0,
+            SnapshotOffset = logEnd,
+        };
+        return new ShareStateStep(ShareStateResult.Success, ShareStateRecords.Snapshot(key, next), next);
+    }
+
+    private static ShareStateResult Summary(StoredShareState? state) => state is null
+        ? ShareStateResult.Success
+        : ShareStateResult.Success with
+        {
+            StateEpoch = state.StateEpoch,
+            LeaderEpoch = state.LeaderEpoch,
+            StartOffset = state.StartOffset,
+            DeliveryCompleteCount = state.DeliveryCompleteCount,
+        };
+}
