@@ -17,6 +17,11 @@ public interface ICoordinatorPartitions
     /// <summary>The topic was deleted. The leader epochs and offsets of its successor begin anew.</summary>
     void OnDeleted();
 
+    /// <summary>Topics were deleted, and the metadata without them are published.</summary>
+    void OnOtherTopicsDeleted()
+    {
+    }
+
     /// <summary>The high watermark of a partition that this node leads in this epoch has advanced.</summary>
     void OnHighWatermark(int partition, LeaderEpoch epoch, Offset highWatermark);
 }

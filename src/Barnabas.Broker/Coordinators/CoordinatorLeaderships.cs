@@ -51,6 +51,15 @@ internal sealed class CoordinatorLeaderships(LocalTopics topics)
 
     public void OnDeleted(string topicName) => _coordinators.GetValueOrDefault(topicName)?.OnDeleted();
 
+    /// <summary>Only after the metadata without the topics were published.</summary>
+    public void OnTopicsDeleted()
+    {
+        foreach (ICoordinatorPartitions coordinator in _coordinators.Values)
+        {
+            coordinator.OnOtherTopicsDeleted();
+        }
+    }
+
     private void Inform(ICoordinatorPartitions coordinator, Partition partition)
     {
         PartitionLeadership now = partition.Leadership;

@@ -39,7 +39,7 @@ public static class ShareCoordinatorKeys
 
     public static readonly ConfigKey<short> TopicReplicationFactor =
         Key<short>("share.coordinator.state.topic.replication.factor", Short, "3", High, Fixed,
-            "How many replicas the share state topic gets.",
+            "How many replicas the share state topic gets. If not set, at most offsets.topic.replication.factor.",
             AtLeast(1));
 
     public static readonly ConfigKey<int> TopicSegmentBytes =

@@ -30,8 +30,19 @@ public sealed record ShareCoordinatorSettings
         PruneInterval = Durations.OfMilliseconds(ShareCoordinatorKeys.PruneIntervalMs.In(values)),
         LoadBufferBytes = ShareCoordinatorKeys.LoadBufferSize.In(values),
         TopicPartitionCount = ShareCoordinatorKeys.TopicNumPartitions.In(values),
-        TopicReplicationFactor = ShareCoordinatorKeys.TopicReplicationFactor.In(values),
-        TopicInSyncReplicasMin = ShareCoordinatorKeys.TopicMinIsr.In(values),
+        TopicReplicationFactor = ReplicasOf(values),
+        TopicInSyncReplicasMin = values.IsSet(ShareCoordinatorKeys.TopicMinIsr)
+            ? ShareCoordinatorKeys.TopicMinIsr.In(values)
+            : Math.Min(ShareCoordinatorKeys.TopicMinIsr.In(values), ReplicasOf(values)),
         TopicSegmentBytes = ShareCoordinatorKeys.TopicSegmentBytes.In(values),
     };
+
+    /// <summary>The files of small clusters that are older than share groups lower only the other factors.</summary>
+    private static short ReplicasOf(ConfigValues values)
+    {
+        short replicas = ShareCoordinatorKeys.TopicReplicationFactor.In(values);
+        return values.IsSet(ShareCoordinatorKeys.TopicReplicationFactor)
+            ? replicas
+            : Math.Min(replicas, GroupKeys.OffsetsTopicReplicationFactor.In(values));
+    }
 }

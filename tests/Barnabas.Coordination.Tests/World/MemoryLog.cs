@@ -94,6 +94,12 @@ internal sealed class MemoryLog(int partitions) : ICoordinatorLog
         return new CoordinatorRead(ErrorCode.None, count, first, new Offset(log.End), new Offset(log.HighWatermark));
     }
 
+    public bool DeleteBefore(int partition, LeaderEpoch epoch, Offset offset)
+    {
+        _partitions[partition].Batches.RemoveAll(batch => batch.Next <= offset.Value);
+        return true;
+    }
+
     /// <summary>The topic was deleted and created again.</summary>
     public void Clear()
     {
