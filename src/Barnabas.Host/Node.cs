@@ -66,6 +66,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             Loggers = loggers as IBrokerLoggers,
         };
         BrokerMetrics.AddTo(metrics, _broker);
+        ShareCoordinatorMetrics.AddTo(metrics, _broker);
         StateMetrics.AddTo(
             metrics, _broker, () => State, configuration.Transactions.TimeoutMax, _seams.Seams.Time);
         StateMetrics.AddFreeSpace(

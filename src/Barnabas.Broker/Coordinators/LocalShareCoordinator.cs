@@ -36,6 +36,9 @@ internal sealed class LocalShareCoordinator(ClusterView cluster, Func<int, Share
         }
     }
 
+    /// <summary>The partition with the state of a share partition; meaningless while there is no topic.</summary>
+    public int PartitionFor(SharePartitionKey key) => key.StatePartition(Math.Max(1, PartitionCount));
+
     public void OnLeadershipGained(int partition, LeaderEpoch epoch)
     {
         lock (_lock)

@@ -76,6 +76,12 @@ public sealed class BrokerNode
     /// <summary>The transaction coordinator; null until the node is ready.</summary>
     public TransactionCoordinator? Transactions => _opened?.Runtime?.Broker?.Transactions;
 
+    /// <summary>Null until the node has led a partition of <c>__share_group_state</c>.</summary>
+    public ShareCoordinator? ShareCoordinator => _opened?.Runtime?.Broker?.ShareState.Local.Coordinator;
+
+    /// <summary>The state of share partitions, wherever it is coordinated; null until the node is ready.</summary>
+    internal IShareStatePersister? ShareState => _opened?.Runtime?.Broker?.ShareState.Persister;
+
     /// <summary>
     /// Why no controller has been active for a while, and what it takes to have one; null if one is. From any thread.
     /// </summary>

@@ -32,6 +32,7 @@ internal sealed class BrokerServer
             Accepted = source.OnIsrAccepted,
         };
         _autoCreation = new TopicAutoCreation(shared.Configs, controller, node.Control, node.Events);
+        ShareState = new ShareStateServices(node, shared.Cluster, replicas, _autoCreation);
         Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender);
         TransactionServices transactions = new(node, shared, controller, replicas.Topics, replicas.Appender, Groups);
         Transactions = transactions.Coordinator;
@@ -40,13 +41,17 @@ internal sealed class BrokerServer
         HandlerTable.AddRecords(
             Handlers, node, shared.Cluster, replicas, _isrChanges, transactions.Verifier, coldReads);
         HandlerTable.AddLogDirectories(Handlers, shared.Cluster, replicas, node.Seams.Disk, source.Mailbox);
-        HandlerTable.AddGroups(Handlers, shared, Groups, Transactions, _autoCreation);
+        HandlerTable.AddGroups(Handlers, shared, Groups, Transactions, ShareState.Local, _autoCreation);
         HandlerTable.AddTransactions(Handlers, shared, replicas.Topics, Groups, transactions);
         HandlerTable.AddCluster(Handlers, node, shared, source, _autoCreation);
         HandlerTable.AddTelemetry(Handlers, node, shared.Cluster, coldReads);
         if (_configuration.IsZooKeeperMode)
         {
             TokenExpiry.Start(_configuration.Values, controller, shared.Cluster, node.Seams.Time, node.Control);
+        }
+        else
+        {
+            ShareState.AddHandlers(Handlers);
         }
     }
 
@@ -56,6 +61,8 @@ internal sealed class BrokerServer
 
     public TransactionCoordinator Transactions { get; }
 
+    public ShareStateServices ShareState { get; }
+
     /// <summary>Before the listeners are opened.</summary>
     public void StartCoordinators()
     {
@@ -64,6 +71,10 @@ internal sealed class BrokerServer
         Transactions.Start();
         _replicas.Coordinators.Add(InternalTopics.ConsumerOffsets, Groups);
         _replicas.Coordinators.Add(InternalTopics.TransactionState, Transactions);
+        if (!_configuration.IsZooKeeperMode)
+        {
+            _replicas.Coordinators.Add(InternalTopics.ShareGroupState, ShareState.Local);
+        }
     }
 
     /// <summary>After the listeners were opened.</summary>
@@ -91,5 +102,6 @@ internal sealed class BrokerServer
     {
         Groups.Stop();
         Transactions.Stop();
+        ShareState.Local.Stop();
     }
 }

@@ -100,10 +100,12 @@ internal static class HandlerTable
         SharedState shared,
         GroupCoordinator groups,
         TransactionCoordinator transactions,
+        LocalShareCoordinator shares,
         TopicAutoCreation autoCreation)
     {
         GroupSupport support = new(shared.Cluster, shared.Configs.Node.Groups);
-        table.Add(new FindCoordinatorHandler(shared.Cluster, groups, transactions, autoCreation));
+        table.Add(new FindCoordinatorHandler(
+            shared.Cluster, groups, transactions, shared.Configs.Node.IsZooKeeperMode ? null : shares, autoCreation));
         table.Add(new JoinGroupHandler(groups));
         table.Add(new SyncGroupHandler(groups));
         table.Add(new HeartbeatHandler(groups));

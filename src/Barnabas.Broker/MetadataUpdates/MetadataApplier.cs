@@ -173,6 +173,7 @@ internal sealed class MetadataApplier(
             // Not earlier, because until then offsets can be committed for them.
             Groups?.OnTopicsDeleted(
                 [.. delta.DeletedTopics.Select(static deleted => new DeletedTopic(deleted.Value.Name, deleted.Key))]);
+            coordinators.OnTopicsDeleted();
         }
 
         foreach (TopicDelta topic in delta.ChangedTopics.Values)

@@ -7,28 +7,21 @@ namespace Barnabas.Broker;
 internal sealed class ShareStatePersister(Lazy<ShareStateRouter> router) : IShareStatePersister
 {
     public void Initialize(SharePartitionKey key, int stateEpoch, long startOffset, Action<ShareStateResult> done) =>
-        Submit(
+        router.Value.Submit(
             ShareStateOperationKind.Initialize,
             key,
             ShareStateUpdate.None with { StateEpoch = stateEpoch, StartOffset = startOffset },
             done);
 
     public void Read(SharePartitionKey key, int leaderEpoch, Action<ShareStateResult> done) =>
-        Submit(ShareStateOperationKind.Read, key, ShareStateUpdate.None with { LeaderEpoch = leaderEpoch }, done);
+        router.Value.Submit(ShareStateOperationKind.Read, key, ShareStateUpdate.None with { LeaderEpoch = leaderEpoch }, done);
 
     public void Write(SharePartitionKey key, ShareStateUpdate update, Action<ShareStateResult> done) =>
-        Submit(ShareStateOperationKind.Write, key, update, done);
+        router.Value.Submit(ShareStateOperationKind.Write, key, update, done);
 
     public void Delete(SharePartitionKey key, Action<ShareStateResult> done) =>
-        Submit(ShareStateOperationKind.Delete, key, ShareStateUpdate.None, done);
+        router.Value.Submit(ShareStateOperationKind.Delete, key, ShareStateUpdate.None, done);
 
     public void ReadSummary(SharePartitionKey key, Action<ShareStateResult> done) =>
-        Submit(ShareStateOperationKind.ReadSummary, key, ShareStateUpdate.None, done);
-
-    private void Submit(
-        ShareStateOperationKind kind, SharePartitionKey key, ShareStateUpdate arguments, Action<ShareStateResult> done)
-    {
-        ShareStateRouter routes = router.Value;
-        routes.Submit([new RoutedShareOperation(routes, kind, key, arguments, done)]);
-    }
+        router.Value.Submit(ShareStateOperationKind.ReadSummary, key, ShareStateUpdate.None, done);
 }

@@ -6,7 +6,7 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Takes operations on share state to their coordinators, which it finds in the metadata, and retries them. It shares
-/// the mailbox of the local coordinator; only <see cref="Submit"/> may be called from elsewhere.
+/// the mailbox of the local coordinator; its public methods may be called from any thread.
 /// </summary>
 internal sealed class ShareStateRouter
 {
@@ -26,6 +26,7 @@ internal sealed class ShareStateRouter
     private readonly Action _createTopic;
     private readonly IMailbox _mailbox;
     private readonly (IMailbox Reactor, WorkItem Visit)[] _reactors;
+    private readonly Action<RoutedShareOperation, ShareStateResult> _onResult;
     private readonly ActionItem _turn;
     private readonly ActionTimer _retry;
     private readonly Lock _lock = new();
@@ -53,13 +54,21 @@ internal sealed class ShareStateRouter
         _createTopic = createTopic;
         _mailbox = mailbox;
         _reactors = [.. reactors.Select(reactor => (reactor, (WorkItem)new ActionItem(Visit)))];
+        _onResult = OnResult;
         _turn = new ActionItem(RouteSubmitted);
         _retry = new ActionTimer(Retry);
     }
 
+    /// <summary>Submits an operation of this broker.</summary>
+    public void Submit(
+        ShareStateOperationKind kind,
+        SharePartitionKey key,
+        ShareStateUpdate arguments,
+        Action<ShareStateResult> done) => Submit([new RoutedShareOperation(_onResult, kind, key, arguments, done)]);
+
     /// <summary>
-    /// From any thread. An operation that is no <see cref="RoutedShareOperation"/> is a request of another broker, and
-    /// goes to the local coordinator once.
+    /// An operation that is no <see cref="RoutedShareOperation"/> is a request of another broker, and goes to
+    /// the local coordinator once.
     /// </summary>
     public void Submit(ReadOnlySpan<ShareStateOperation> operations)
     {
@@ -85,7 +94,7 @@ internal sealed class ShareStateRouter
     }
 
     /// <summary>An attempt has ended.</summary>
-    public void OnResult(RoutedShareOperation operation, ShareStateResult result)
+    private void OnResult(RoutedShareOperation operation, ShareStateResult result)
     {
         if (result.Error == ErrorCode.UnknownTopicOrPartition && !IsKnown(operation.Key))
         {
@@ -145,7 +154,7 @@ internal sealed class ShareStateRouter
         {
             if (operation is not RoutedShareOperation routed)
             {
-                AddLocal(operation, operation.Key.StatePartition(Math.Max(1, _local.PartitionCount)));
+                AddLocal(operation, _local.PartitionFor(operation.Key));
             }
             else if (++_pending > PendingMax)
             {
@@ -175,7 +184,7 @@ internal sealed class ShareStateRouter
             return;
         }
 
-        int place = operation.Key.StatePartition(Math.Max(1, _local.PartitionCount));
+        int place = _local.PartitionFor(operation.Key);
         if ((_blocked.Count > 0 && _blocked.Contains(operation.Key))
             || !topic.TryGetPartition(place, out PartitionImage? partition)
             || partition.Leader.Value < 0)

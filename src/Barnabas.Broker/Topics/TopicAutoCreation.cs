@@ -49,6 +49,10 @@ internal sealed class TopicAutoCreation(
         {
             CreateTransactionState();
         }
+        else if (name == InternalTopics.ShareGroupState && !configs.Node.IsZooKeeperMode)
+        {
+            CreateShareGroupState();
+        }
         else if (settings.AutoCreate && name != InternalTopics.ClusterMetadata && !InternalTopics.Contains(name))
         {
             // What this broker does not set is left to the controller, which may be a process of its own.
@@ -93,6 +97,22 @@ internal sealed class TopicAutoCreation(
             ("compression.type", "uncompressed"),
             ("min.insync.replicas", Text(transactions.TopicInSyncReplicasMin)),
             ("unclean.leader.election.enable", "false"));
+    }
+
+    /// <summary>Starts the creation of <c>__share_group_state</c>, which only its coordinator may shorten.</summary>
+    public void CreateShareGroupState()
+    {
+        ShareCoordinatorSettings shares = ShareCoordinatorSettings.From(configs.Node.Values);
+        CreateInternal(
+            InternalTopics.ShareGroupState,
+            shares.TopicPartitionCount,
+            shares.TopicReplicationFactor,
+            ("cleanup.policy", "delete"),
+            ("segment.bytes", Text(shares.TopicSegmentBytes)),
+            ("compression.type", "producer"),
+            ("min.insync.replicas", Text(shares.TopicInSyncReplicasMin)),
+            ("retention.ms", "-1"),
+            ("retention.bytes", "-1"));
     }
 
     /// <summary>Reports at startup if creating internal topics will fail.</summary>

@@ -6,23 +6,29 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// FindCoordinator (10): the broker that coordinates a group or a transactional id. From version 4 several keys per
-/// request (KIP-699). The first request creates <c>__consumer_offsets</c> or <c>__transaction_state</c>.
+/// FindCoordinator (10): the broker that coordinates a group, a transactional id or, from version 6, a share
+/// partition. From version 4 several keys per request (KIP-699). The first request creates the coordinator's topic.
 /// </summary>
+/// <param name="shares">Null in ZooKeeper mode.</param>
 internal sealed class FindCoordinatorHandler(
     ClusterView cluster,
     GroupCoordinator groups,
     TransactionCoordinator transactions,
+    LocalShareCoordinator? shares,
     TopicAutoCreation autoCreation) : MessageHandler<FindCoordinatorRequest>
 {
     private const short FirstBatched = 4;
+    private const short FirstWithShareKeys = 6;
     private const sbyte GroupKey = 0;
     private const sbyte TransactionKey = 1;
+    private const sbyte ShareKey = 2;
 
     public override ApiKey Api => ApiKey.FindCoordinator;
 
-    protected override AccessRule<FindCoordinatorRequest> Requires =>
-        InHandler(Permission.Group(AccessOperation.Describe), Permission.TransactionalId(AccessOperation.Describe));
+    protected override AccessRule<FindCoordinatorRequest> Requires => InHandler(
+        Permission.Group(AccessOperation.Describe),
+        Permission.TransactionalId(AccessOperation.Describe),
+        Permission.Cluster(AccessOperation.ClusterAction));
 
     protected override void Handle(Request request, FindCoordinatorRequest message)
     {
@@ -50,12 +56,18 @@ internal sealed class FindCoordinatorHandler(
 
     private FindCoordinatorResponse.Coordinator Find(Request request, MetadataImage image, sbyte keyType, string key)
     {
+        if (keyType == ShareKey && shares is not null && request.Version >= FirstWithShareKeys)
+        {
+            return !request.AllowsOnCluster(AccessOperation.ClusterAction)
+                ? Refuse(key, ErrorCode.ClusterAuthorizationFailed, Needs(AccessOperation.ClusterAction))
+                : SharePartitionKey.TryParse(key, out SharePartitionKey parsed)
+                ? Locate(request, image, key, InternalTopics.ShareGroupState, shares.PartitionFor(parsed))
+                : Refuse(key, ErrorCode.InvalidRequest, "The key of a share partition is group:topicId:partition.");
+        }
+
         if (keyType is not (GroupKey or TransactionKey))
         {
-            return Refuse(
-                key,
-                ErrorCode.InvalidRequest,
-                $"This broker coordinates groups and transactions only, not key type {keyType}.");
+            return Refuse(key, ErrorCode.InvalidRequest, $"Key type {keyType} is not served in this request.");
         }
 
         bool isGroup = keyType == GroupKey;
@@ -66,14 +78,20 @@ internal sealed class FindCoordinatorHandler(
             return Refuse(key, describe.Error, DeniedItems.MessageOf((short)describe.Error));
         }
 
-        string name = isGroup ? InternalTopics.ConsumerOffsets : InternalTopics.TransactionState;
+        return isGroup
+            ? Locate(request, image, key, InternalTopics.ConsumerOffsets, groups.PartitionFor(key))
+            : Locate(request, image, key, InternalTopics.TransactionState, transactions.PartitionFor(key));
+    }
+
+    private FindCoordinatorResponse.Coordinator Locate(
+        Request request, MetadataImage image, string key, string name, int place)
+    {
         if (!image.Topics.TryGet(name, out TopicImage? topic))
         {
             autoCreation.TryCreate(name);
             return Refuse(key, ErrorCode.CoordinatorNotAvailable, null);
         }
 
-        int place = isGroup ? groups.PartitionFor(key) : transactions.PartitionFor(key);
         if (!topic.TryGetPartition(place, out PartitionImage? partition)
             || ClusterView.AliveEndpoint(image, partition.Leader, request.Context.ListenerName) is not { } endpoint)
         {
