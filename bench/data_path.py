@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""The kit's compare.py, with the same arguments and three more scenarios for clusters.
+
+    cluster-busy-core     cluster-latency beside a process that keeps a core busy
+    cluster-disk-writer   cluster-latency beside a process that writes to the same file system and syncs
+    cluster-disk-limit    the time to write the bytes of cluster-catch-up to twelve files, without a broker
+
+KIT is the folder of the benchmark kit (default ../shared/bench).
+"""
+
+import multiprocessing
+import os
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any
+
+sys.dont_write_bytecode = True
+ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path.insert(0, os.environ.get("KIT", os.path.join(ROOT, "..", "shared", "bench")))
+
+import compare  # type: ignore[import]  # noqa: E402
+from kit import cluster_scenarios, report, scenarios  # type: ignore[import]  # noqa: E402
+
+# The kit has no annotations.
+KitCluster = Any
+KitSize = Any
+Figures = dict[str, float]
+Neighbour = Callable[[str, float], None]
+
+PARTITIONS = 12
+BLOCK = bytes(1 << 20)
+BLOCKS_PER_SYNC = 64
+SYNCS_PER_FILE = 8
+
+
+def busy_core(_folder: str, until: float) -> None:
+    while time.monotonic() < until:
+        pass
+
+
+def disk_writer(folder: str, until: float) -> None:
+    while time.monotonic() < until:
+        with tempfile.TemporaryFile(dir=folder, buffering=0) as file:
+            for _ in range(SYNCS_PER_FILE):
+                for _ in range(BLOCKS_PER_SYNC):
+                    file.write(BLOCK)
+                os.fsync(file.fileno())
+
+
+def run_neighbour(neighbour: Neighbour, folder: str, until: float) -> None:
+    # Like each broker: the scheduler shares the processors between sessions.
+    os.setsid()
+    neighbour(folder, until)
+
+
+def beside(neighbour: Neighbour) -> Callable[[KitCluster, KitSize, str, float], Figures]:
+    latency = scenarios.produce(batch_bytes=16384, acks=-1, rate=500, in_flight=50)
+
+    def measure(cluster: KitCluster, size: KitSize, topic: str, seconds: float) -> Figures:
+        # It ends by itself if this process is killed.
+        until = time.monotonic() + seconds + 30
+        process = multiprocessing.Process(target=run_neighbour, args=(neighbour, cluster.directory, until))
+        process.start()
+        try:
+            figures: Figures = latency(cluster, size, topic, seconds)
+            if not process.is_alive():
+                raise OSError(f"{neighbour.__name__} has ended before the measurement")
+            return figures
+        finally:
+            process.kill()
+            process.join()
+
+    return measure
+
+
+def disk_limit(cluster: KitCluster, size: KitSize, _topic: str, _seconds: float) -> Figures:
+    with tempfile.TemporaryDirectory(dir=cluster.directory) as folder:
+        files = [os.open(os.path.join(folder, str(n)), os.O_WRONLY | os.O_CREAT) for n in range(PARTITIONS)]
+        began = time.monotonic()
+        for block in range(int(size.catch_up_bytes) // len(BLOCK)):
+            os.write(files[block % PARTITIONS], BLOCK)
+        took = time.monotonic() - began
+        for file in files:
+            os.close(file)
+    return {"write_s": took}
+
+
+def main() -> None:
+    report.METRICS["write_s"] = ("plain writes of the same bytes, s", -1)
+    latencies = ("p50_us", "p99_us", "max_us")
+    clusters = cluster_scenarios.CLUSTERS
+    catch_up = [scenario.name for scenario in clusters].index("cluster-catch-up")
+    clusters[catch_up:catch_up] = [
+        scenarios.Scenario("cluster-busy-core", "beside a busy core", latencies, beside(busy_core), PARTITIONS),
+        scenarios.Scenario("cluster-disk-writer", "beside a disk writer", latencies, beside(disk_writer), PARTITIONS),
+        scenarios.Scenario("cluster-disk-limit", "plain writes", ("write_s",), disk_limit, warm=False),
+    ]
+    compare.main()
+
+
+if __name__ == "__main__":
+    main()
