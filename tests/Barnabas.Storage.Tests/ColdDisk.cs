@@ -10,6 +10,8 @@ internal sealed class ColdDisk : IDisk
 
     public bool IsCold { get; set; }
 
+    public int Reads { get; private set; }
+
     public IDiskFile Open(string path, FileOpening opening) => new ColdFile(this, _disk.Open(path, opening));
 
     public bool FileExists(string path) => _disk.FileExists(path);
@@ -42,7 +44,11 @@ internal sealed class ColdDisk : IDisk
 
         public long Length => file.Length;
 
-        public int Read(Span<byte> destination, long position) => file.Read(destination, position);
+        public int Read(Span<byte> destination, long position)
+        {
+            disk.Reads++;
+            return file.Read(destination, position);
+        }
 
         public void Write(ReadOnlySpan<byte> source, long position) => file.Write(source, position);
 

@@ -18,7 +18,12 @@ internal sealed class FollowerFetchRequest(
 {
     private const short FirstWithReplicaState = 15;
 
+    /// <summary>Entries are kept for the next request, so that a steady follower allocates nothing.</summary>
+    private const int EntriesKeptMax = 256;
+
     private readonly FetchRequest _message = new();
+    private readonly Stack<FetchRequest.FetchTopic> _freeTopics = new();
+    private readonly Stack<FetchRequest.FetchPartition> _freePartitions = new();
 
     /// <summary>How long the leader may wait for records.</summary>
     public TimeSpan MaxWait { get; set; }
@@ -44,7 +49,9 @@ internal sealed class FollowerFetchRequest(
         _message.ReplicaState.ReplicaId = version < FirstWithReplicaState ? -1 : brokers.Self.Value;
         _message.ReplicaState.ReplicaEpoch = version < FirstWithReplicaState ? -1 : epoch;
         NamePartitions();
+        NameForgotten();
         output.Append(_message, version);
+        KeepEntries();
     }
 
     public override bool OnResponse(Span<byte> body, short version)
@@ -84,20 +91,42 @@ internal sealed class FollowerFetchRequest(
         {
             if (_message.Topics.Count == 0 || _message.Topics[^1].TopicId != asked.Id.TopicId)
             {
-                _message.Topics.Add(new FetchRequest.FetchTopic { TopicId = asked.Id.TopicId });
+                _message.Topics.Add(_freeTopics.TryPop(out FetchRequest.FetchTopic? topic) ? topic : new());
+                _message.Topics[^1].TopicId = asked.Id.TopicId;
             }
 
-            _message.Topics[^1].Partitions.Add(new FetchRequest.FetchPartition
+            FetchRequest.FetchPartition entry = _freePartitions.Count > 0 ? _freePartitions.Pop() : new();
+            entry.Partition = asked.Id.Partition;
+            entry.CurrentLeaderEpoch = asked.Asked.CurrentLeaderEpoch.Value;
+            entry.FetchOffset = asked.Asked.FetchOffset.Value;
+            entry.LastFetchedEpoch = asked.Asked.LastFetchedEpoch.Value;
+            entry.LogStartOffset = asked.Asked.LogStartOffset.Value;
+            entry.PartitionMaxBytes = settings.PartitionBytesMax;
+            _message.Topics[^1].Partitions.Add(entry);
+        }
+    }
+
+    private void KeepEntries()
+    {
+        if (core.Asked.Count <= EntriesKeptMax)
+        {
+            foreach (FetchRequest.FetchTopic topic in _message.Topics)
             {
-                Partition = asked.Id.Partition,
-                CurrentLeaderEpoch = asked.Asked.CurrentLeaderEpoch.Value,
-                FetchOffset = asked.Asked.FetchOffset.Value,
-                LastFetchedEpoch = asked.Asked.LastFetchedEpoch.Value,
-                LogStartOffset = asked.Asked.LogStartOffset.Value,
-                PartitionMaxBytes = settings.PartitionBytesMax,
-            });
+                foreach (FetchRequest.FetchPartition entry in topic.Partitions)
+                {
+                    _freePartitions.Push(entry);
+                }
+
+                topic.Partitions.Clear();
+                _freeTopics.Push(topic);
+            }
         }
 
+        _message.Topics.Clear();
+    }
+
+    private void NameForgotten()
+    {
         _message.ForgottenTopicsData.Clear();
         foreach (TopicIdPartition forgotten in core.Forgotten)
         {

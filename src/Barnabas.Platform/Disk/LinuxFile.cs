@@ -22,6 +22,8 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     // About a millisecond of a disk's time.
     private const int WriteOutStep = 1024 * 1024;
 
+    private CacheHints _hints;
+
     public string Path { get; } = path;
 
     /// <summary>For sendfile.</summary>
@@ -77,7 +79,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             nint count = ReadCached(Handle, destination[done..], position + done);
             if (count == 0)
             {
-                return IsEnd(position + done) ? done : IDiskFile.WouldWait;
+                return IsEnd(position + done) ? done : Miss();
             }
 
             if (count > 0)
@@ -90,7 +92,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             {
                 // The kernel has started to read the missing page, which counts as cached from now on.
                 case Errno.TryAgain:
-                    return IDiskFile.WouldWait;
+                    return Miss();
                 case Errno.NotSupported or Errno.NotImplemented:
                     return Read(destination, position);
                 default:
@@ -120,6 +122,8 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
                 done += (int)count;
             }
         }
+
+        _hints.OnWrite(position, Environment.TickCount64);
     }
 
     public void SetLength(long length)
@@ -153,6 +157,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     // fdatasync also writes a changed length, which is the only metadata needed to read the data back.
     public void Sync()
     {
+        _hints.OnWrittenBack();
         // Not repeated on EINTR: after any error the state of the dirty pages is unknown.
         if (Libc.SyncData(Handle) < 0)
         {
@@ -162,6 +167,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public void WriteOut()
     {
+        _hints.OnWrittenBack();
         long length = Length;
         for (long position = 0; position < length; position += WriteOutStep)
         {
@@ -182,7 +188,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public bool IsResident(long position, int count)
     {
-        if (count <= 0)
+        if (count <= 0 || _hints.IsFresh(position, Environment.TickCount64))
         {
             return true;
         }
@@ -195,9 +201,15 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             ulong first = (ulong)position / pageSize;
             ulong last = ((ulong)position + (ulong)count - 1) / pageSize;
             ulong pages = last - first + 1;
-            if (counts.Cached < pages || Math.Max(counts.Dirty, counts.WritingBack) >= pages)
+            if (counts.Cached < pages)
             {
-                return counts.Cached >= pages;
+                _hints.OnMiss();
+                return false;
+            }
+
+            if (_hints.IsNeverLoaded || Math.Max(counts.Dirty, counts.WritingBack) >= pages)
+            {
+                return true;
             }
         }
         else if (!CanReadNow(position))
@@ -228,6 +240,12 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
             IoVector vector = new() { Start = start, Count = (nuint)destination.Length };
             return Libc.ReadVectorAt(file, &vector, 1, position, NoWait);
         }
+    }
+
+    private int Miss()
+    {
+        _hints.OnMiss();
+        return IDiskFile.WouldWait;
     }
 
     // Also true if the file system does not support non-blocking reads, like tmpfs.

@@ -82,6 +82,11 @@ internal static unsafe partial class Libc
     public static partial nint CacheStatistics(
         nint number, SafeFileHandle file, CacheRange* range, CacheCounts* counts, uint flags);
 
+    /// <summary>sched_getattr, whose third argument is a size, and sched_setattr, where it is the flags.</summary>
+    [LibraryImport(Name, EntryPoint = "syscall")]
+    public static partial nint Scheduling(
+        nint number, nint thread, SchedulingAttributes* attributes, nuint third, nuint fourth);
+
     [LibraryImport(Name, EntryPoint = "sendfile", SetLastError = true)]
     public static partial nint SendFile(int socket, SafeFileHandle file, long* position, nuint count);
 

@@ -30,6 +30,7 @@ public sealed class ReplicaFetcher(
 
     // Recovery points before the flushes for the next request.
     private readonly Dictionary<Partition, Offset> _flushing = [];
+    private List<Partition> _unflushed = [];
     private int _inSession;
 
     public int Count => _partitions.Count;
@@ -123,7 +124,7 @@ public sealed class ReplicaFetcher(
     {
         // The next request contains those whose pause is over.
         EndPauses(now);
-        List<Partition> found = [];
+        List<Partition> found = _unflushed;
         if (SessionEpoch == FetchSession.InitialEpoch)
         {
             foreach (FollowedPartition followed in _partitions.Values)
@@ -139,6 +140,8 @@ public sealed class ReplicaFetcher(
             }
         }
 
+        // Nearly always empty, and then used again.
+        _unflushed = found.Count > 0 ? [] : found;
         return found;
     }
 

@@ -87,6 +87,9 @@ internal sealed class Segment
     /// <summary>The transactions aborted by markers in this segment; null if there are none.</summary>
     public TransactionIndex? Aborted { get; set; }
 
+    /// <summary>Null before the first append, and after the segment was sealed or truncated.</summary>
+    public RecentBatches? Recent { get; private set; }
+
     /// <summary>Loaded or rebuilt at the first use.</summary>
     public SegmentIndexes Indexes
     {
@@ -235,6 +238,7 @@ internal sealed class Segment
 
         _lastBatchPosition = position;
         _lastBatchCrc = batch.Crc;
+        (Recent ??= new(BaseOffset)).Add(new(position, batch.Size, batch.BaseOffset, batch.LastOffset));
         Indexes.Observe(
             RelativeOf(batch.LastOffset),
             position,
@@ -318,6 +322,7 @@ internal sealed class Segment
             Indexes.Seal();
         }
 
+        Recent = null;
         MarkSealed();
         NoteChange();
     }
@@ -349,6 +354,7 @@ internal sealed class Segment
     {
         Reopen();
         SegmentIndexes indexes = Indexes;
+        Recent = null;
         Publish(position);
         using (FileUse shared = UseFile())
         {

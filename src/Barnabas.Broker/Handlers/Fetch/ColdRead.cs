@@ -16,7 +16,7 @@ internal sealed class ColdRead(FetchJob job) : WorkItem
     private const int PieceBytes = 64 * 1024;
 
     /// <summary>True if a region is on the device only, as far as the kernel knows.</summary>
-    /// <remarks>Small regions were loaded together with the header that was read to find them.</remarks>
+    /// <remarks>Small regions were checked by the search for their first batch.</remarks>
     public static bool IsNeeded(ReadOnlySpan<FetchItem> items)
     {
         foreach (ref readonly FetchItem item in items)

@@ -159,6 +159,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
     private void Loop()
     {
         _turns.Own();
+        TimeSlice.Shorten();
         MonotonicTime idle = Options.Time.Monotonic;
         while (!Volatile.Read(ref _stopping))
         {
