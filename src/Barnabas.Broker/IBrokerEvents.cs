@@ -7,7 +7,7 @@ namespace Barnabas.Broker;
 /// <summary>
 /// Events for the operator; the broker itself does not write logs. Called from any of its threads; must not block.
 /// </summary>
-public interface IBrokerEvents : IAuthorizerEvents, ICoordinatorEvents, ITlsEvents
+public interface IBrokerEvents : IAuthorizerEvents, ICoordinatorEvents, IShareDeliveryEvents, ITlsEvents
 {
     /// <summary>A partition cannot be served, for the given reason.</summary>
     void PartitionOffline(TopicPartition partition, string reason);

@@ -21,6 +21,10 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
 
     public void AuthorizerWarning(string what) => AuthorizerLog.Warning(_authorizer, what);
 
+    public void ShareDeliveryChanged(string what) => ShareDeliveryLogLines.Changed(_groups, what);
+
+    public void ShareDeliveryProblem(string what) => ShareDeliveryLogLines.Problem(_groups, what);
+
     public void TlsConfigured(string what) => TlsLog.Configured(_network, what);
 
     public void TlsProblem(string what) => TlsLog.Problem(_network, what);

@@ -71,6 +71,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             metrics, _broker, () => State, configuration.Transactions.TimeoutMax, _seams.Seams.Time);
         StateMetrics.AddFreeSpace(
             metrics, _seams.Seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
+        ShareDeliveryMetrics.AddTo(metrics, _broker);
         TlsMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
         CleanerMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -76,6 +76,9 @@ public sealed class BrokerNode
     /// <summary>The transaction coordinator; null until the node is ready.</summary>
     public TransactionCoordinator? Transactions => _opened?.Runtime?.Broker?.Transactions;
 
+    /// <summary>Null until a share consumer has fetched from this node.</summary>
+    public ShareDelivery? ShareDelivery => _opened?.Runtime?.Broker?.ShareDelivery;
+
     /// <summary>Null until the node has led a partition of <c>__share_group_state</c>.</summary>
     public ShareCoordinator? ShareCoordinator => _opened?.Runtime?.Broker?.ShareState.Local.Coordinator;
 

@@ -18,6 +18,7 @@ internal sealed class BrokerServer
     private readonly ReplicaServices _replicas;
     private readonly IsrChanges _isrChanges;
     private readonly TopicAutoCreation _autoCreation;
+    private readonly ShareDeliverySetup? _shareDelivery;
 
     public BrokerServer(NodeServices node, SharedState shared, IMetadataSource source, ReplicaServices replicas)
     {
@@ -52,6 +53,8 @@ internal sealed class BrokerServer
         else
         {
             ShareState.AddHandlers(Handlers);
+            _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
+            _shareDelivery.AddHandlers(Handlers);
         }
     }
 
@@ -62,6 +65,8 @@ internal sealed class BrokerServer
     public TransactionCoordinator Transactions { get; }
 
     public ShareStateServices ShareState { get; }
+
+    public ShareDelivery? ShareDelivery => _shareDelivery?.Delivery;
 
     /// <summary>Before the listeners are opened.</summary>
     public void StartCoordinators()

@@ -115,6 +115,14 @@ internal sealed class TopicAutoCreation(
             ("retention.bytes", "-1"));
     }
 
+    /// <summary>Starts the creation of a dead-letter topic of share groups (KIP-1191).</summary>
+    public void CreateDeadLetterTopic(string name) => CreateInternal(
+        name,
+        partitions: -1,
+        replicas: -1,
+        (TopicKeys.DeadLetterGroupEnable.Name, "true"),
+        (TopicKeys.MessageTimestampType.Name, "CreateTime"));
+
     /// <summary>Reports at startup if creating internal topics will fail.</summary>
     public void CheckReplicas(MetadataImage image)
     {

@@ -45,6 +45,8 @@ internal sealed class EmbeddedBrokerEvents(int node, ClusterLog log) : IBrokerEv
 
     public void LogCutOff(TopicPartition partition, string what) => Warn($"{partition}: {what}");
 
+    public void ShareDeliveryProblem(string what) => Warn(what);
+
     public void TlsProblem(string what) => Warn(what);
 
     public void ClusterImpaired(string change) => Warn(change);

@@ -10,6 +10,10 @@ public static class TopicKeys
             "The size at which a log segment ends and the next begins.",
             AtLeast(1048576));
 
+    public static readonly ConfigKey<bool> DeadLetterGroupEnable =
+        Key<bool>("errors.deadletterqueue.group.enable", Bool, "false", Medium, Fixed,
+            "Whether share groups may write undeliverable records to this topic (KIP-1191).");
+
     public static readonly ConfigKey<long> SegmentMs =
         Key<long>("segment.ms", Long, "604800000", Medium, Fixed,
             "The age at which a log segment ends even if it is small, so that retention can take it.",
@@ -181,6 +185,7 @@ public static class TopicKeys
         InternalSegmentBytes,
         LeaderThrottledReplicas,
         FollowerThrottledReplicas,
+        DeadLetterGroupEnable,
         // Read by the controller.
         Key<bool>("unclean.leader.election.enable", Bool, "false", Medium, Fixed,
             "Whether a replica that is not in sync may lead if no other is left, which loses records."),
@@ -189,8 +194,6 @@ public static class TopicKeys
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>
     internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
     [
-        Row("errors.deadletterqueue.group.enable", Bool, "false", Medium, Fixed,
-            "Whether share groups may write undeliverable records to this topic (KIP-1191)."),
         Row("remote.storage.enable", Bool, "false", Medium, Fixed,
             "Whether segments are moved to remote storage. No effect yet."),
         Row("local.retention.bytes", Long, "-2", Medium, Fixed,

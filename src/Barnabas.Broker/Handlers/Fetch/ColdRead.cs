@@ -73,7 +73,8 @@ internal sealed class ColdRead(FetchJob job) : WorkItem
         return read.Region.Count;
     }
 
-    private static int Load(FileRegion region, byte[] piece)
+    /// <summary>Reads a region into the page cache, and returns its size.</summary>
+    public static int Load(FileRegion region, byte[] piece)
     {
         try
         {

@@ -37,7 +37,7 @@ internal struct RequestCost
         TimeSpan forBytes = request.Api.Key switch
         {
             ApiKey.Produce => quotas.Charge(QuotaKind.Produce, user, clientId, request.FrameBytes, now),
-            ApiKey.Fetch => quotas.Charge(QuotaKind.Fetch, user, clientId, fetchedBytes, now),
+            ApiKey.Fetch or ApiKey.ShareFetch => quotas.Charge(QuotaKind.Fetch, user, clientId, fetchedBytes, now),
             _ => TimeSpan.FromMilliseconds(controllerThrottleMs),
         };
         return forTime > forBytes ? forTime : forBytes;

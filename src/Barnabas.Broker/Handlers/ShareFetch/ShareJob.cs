@@ -1,0 +1,258 @@
+using System.Runtime.CompilerServices;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// A ShareFetch or ShareAcknowledge in progress. Pooled per reactor and used only there; share partitions merely post
+/// it. It acquires records when its acknowledgements are stored, so that it gets the room which they make, and no lock
+/// runs while it waits for the share coordinator.
+/// </summary>
+/// <remarks>States: free → storing → fetching (⇄ warming) → free. It may be posted in any of them.</remarks>
+internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
+{
+    /// <summary>A job that has grown larger, counted in items, is not kept.</summary>
+    private const int PooledCapacityMax = 4096;
+
+    private const int PooledMax = 256;
+
+    private readonly Stack<ShareJob> _pool;
+    private readonly IMailbox _mailbox;
+    private readonly ShareFetchItems _items;
+    private readonly ActionTimer _deadline;
+    private readonly ActionItem _warm;
+    private readonly ActionItem _warmed;
+
+    private Request _request = null!;
+    private ShareServices _services = null!;
+    private ShareSession _session = null!;
+    private ShareDeliveryConfig _config = null!;
+    private ShareFetchTerms? _terms;
+    private AclIndex? _authorizedBy;
+    private int _epoch;
+    private Stage _stage;
+    private bool _isWaiting;
+    private bool _isOverdue;
+    private bool _isCancelled;
+
+    private ShareJob(Stack<ShareJob> pool, IMailbox mailbox)
+    {
+        (_pool, _mailbox) = (pool, mailbox);
+        _items = new ShareFetchItems(this);
+        _deadline = new ActionTimer(OnDeadline);
+        _warm = new ActionItem(Warm);
+        _warmed = new ActionItem(OnWarm);
+    }
+
+    private enum Stage
+    {
+        Free,
+        Storing,
+        Fetching,
+        Warming,
+    }
+
+    /// <summary>To be filled before <see cref="Start"/>.</summary>
+    public ShareAcknowledgements Acknowledgements { get; } = new();
+
+    public int HeldBytes => _items.All.Length * Unsafe.SizeOf<ShareFetchItem>();
+
+    /// <param name="epoch">The session epoch of the request.</param>
+    public static ShareJob Open(Request request, ShareServices services, ShareSession session, int epoch)
+    {
+        Stack<ShareJob> pool = request.Scratch<Stack<ShareJob>>();
+        ShareJob job = pool.TryPop(out ShareJob? free) ? free : new ShareJob(pool, request.Mailbox);
+        (job._request, job._services, job._session, job._epoch) = (request, services, session, epoch);
+        job._config = services.Delivery.Context.Configs.Of(session.GroupId);
+        return job;
+    }
+
+    /// <param name="terms">Null if the request only acknowledges.</param>
+    public void Start(ShareFetchTerms? terms)
+    {
+        (_terms, _stage) = (terms, Stage.Storing);
+        _authorizedBy = _request.Authorizer?.Image.AclIndex;
+        _request.Parked = this;
+        Acknowledgements.Submit(_request, _services, _session, _config, this);
+        Run();
+    }
+
+    public override void Run()
+    {
+        if (_stage == Stage.Storing && !Acknowledgements.IsPending)
+        {
+            Acknowledgements.Count(_services.Delivery.Counters);
+            if (_epoch == ShareSession.FinalEpoch)
+            {
+                _services.Delivery.Sessions.Close(_session);
+            }
+
+            _stage = Stage.Fetching;
+            if (_terms is not null && !_session.IsClosed)
+            {
+                _items.Collect(_request, _services, _session);
+            }
+        }
+
+        if (_stage == Stage.Fetching)
+        {
+            Fetch(mayWait: false);
+        }
+    }
+
+    public void Wake() => _mailbox.Post(this);
+
+    public void OnStored(int number, ErrorCode error, string? message)
+    {
+        if (Acknowledgements.Complete(number, error, message))
+        {
+            Wake();
+        }
+    }
+
+    /// <summary>While another thread may use the job, it ends when that has finished.</summary>
+    public void Cancel()
+    {
+        _isCancelled = true;
+        if (_stage == Stage.Fetching)
+        {
+            Finish();
+        }
+    }
+
+    /// <param name="mayWait">True after the records were loaded: if they were evicted again, the reactor waits.</param>
+    private void Fetch(bool mayWait)
+    {
+        // After a change of the ACLs the client is to ask again.
+        if (_terms is not { } terms || _isCancelled || _session.IsClosed || _request.Connection.IsClosed
+            || _request.Authorizer?.Image.AclIndex != _authorizedBy)
+        {
+            Finish();
+            return;
+        }
+
+        MonotonicTime now = _mailbox.Now;
+        _isOverdue |= now >= terms.Deadline;
+        _config = _isWaiting ? _services.Delivery.Context.Configs.Of(_session.GroupId) : _config;
+        if (!_isOverdue && !mayWait && terms.BytesMin > 1 && !_items.IsUrgent && !WaitAndCount(terms))
+        {
+            _items.Decline();
+            return;
+        }
+
+        _items.Acquire(_config, in terms, _epoch, mayWait, now);
+        if (!mayWait && _items.IsCold)
+        {
+            _stage = Stage.Warming;
+            _services.Delivery.Context.ColdReads.Post(_warm);
+        }
+        else if (_items.Bytes > 0 || _isOverdue || _items.IsUrgent || (terms.BytesMin <= 0 && !_items.IsLoading))
+        {
+            Finish();
+        }
+        else
+        {
+            Wait(terms.Deadline);
+            // What has happened before the wait woke nobody, and a read may have stopped after skipping records.
+            if (_items.HasChanged)
+            {
+                Wake();
+            }
+        }
+    }
+
+    /// <summary>True if there may be enough bytes. It waits first, so that no append is missed.</summary>
+    private bool WaitAndCount(in ShareFetchTerms terms)
+    {
+        Wait(terms.Deadline);
+        return _items.MayHave(terms.BytesMin, _config.Isolation);
+    }
+
+    private void Wait(MonotonicTime deadline)
+    {
+        if (!_isWaiting)
+        {
+            _isWaiting = true;
+            _items.Wait();
+            _request.Parked = this;
+            _mailbox.Arm(_deadline, deadline - _mailbox.Now);
+        }
+    }
+
+    private void OnDeadline()
+    {
+        _isOverdue = true;
+        Run();
+    }
+
+    private void Warm()
+    {
+        _items.Warm(_config.Isolation);
+        _mailbox.Post(_warmed);
+    }
+
+    private void OnWarm()
+    {
+        _stage = Stage.Fetching;
+        Fetch(mayWait: true);
+    }
+
+    private void Finish()
+    {
+        Request request = _request;
+        request.Parked = null;
+        if (_isCancelled || request.Connection.IsClosed)
+        {
+            Release();
+            request.EndWithoutReply();
+            return;
+        }
+
+        if (_terms is not null)
+        {
+            CountFetch();
+        }
+
+        int throttleTimeMs = request.Throttle(_items.Bytes);
+        ShareReply reply = new(request, _services.Cluster, Acknowledgements, _items);
+        reply.Write(throttleTimeMs, _config.Partitions.LockDuration);
+        Release();
+        request.EndReply();
+    }
+
+    private void CountFetch()
+    {
+        bool hasFailed = false;
+        foreach (ref readonly ShareFetchItem item in _items.All)
+        {
+            hasFailed |= item.Error != ErrorCode.None;
+            if (item.Region.Count > 0)
+            {
+                item.Leader!.Partition.Topic?.Counters.Add(Replication.TopicCount.BytesOut, item.Region.Count);
+            }
+        }
+
+        _services.Traffic.AllTopics.Add(Replication.TopicCount.BytesOut, _items.Bytes);
+        _services.Delivery.Counters.Add(ShareCount.Fetches);
+        if (hasFailed)
+        {
+            _services.Delivery.Counters.Add(ShareCount.FailedFetches);
+        }
+    }
+
+    private void Release()
+    {
+        _stage = Stage.Free;
+        _mailbox.Disarm(_deadline);
+        _items.Clear();
+        Acknowledgements.Clear();
+        (_request, _session, _authorizedBy) = (null!, null!, null);
+        (_isWaiting, _isOverdue, _isCancelled) = (false, false, false);
+        if (_pool.Count < PooledMax && _items.Capacity + Acknowledgements.Capacity <= PooledCapacityMax)
+        {
+            _pool.Push(this);
+        }
+    }
+}

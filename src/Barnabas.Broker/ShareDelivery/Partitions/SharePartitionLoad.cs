@@ -1,0 +1,78 @@
+using Barnabas.Configuration;
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// One attempt to read the state of a share partition. If it has no start offset yet, one is chosen by
+/// <c>share.auto.offset.reset</c>.
+/// </summary>
+/// <param name="done">Called once, on any thread; with the share partition unless the result has an error.</param>
+internal sealed class SharePartitionLoad(
+    SharePartitionContext context,
+    SharePartitionKey key,
+    Partition partition,
+    Action<ShareStateResult, SharePartition?> done)
+{
+    public void Start(LeaderEpoch epoch) => context.Persister.Read(key, epoch.Value, OnRead);
+
+    private void OnRead(ShareStateResult state)
+    {
+        if (state.Error != ErrorCode.None)
+        {
+            done(state, null);
+        }
+        else if (state.StartOffset >= 0)
+        {
+            SharePartitionConfig config = context.Configs.Of(key.GroupId).Partitions;
+            done(state, new SharePartition(config, state.StartOffset, isStored: true, state.Batches));
+        }
+        else
+        {
+            context.ColdReads.Post(new ActionItem(() => Reset(state)));
+        }
+    }
+
+    private void Reset(ShareStateResult state)
+    {
+        ShareDeliveryConfig config = context.Configs.Of(key.GroupId);
+        ErrorCode error = FindStart(config.OffsetReset, out Offset start);
+        if (error == ErrorCode.None)
+        {
+            done(state, new SharePartition(config.Partitions, start.Value, isStored: false, []));
+        }
+        else
+        {
+            done(new ShareStateResult(error, "The start offset cannot be determined yet."), null);
+        }
+    }
+
+    private ErrorCode FindStart(string reset, out Offset start)
+    {
+        PartitionLog log = partition.Log;
+        start = log.LogStartOffset;
+        if (reset == "earliest")
+        {
+            return ErrorCode.None;
+        }
+
+        if (!partition.IsHighWatermarkKnown)
+        {
+            return ErrorCode.OffsetNotAvailable;
+        }
+
+        start = log.HighWatermark;
+        if (OffsetResetDuration.MillisecondsOf(reset) is not { } age)
+        {
+            return ErrorCode.None;
+        }
+
+        long nowMs = context.Time.UnixMilliseconds;
+        TimestampOffset found = log.FindOffsetByTimestamp(Math.Max(0, nowMs - age));
+        start = found.Offset == Offset.None ? start : Offset.Min(found.Offset, start);
+        return found.Error;
+    }
+}

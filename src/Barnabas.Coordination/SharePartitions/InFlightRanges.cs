@@ -1,0 +1,101 @@
+using System.Runtime.InteropServices;
+using Barnabas.Kernel;
+
+namespace Barnabas.Coordination;
+
+/// <summary>The offsets from <see cref="Start"/> to <see cref="End"/> as ordered ranges without holes.</summary>
+internal sealed class InFlightRanges(long start)
+{
+    /// <summary>An empty list keeps at most this capacity.</summary>
+    private const int KeptMax = 256;
+
+    private readonly List<InFlightRange> _ranges = [];
+
+    /// <summary>Delivery is complete for all offsets below.</summary>
+    public long Start { get; private set; } = start;
+
+    /// <summary>Exclusive: nothing from here on has been delivered.</summary>
+    public long End => _ranges.Count == 0 ? Start : All[^1].Last + 1;
+
+    public int Count => _ranges.Count;
+
+    /// <summary>Valid until ranges are added, split or removed.</summary>
+    public Span<InFlightRange> All => CollectionsMarshal.AsSpan(_ranges);
+
+    /// <summary>Adds a range that begins at <see cref="End"/>.</summary>
+    public void Add(in InFlightRange range)
+    {
+        Invariant.That(range.First == End && range.Last >= range.First);
+        _ranges.Add(range);
+    }
+
+    /// <summary>The index of the first range that does not end below the offset; <see cref="Count"/> if none.</summary>
+    public int IndexOf(long offset)
+    {
+        Span<InFlightRange> all = All;
+        (int low, int high) = (0, all.Length);
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            (low, high) = all[middle].Last < offset ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    /// <summary>Splits ranges so that the result covers exactly the in-flight offsets among the given ones.</summary>
+    public Span<InFlightRange> Isolate(long first, long last)
+    {
+        int from = SplitAt(first);
+        int to = SplitAt(last + 1);
+        return All[from..to];
+    }
+
+    /// <summary>Moves the start past complete ranges, and joins neighbours that do not differ any more.</summary>
+    public void Compact()
+    {
+        Span<InFlightRange> all = All;
+        int kept = 0;
+        foreach (ref readonly InFlightRange range in all)
+        {
+            if (kept == 0 && range.IsComplete)
+            {
+                Start = range.Last + 1;
+            }
+            else if (kept > 0 && AreAlike(in all[kept - 1], in range))
+            {
+                all[kept - 1].Last = range.Last;
+                all[kept - 1].IsDirty |= range.IsDirty;
+            }
+            else
+            {
+                all[kept++] = range;
+            }
+        }
+
+        _ranges.RemoveRange(kept, all.Length - kept);
+        if (kept == 0 && _ranges.Capacity > KeptMax)
+        {
+            _ranges.Capacity = KeptMax;
+        }
+    }
+
+    private static bool AreAlike(ref readonly InFlightRange left, ref readonly InFlightRange right) =>
+        left.State == right.State
+        && left.DeliveryCount == right.DeliveryCount
+        && (left.IsComplete || (left.State == DeliveryState.Available && left.Batch == right.Batch));
+
+    /// <summary>Returns the index of the first range that begins at the offset or later.</summary>
+    private int SplitAt(long offset)
+    {
+        int index = IndexOf(offset);
+        if (index == Count || All[index].First >= offset)
+        {
+            return index;
+        }
+
+        _ranges.Insert(index + 1, All[index] with { First = offset });
+        All[index].Last = offset - 1;
+        return index + 1;
+    }
+}

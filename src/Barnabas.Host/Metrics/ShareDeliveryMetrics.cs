@@ -1,0 +1,57 @@
+using Barnabas.Broker;
+
+namespace Barnabas.Host;
+
+/// <summary>The metrics of the delivery to share groups. They have no samples until a share consumer comes.</summary>
+internal static class ShareDeliveryMetrics
+{
+    private const string Groups = "kafka.server:type=ShareGroupMetrics,name=";
+    private const string Partitions = "kafka.server:type=SharePartitionMetrics,name=";
+    private const string Sessions = "kafka.server:type=ShareSessionCache,name=";
+    private const string Traffic = "kafka.server:type=BrokerTopicMetrics,name=";
+
+    public static void AddTo(MetricRegistry registry, BrokerNode broker)
+    {
+        Add(Groups + "RecordAcknowledgementsPerSec", MetricKind.Count, "records", static delivery =>
+        [
+            Sample.Of(delivery.Counters[ShareCount.Accepted], ("ackType", "Accept")),
+            Sample.Of(delivery.Counters[ShareCount.Released], ("ackType", "Release")),
+            Sample.Of(delivery.Counters[ShareCount.Rejected], ("ackType", "Reject")),
+            Sample.Of(delivery.Counters[ShareCount.Renewed], ("ackType", "Renew")),
+        ]);
+        Add(Groups + "PartitionLoadTimeMs", MetricKind.Distribution, "ms", static delivery =>
+            [Sample.Of(delivery.Counters.LoadTime)]);
+        Add(Sessions + "ShareSessionsCount", MetricKind.Value, "sessions", static delivery =>
+            [Sample.Of(delivery.SessionCount)]);
+        Add(Sessions + "SharePartitionsCount", MetricKind.Value, "partitions", static delivery =>
+            [Sample.Of(delivery.SessionPartitionCount)]);
+        AddCount(Sessions + "ShareSessionEvictionsPerSec", "evictions", ShareCount.Evictions);
+        AddCount(Traffic + "TotalShareFetchRequestsPerSec", "requests", ShareCount.Fetches);
+        AddCount(Traffic + "FailedShareFetchRequestsPerSec", "requests", ShareCount.FailedFetches);
+        AddCount(Traffic + "TotalShareAcknowledgementRequestsPerSec", "requests", ShareCount.Acknowledgements);
+        AddCount(Traffic + "FailedShareAcknowledgementRequestsPerSec", "requests", ShareCount.FailedAcknowledgements);
+        AddOfPartitions("InFlightMessageCount", MetricKind.Value, "records", static one => one.InFlightRecords);
+        AddOfPartitions("InFlightBatchCount", MetricKind.Value, "batches", static one => one.InFlightRanges);
+        AddOfPartitions("AcquisitionLockTimeoutPerSec", MetricKind.Count, "records", static one => one.LockTimeouts);
+        AddOfDeadLetters("DeadLetterQueueRecordCount", "records", static one => one.Records);
+        AddOfDeadLetters("DeadLetterQueueTotalProduceRequestsPerSec", "requests", static one => one.Requests);
+        AddOfDeadLetters("DeadLetterQueueFailedProduceRequestsPerSec", "requests", static one => one.FailedRequests);
+
+        void Add(string bean, MetricKind kind, string unit, Func<ShareDelivery, IEnumerable<Sample>> read) =>
+            registry.Add(bean, kind, unit, () => broker.ShareDelivery is { } delivery ? read(delivery) : []);
+
+        void AddCount(string bean, string unit, ShareCount what) =>
+            Add(bean, MetricKind.Count, unit, delivery => [Sample.Of(delivery.Counters[what])]);
+
+        void AddOfPartitions(string name, MetricKind kind, string unit, Func<SharePartitionFigures, long> read) => Add(
+            Partitions + name, kind, unit, delivery => delivery.Partitions.Select(one => Sample.Of(
+                read(one),
+                ("group", one.Group),
+                ("topic", one.Partition.Topic),
+                ("partition", $"{one.Partition.Partition}"))));
+
+        void AddOfDeadLetters(string name, string unit, Func<DeadLetterFigures, long> read) => Add(
+            Groups + name, MetricKind.Count, unit, delivery => delivery.Counters.DeadLetters
+                .Select(group => Sample.Of(read(group.Value), ("group", group.Key))));
+    }
+}
