@@ -1,0 +1,43 @@
+import type { I64 } from "./common";
+
+export interface Payload {
+  format: string;
+  text: string;
+  size: number;
+  truncated: boolean;
+  schemaId: number | null;
+  error: string | null;
+}
+
+export interface KafkaRecord {
+  partition: number;
+  offset: I64;
+  timestamp: I64;
+  key: Payload | null;
+  value: Payload | null;
+  headers: { name: string; value: Payload | null }[];
+  producerId: I64 | null;
+  transactional: boolean;
+  compression: string;
+}
+
+export interface RecordPage {
+  records: KafkaRecord[];
+  older: string | null;
+  newer: string | null;
+  warnings: string[];
+}
+
+export interface Progress {
+  scanned: number;
+  total: number | null;
+  bytes: number;
+  matches: number;
+  skipped: number;
+  elapsedMs: number;
+}
+
+export interface Done extends Progress {
+  reason: "end" | "limit" | "time" | "key-partition";
+  warnings: string[];
+}

@@ -1,0 +1,36 @@
+import { useState } from "preact/hooks";
+import type { Cluster } from "../../api/cluster";
+import { href } from "../../routing/route";
+import { plural } from "../../text/format";
+import { Button } from "../../ui/Button";
+import { Findings } from "../../ui/Findings";
+import { Icon } from "../../ui/Icon";
+
+const headlines = {
+  ok: "The cluster is healthy",
+  warning: "The cluster needs attention",
+  critical: "The cluster has a critical problem",
+};
+
+const firstFindings = 4;
+
+export function Health({ cluster: { status, findings, reassignments } }: { cluster: Cluster }) {
+  const [all, setAll] = useState(false);
+  return (
+    <section class={`card health ${status}`}>
+      <header>
+        <Icon name={status} />
+        <h2 aria-live="polite">{headlines[status]}</h2>
+        <div class="aside">
+          {reassignments > 0 && <a href={href(["reassignments"])}>{plural(reassignments, "partition")} moving</a>}
+          {findings.length > firstFindings && (
+            <Button kind="quiet" onClick={() => setAll(!all)}>
+              {all ? "Show fewer" : `Show all ${findings.length} findings`}
+            </Button>
+          )}
+        </div>
+      </header>
+      {findings.length > 0 && <Findings of={all ? findings : findings.slice(0, firstFindings)} />}
+    </section>
+  );
+}

@@ -1,0 +1,60 @@
+import type { Cluster } from "../../api/cluster";
+import { useQuery } from "../../api/useQuery";
+import { href } from "../../routing/route";
+import { bytes, count } from "../../text/format";
+import { Card } from "../../ui/Card";
+import { Loaded } from "../../ui/Loaded";
+import { Warnings } from "../../ui/Notice";
+import { PageHeader } from "../../ui/PageHeader";
+import { Stat, Stats } from "../../ui/Stats";
+import { Text } from "../../ui/Text";
+import { Health } from "./Health";
+import { NodeTable } from "./NodeTable";
+import { Traffic } from "./Traffic";
+
+export function OverviewPage() {
+  const query = useQuery<Cluster>("cluster", {}, 1000);
+  return (
+    <>
+      <PageHeader title="Overview" about={query.data && <Text>{`Cluster ${query.data.clusterId}`}</Text>} />
+      <Loaded query={query}>
+        {(cluster) => (
+          <>
+            <Health cluster={cluster} />
+            <Warnings of={cluster.warnings} />
+            <Totals cluster={cluster} />
+            <Traffic />
+            <Card title="Nodes" aside={<a href={href(["nodes"])}>Quorum and disks</a>}>
+              <NodeTable cluster={cluster} />
+            </Card>
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+function Totals({ cluster }: { cluster: Cluster }) {
+  const up = cluster.nodes.filter((node) => node.state === "up").length;
+  const problems = (value: number) =>
+    value > 0 ? <a href={href(["partitions"], { problems: "true" })}>{count(value)}</a> : "0";
+  return (
+    <Stats>
+      <Stat label="Nodes up" tone={up < cluster.nodes.length && "critical"}>
+        {up} <small>of {cluster.nodes.length}</small>
+      </Stat>
+      <Stat label="Topics">{count(cluster.topics)}</Stat>
+      <Stat label="Partitions">{count(cluster.partitions)}</Stat>
+      <Stat label="Under-replicated" tone={cluster.underReplicated > 0 && "warning"}>
+        {problems(cluster.underReplicated)}
+      </Stat>
+      <Stat label="Below minimum ISR" tone={cluster.underMinIsr > 0 && "critical"}>
+        {problems(cluster.underMinIsr)}
+      </Stat>
+      <Stat label="Offline" tone={cluster.offline > 0 && "critical"}>
+        {problems(cluster.offline)}
+      </Stat>
+      <Stat label="Stored">{bytes(cluster.bytes)}</Stat>
+    </Stats>
+  );
+}

@@ -1,0 +1,29 @@
+import type { Finding } from "../../api/common";
+import { useQuery } from "../../api/useQuery";
+import { Dialog } from "../../ui/Dialog";
+import { Empty } from "../../ui/Empty";
+import { Findings } from "../../ui/Findings";
+import { Loaded } from "../../ui/Loaded";
+import { Notice } from "../../ui/Notice";
+
+export function SafeToStop({ node }: { node: number }) {
+  const query = useQuery<{ safe: boolean; findings: Finding[] }>("cluster/safe-to-stop", { node });
+  return (
+    <Dialog title={`Is it safe to stop node ${node}?`} shape="wide">
+      <Loaded query={query}>
+        {({ safe, findings }) => (
+          <>
+            {safe ? (
+              <Empty icon="ok" title="Yes, it is safe">
+                No partition would fall below its minimum ISR, and the quorum would keep its majority.
+              </Empty>
+            ) : (
+              <Notice tone="critical">No, do not stop it now.</Notice>
+            )}
+            {findings.length > 0 && <Findings of={findings} />}
+          </>
+        )}
+      </Loaded>
+    </Dialog>
+  );
+}

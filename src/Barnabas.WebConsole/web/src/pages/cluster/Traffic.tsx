@@ -1,0 +1,79 @@
+import { useEffect, useState } from "preact/hooks";
+import type { Sample } from "../../api/cluster";
+import { asFailure, type Failure } from "../../api/failure";
+import { apiUrl, get } from "../../api/http";
+import { pause } from "../../api/pause";
+import { byteRate, milliseconds, rate } from "../../text/format";
+import { Chart, type Line } from "../../ui/Chart";
+import { Notice } from "../../ui/Notice";
+
+const samplesMax = 300;
+const intervalMs = 2000;
+// Samples are taken only while somebody watches. No line is drawn across a longer gap.
+const gapMs = 20_000;
+
+export function Traffic() {
+  const { samples, failure } = useSamples();
+  if (failure && !failure.transient) {
+    return <Notice tone="info">{`No charts: ${failure.message}`}</Notice>;
+  }
+
+  const times = samples.map(({ time }) => time / 1000);
+  const ids = [...new Set(samples.flatMap(({ nodes }) => nodes.map(({ id }) => id)))].sort((a, b) => a - b);
+  const perNode = (field: "recordsPerSecond" | "bytesPerSecond" | "roundTripMs"): Line[] =>
+    ids.map((id) => ({
+      label: `Node ${id}`,
+      values: samples.map(({ nodes }) => nodes.find((node) => node.id === id)?.[field] ?? null),
+    }));
+  const requests = [
+    { label: "Produce", values: samples.map((sample) => sample.produceP99Ms) },
+    { label: "Fetch", values: samples.map((sample) => sample.fetchP99Ms) },
+  ].filter(({ values }) => values.some((value) => value !== null));
+
+  return (
+    <div class="charts">
+      <Chart title="Records written" times={times} lines={perNode("recordsPerSecond")} format={rate} />
+      <Chart title="Bytes written" times={times} lines={perNode("bytesPerSecond")} format={byteRate} />
+      <Chart title="Round trip" times={times} lines={perNode("roundTripMs")} format={milliseconds} />
+      {requests.length > 0 && (
+        <Chart title="Latency on this node, p99" times={times} lines={requests} format={milliseconds} />
+      )}
+    </div>
+  );
+}
+
+function useSamples() {
+  const [state, setState] = useState<{ samples: Sample[]; failure?: Failure }>({ samples: [] });
+  useEffect(() => {
+    const cancel = new AbortController();
+    async function poll() {
+      let samples: Sample[] = [];
+      while (!cancel.signal.aborted) {
+        try {
+          const url = apiUrl("cluster/samples", { after: samples.at(-1)?.time });
+          samples = appended(samples, (await get<{ samples: Sample[] }>(url, cancel.signal)).samples);
+          setState({ samples });
+        } catch (error) {
+          setState({ samples, failure: asFailure(error) });
+        }
+        await pause(intervalMs);
+      }
+    }
+    void poll();
+    return () => cancel.abort();
+  }, []);
+  return state;
+}
+
+function appended(known: Sample[], added: Sample[]): Sample[] {
+  const samples = [...known];
+  for (const sample of added) {
+    const last = samples.at(-1);
+    if (last && sample.time - last.time > gapMs) {
+      samples.push({ time: last.time + 1, produceP99Ms: null, fetchP99Ms: null, nodes: [] });
+    }
+    samples.push(sample);
+  }
+  const oldest = (samples.at(-1)?.time ?? 0) - samplesMax * intervalMs;
+  return samples.filter(({ time }) => time >= oldest);
+}

@@ -1,0 +1,33 @@
+import { apiUrl } from "../../api/http";
+import { FormDialog } from "../../ui/FormDialog";
+import type { FormValues } from "../../ui/FormValues";
+import { Input, Row, Select } from "../../ui/fields";
+import { filterParams, isFiltered, sourceParams } from "./selection";
+
+const fileFormats = [
+  ["jsonl", "JSON Lines"],
+  ["csv", "CSV"],
+] as const;
+
+export function Export({ topic }: { topic: string }) {
+  async function download(values: FormValues) {
+    const link = document.createElement("a");
+    const file = { format: values.text("format"), limit: values.number("limit") };
+    link.href = apiUrl("records/export", { ...sourceParams(topic), ...filterParams(), ...file });
+    link.download = "";
+    link.click();
+    return "Requested the file.";
+  }
+  return (
+    <FormDialog title="Export records" action="Download" onSubmit={download}>
+      <p>
+        The file has the records {isFiltered() && "that match the search "}from the oldest on, with the partition and
+        the formats that you have chosen.
+      </p>
+      <Row>
+        <Select name="format" label="File format" choices={fileFormats} />
+        <Input name="limit" label="At most" type="number" min={1} max={1_000_000} initial={10_000} required />
+      </Row>
+    </FormDialog>
+  );
+}

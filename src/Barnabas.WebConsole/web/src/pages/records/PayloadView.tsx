@@ -1,0 +1,77 @@
+import { useMemo, useState } from "preact/hooks";
+import type { Payload } from "../../api/records";
+import { bytes } from "../../text/format";
+import { indentJson } from "../../text/json";
+import { Badge } from "../../ui/Badge";
+import { Button, Download } from "../../ui/Button";
+import { Notice } from "../../ui/Notice";
+import { Text } from "../../ui/Text";
+import { toast } from "../../ui/Toasts";
+
+const jsonFormats = ["json", "avro", "protobuf", "internal"];
+// Each token and each invisible character is an element, so longer contents would stall the page.
+const shownMax = 100_000;
+
+export function PayloadView({ title, of, rawUrl }: { title: string; of: Payload | null; rawUrl: string }) {
+  const [indented, setIndented] = useState(true);
+  if (!of) {
+    return (
+      <section class="payload">
+        <h3>{title}</h3>
+        <em class="muted">null</em>
+      </section>
+    );
+  }
+  const isJson = jsonFormats.includes(of.format);
+  const copy = () => void navigator.clipboard.writeText(of.text).then(() => toast("Copied."));
+  return (
+    <section class="payload">
+      <header>
+        <h3>{title}</h3>
+        <Badge>{of.format}</Badge>
+        {of.schemaId !== null && <Badge>schema {of.schemaId}</Badge>}
+        <span class="muted spacer">{bytes(of.size)}</span>
+        {isJson && (
+          <Button kind="quiet" onClick={() => setIndented(!indented)}>
+            {indented ? "Unformatted" : "Formatted"}
+          </Button>
+        )}
+        {/* Browsers offer the clipboard only on HTTPS and on loopback. */}
+        {isSecureContext && !of.truncated && (
+          <Button kind="quiet" label={`Copy the ${title.toLowerCase()}`} onClick={copy}>
+            Copy
+          </Button>
+        )}
+        <Download url={rawUrl}>Raw bytes</Download>
+      </header>
+      {of.error && <Notice tone="warning">{of.error}</Notice>}
+      <Contents text={of.text.slice(0, shownMax)} asJson={isJson && indented} />
+      {(of.truncated || of.text.length > shownMax) && (
+        <Notice tone="info">This is only the beginning. The raw bytes are complete.</Notice>
+      )}
+    </section>
+  );
+}
+
+function Contents({ text, asJson }: { text: string; asJson: boolean }) {
+  return useMemo(
+    () => (
+      <pre>
+        {asJson ? (
+          indentJson(text).map((token) =>
+            token.kind === "layout" ? (
+              token.text
+            ) : (
+              <span class={`json-${token.kind}`}>
+                <Text>{token.text}</Text>
+              </span>
+            ),
+          )
+        ) : (
+          <Text block>{text}</Text>
+        )}
+      </pre>
+    ),
+    [text, asJson],
+  );
+}

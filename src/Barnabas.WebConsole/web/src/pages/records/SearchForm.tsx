@@ -1,0 +1,50 @@
+import { hrefWith, navigate, route } from "../../routing/route";
+import { localTime } from "../../text/format";
+import { Button } from "../../ui/Button";
+import { FormValues } from "../../ui/FormValues";
+import { Input } from "../../ui/fields";
+import { filterParams, isFiltered } from "./selection";
+
+const cleared = { key: "", header: "", text: "", since: "", until: "", allPartitions: "" };
+
+export function SearchForm({ onSearch }: { onSearch: () => void }) {
+  const { key, header, text, since, until } = route.value.params;
+
+  function search(values: FormValues) {
+    const texts = { key: values.text("key"), header: values.text("header"), text: values.text("text") };
+    navigate(hrefWith({ ...cleared, ...texts, since: values.time("since"), until: values.time("until") }));
+    onSearch();
+  }
+
+  return (
+    <search>
+      {/* The key fills the fields again when the address changes, as with the back button. */}
+      <form
+        key={JSON.stringify(filterParams())}
+        class="search-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          search(new FormValues(event.currentTarget));
+        }}
+      >
+        <Input name="key" label="Key" placeholder="The whole key" initial={key} />
+        <Input name="text" label="Text" placeholder="Anywhere in the record" initial={text} />
+        <Input name="header" label="Header" placeholder="name or name=value" initial={header} />
+        <Input name="since" label="Since" type="datetime-local" initial={asInput(since)} />
+        <Input name="until" label="Until" type="datetime-local" initial={asInput(until)} />
+        <div class="actions">
+          <Button icon="search">Search</Button>
+          {isFiltered() && (
+            <Button kind="quiet" onClick={() => navigate(hrefWith(cleared))}>
+              Clear
+            </Button>
+          )}
+        </div>
+      </form>
+    </search>
+  );
+}
+
+function asInput(time: string | undefined): string | undefined {
+  return time && localTime(Number(time))?.slice(0, 19);
+}

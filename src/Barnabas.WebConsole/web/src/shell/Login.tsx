@@ -1,0 +1,55 @@
+import { useEffect, useState } from "preact/hooks";
+import type { Session } from "../api/common";
+import { session as currentSession, post } from "../api/http";
+import { Button } from "../ui/Button";
+import { Form } from "../ui/Form";
+import type { FormValues } from "../ui/FormValues";
+import { Input, Select } from "../ui/fields";
+import { Notice } from "../ui/Notice";
+
+/** It takes the place of any page and leaves the address alone, so a shared link opens after the login. */
+export function Login({ session }: { session: Session }) {
+  useEffect(() => {
+    document.title = "Log in · Barnabas";
+    document.querySelector("input")?.focus();
+  }, []);
+  return (
+    <main class="centered">
+      <div class="card login">
+        <img src="icon.svg" alt="" width="44" height="44" />
+        <h1>Log in to Barnabas</h1>
+        <p class="muted">Use your Kafka credentials. You can see and do what your ACLs allow.</p>
+        {session.loginRefused ? (
+          <Notice tone="warning">{session.loginRefused}</Notice>
+        ) : (
+          <Credentials mechanisms={session.mechanisms} />
+        )}
+      </div>
+    </main>
+  );
+}
+
+function Credentials({ mechanisms }: { mechanisms: string[] }) {
+  const [mechanism, setMechanism] = useState(mechanisms[0]);
+  const withToken = mechanism === "OAUTHBEARER";
+
+  async function logIn(values: FormValues) {
+    const credentials = withToken
+      ? { token: values.text("token").trim() }
+      : { username: values.text("username"), password: values.text("password") };
+    currentSession.value = await post<Session>("login", { mechanism, ...credentials });
+  }
+
+  return (
+    <Form onSubmit={logIn} footer={<Button kind="primary">Log in</Button>}>
+      {withToken && <Input name="token" label="Token" type="password" required />}
+      {!withToken && <Input name="username" label="User name" autocomplete="username" required />}
+      {!withToken && (
+        <Input name="password" label="Password" type="password" autocomplete="current-password" required />
+      )}
+      {mechanisms.length > 1 && (
+        <Select name="mechanism" label="Mechanism" choices={mechanisms} onChange={setMechanism} />
+      )}
+    </Form>
+  );
+}
