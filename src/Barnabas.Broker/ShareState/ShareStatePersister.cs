@@ -14,7 +14,8 @@ internal sealed class ShareStatePersister(Lazy<ShareStateRouter> router) : IShar
             done);
 
     public void Read(SharePartitionKey key, int leaderEpoch, Action<ShareStateResult> done) =>
-        router.Value.Submit(ShareStateOperationKind.Read, key, ShareStateUpdate.None with { LeaderEpoch = leaderEpoch }, done);
+        router.Value.Submit(
+            ShareStateOperationKind.Read, key, ShareStateUpdate.None with { LeaderEpoch = leaderEpoch }, done);
 
     public void Write(SharePartitionKey key, ShareStateUpdate update, Action<ShareStateResult> done) =>
         router.Value.Submit(ShareStateOperationKind.Write, key, update, done);

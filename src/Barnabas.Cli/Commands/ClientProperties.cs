@@ -218,6 +218,20 @@ internal sealed class ClientProperties(Messages messages)
         };
     }
 
+    /// <summary>The options of a share consumer whose records the command acknowledges.</summary>
+    public ShareConsumerOptions ForShareConsumer()
+    {
+        ShareConsumerOptions options = ShareConsumerOptions.From(ForClient());
+        TellIgnored(options.IgnoredProperties);
+        return options with
+        {
+            AcknowledgementMode = ShareAcknowledgementMode.Explicit,
+            Codecs = NativeCodecs.Create(),
+            ConnectionFailed = new ConnectionNotice(messages, patience: null, TimeProvider.System).Tell,
+            AcknowledgementFailed = failure => messages.Warning(failure.Error.Message),
+        };
+    }
+
     public AdminOptions ForAdmin()
     {
         AdminOptions options = AdminOptions.From(ForClient());

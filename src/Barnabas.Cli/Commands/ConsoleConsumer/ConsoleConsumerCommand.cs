@@ -39,20 +39,7 @@ internal sealed class ConsoleConsumerCommand
         DefaultValueFactory = static _ => "read_uncommitted",
     };
 
-    private readonly Option<string[]> _formatterProperties = SharedOptions.Properties(
-        "--formatter-property",
-        "What is printed: print.timestamp, print.key, print.offset, print.epoch, print.partition, "
-        + "print.headers (false), print.value (true), key.separator (tab), line.separator (newline), "
-        + "headers.separator (,), null.literal (null), headers.deserializer",
-        "--property");
-    private readonly Option<FileInfo?> _formatterConfig =
-        SharedOptions.File("--formatter-config", "A file with properties of the formatter");
-    private readonly Option<string?> _formatter =
-        SharedOptions.Value<string?>("--formatter", "class", "One of Kafka's own, such as OffsetsMessageFormatter");
-    private readonly Option<string?> _keyDeserializer =
-        SharedOptions.Value<string?>("--key-deserializer", "class", "One of Kafka's own for simple types");
-    private readonly Option<string?> _valueDeserializer =
-        SharedOptions.Value<string?>("--value-deserializer", "class", "One of Kafka's own for simple types");
+    private readonly FormatterOptions _formatter = new();
     private readonly Option<string[]> _commandProperties = SharedOptions.Properties(
         "--command-property", "A property of the consumer; may be repeated", "--consumer-property");
     private readonly Option<FileInfo?> _commandConfig = SharedOptions.File(
@@ -73,10 +60,9 @@ internal sealed class ConsoleConsumerCommand
         {
             options._bootstrap, options._output, options._topic, options._include, options._partition, options._offset,
             options._fromBeginning, options._group, options._maxMessages, options._timeout, options._isolation,
-            options._formatterProperties, options._formatterConfig, options._formatter, options._keyDeserializer,
-            options._valueDeserializer, options._commandProperties, options._commandConfig, options._skipErrors,
-            options._events,
+            options._commandProperties, options._commandConfig, options._skipErrors, options._events,
         };
+        options._formatter.AddTo(command);
         command.Streams(options.RunAsync, options._output);
         return command;
     }
@@ -85,7 +71,12 @@ internal sealed class ConsoleConsumerCommand
     {
         Check(parsed);
         using Stream output = StandardOutput.Open();
-        RecordPrinter printer = NewPrinter(parsed, messages, output);
+        RecordPrinter printer = _formatter.NewPrinter(
+            parsed,
+            messages,
+            output,
+            parsed.GetValue(_output),
+            parsed.GetValue(_skipErrors) ? problem => messages.Warning($"Skipped: {problem}") : null);
         ConsumerOptions options = Options(parsed, messages);
         await using KafkaConsumer consumer = new(options);
         UnreadableTopics unreadable = NewUnreadableTopics(parsed, options, messages);
@@ -176,29 +167,6 @@ internal sealed class ConsoleConsumerCommand
         }
 
         return printed;
-    }
-
-    private RecordPrinter NewPrinter(ParseResult parsed, Messages messages, Stream output)
-    {
-        ClientProperties formatting = new(messages);
-        formatting.AddFile(parsed.GetValue(_formatterConfig));
-        if (parsed.GetValue(_keyDeserializer) is { } key)
-        {
-            formatting.Set("key.deserializer", key);
-        }
-
-        if (parsed.GetValue(_valueDeserializer) is { } value)
-        {
-            formatting.Set("value.deserializer", value);
-        }
-
-        formatting.AddPairs(parsed.GetValue(_formatterProperties));
-        return new RecordPrinter(
-            output,
-            parsed.GetValue(_output),
-            formatting.Values,
-            parsed.GetValue(_skipErrors) ? problem => messages.Warning($"Skipped: {problem}") : null,
-            RecordFormatters.Find(parsed.GetValue(_formatter)));
     }
 
     private void Check(ParseResult parsed)

@@ -68,15 +68,16 @@ internal sealed class RecordPrinter
 
     public long Count { get; private set; }
 
+    /// <param name="deliveries">The delivery count in a share group; 0 for other consumers.</param>
     /// <exception cref="CommandFailure">The record cannot be printed; no part of it was.</exception>
-    public void Print(in ConsumeResult record)
+    public void Print(in ConsumeResult record, int deliveries = 0)
     {
         Count++;
         try
         {
             if (_formatter is null)
             {
-                PrintParts(_deserializers.IsNeeded ? _deserializers.Apply(record) : record);
+                PrintParts(_deserializers.IsNeeded ? _deserializers.Apply(record) : record, deliveries);
             }
             else if (_formatter(record) is { } line)
             {
@@ -114,19 +115,19 @@ internal sealed class RecordPrinter
     private static byte[] Bytes(IReadOnlyDictionary<string, string> properties, string key, string otherwise) =>
         Encoding.UTF8.GetBytes(properties.GetValueOrDefault(key, otherwise));
 
-    private void PrintParts(in ConsumeResult record)
+    private void PrintParts(in ConsumeResult record, int deliveries)
     {
         if (_format == OutputFormat.Json)
         {
-            PrintJson(record);
+            PrintJson(record, deliveries);
         }
         else
         {
-            PrintText(record);
+            PrintText(record, deliveries);
         }
     }
 
-    private void PrintText(in ConsumeResult record)
+    private void PrintText(in ConsumeResult record, int deliveries)
     {
         bool first = true;
         if (_timestamp)
@@ -156,9 +157,12 @@ internal sealed class RecordPrinter
 
         if (_delivery)
         {
-            // Only share consumers count deliveries.
             Separate(ref first);
-            Write("Delivery:NOT_PRESENT"u8);
+            Write(deliveries == 0 ? "Delivery:NOT_PRESENT"u8 : "Delivery:"u8);
+            if (deliveries > 0)
+            {
+                Write(deliveries);
+            }
         }
 
         if (_epoch)
@@ -209,7 +213,7 @@ internal sealed class RecordPrinter
         }
     }
 
-    private void PrintJson(in ConsumeResult record)
+    private void PrintJson(in ConsumeResult record, int deliveries)
     {
         using (Utf8JsonWriter json = new(_buffer))
         {
@@ -217,6 +221,11 @@ internal sealed class RecordPrinter
             json.WriteString("topic", record.Partition.Topic);
             json.WriteNumber("partition", record.Partition.Partition);
             json.WriteNumber("offset", record.Offset.Value);
+            if (deliveries > 0)
+            {
+                json.WriteNumber("deliveryCount", deliveries);
+            }
+
             json.WriteNumber("timestamp", record.TimestampMs);
             json.WriteString("timestampType", record.IsLogAppendTime ? "LogAppendTime" : "CreateTime");
             Write(json, "key", record.Key);

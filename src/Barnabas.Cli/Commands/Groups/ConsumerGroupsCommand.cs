@@ -28,15 +28,13 @@ internal sealed class ConsumerGroupsCommand
         "--reset-offsets", "Set the offsets of groups without members; only shows them without --execute");
     private readonly Option<string?> _validateRegex = SharedOptions.Value<string?>(
         "--validate-regex", "regex", "Tell whether brokers accept a regular expression for topics; asks no broker");
-    private readonly Option<string[]> _group =
-        SharedOptions.Value<string[]>("--group", "id", "The group; may be repeated, except for --delete-offsets");
-    private readonly Option<bool> _allGroups = SharedOptions.Flag("--all-groups", "All groups");
+    private readonly GroupSelection _groups = new("The group; may be repeated, except for --delete-offsets");
     private readonly Option<bool> _offsets = SharedOptions.Flag("--offsets", "With --describe: offsets and lag");
     private readonly Option<bool> _members = SharedOptions.Flag("--members", "With --describe: the members");
-    private readonly Option<string?> _state = Optional(
+    private readonly Option<string?> _state = WordLists.Option(
         "--state", "With --describe: the state. With --list: the states, or only groups in these states");
     private readonly Option<string?> _type =
-        Optional("--type", "With --list: the types, or only groups of these types");
+        WordLists.Option("--type", "With --list: the types, or only groups of these types");
     private readonly Option<bool> _verbose = SharedOptions.Flag("--verbose", "With --describe: more columns");
     private readonly OffsetResetOptions _reset = new();
 
@@ -50,21 +48,14 @@ internal sealed class ConsumerGroupsCommand
         Command command = new("consumer-groups", "List, describe and delete consumer groups, and change their offsets")
         {
             options._list, options._describe, options._delete, options._deleteOffsets, options._resetOffsets,
-            options._validateRegex, options._group, options._allGroups, options._offsets, options._members,
-            options._state, options._type, options._verbose,
+            options._validateRegex, options._groups.Named, options._groups.All, options._offsets,
+            options._members, options._state, options._type, options._verbose,
         };
         options._reset.AddTo(command);
         options._cluster.AddTo(command);
         command.Runs(options.RunAsync, options._cluster.Output);
         return command;
     }
-
-    private static Option<string?> Optional(string name, string description) => new(name)
-    {
-        Description = description,
-        HelpName = "a,b",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
 
     private async Task<int> RunAsync(ParseResult parsed, Messages messages, CancellationToken cancellation)
     {
@@ -84,7 +75,8 @@ internal sealed class ConsumerGroupsCommand
             return 0;
         }
 
-        IReadOnlyList<string> groups = await SelectAsync(parsed, admin, cancellation).ConfigureAwait(false);
+        IReadOnlyList<string> groups =
+            await _groups.SelectAsync(parsed, admin, GroupTexts.IsOfConsumers, cancellation).ConfigureAwait(false);
         if (parsed.GetValue(_describe))
         {
             GroupDescriber describer = new(admin, requests, messages, asJson, parsed.GetValue(_verbose));
@@ -98,11 +90,12 @@ internal sealed class ConsumerGroupsCommand
 
         if (parsed.GetValue(_delete))
         {
-            return await GroupDeletion.DeleteAsync(requests, groups, messages, asJson, cancellation)
-                .ConfigureAwait(false);
+            GroupDeletion deletion = new(requests, messages, "consumer");
+            await deletion.DeleteAsync(groups, cancellation).ConfigureAwait(false);
+            return deletion.Print(asJson);
         }
 
-        bool isOnlyGroup = parsed.GetValue(_group) is [_];
+        bool isOnlyGroup = parsed.GetValue(_groups.Named) is [_];
         GroupOffsetChange change = new(admin, requests, messages, asJson);
         if (parsed.GetValue(_resetOffsets))
         {
@@ -129,7 +122,7 @@ internal sealed class ConsumerGroupsCommand
 
         parsed.RefuseOthers(
             actions.Single(parsed.IsGiven),
-            ([_group, _allGroups], [_describe, _delete, _resetOffsets, _deleteOffsets]),
+            ([_groups.Named, _groups.All], [_describe, _delete, _resetOffsets, _deleteOffsets]),
             ([_offsets, _members, _verbose], [_describe]),
             ([_state], [_describe, _list]),
             ([_type], [_list]),
@@ -159,26 +152,6 @@ internal sealed class ConsumerGroupsCommand
             : $"The regular expression `{regex}` is valid.");
     }
 
-    private async Task<IReadOnlyList<string>> SelectAsync(
-        ParseResult parsed, KafkaAdmin admin, CancellationToken cancellation)
-    {
-        string[] named = parsed.GetValue(_group) ?? [];
-        bool all = parsed.GetValue(_allGroups);
-        if (all == (named.Length > 0))
-        {
-            throw new CommandFailure("This action takes one of these options: [all-groups], [group]");
-        }
-
-        return all
-            ?
-            [
-                .. (await admin.ListGroupsAsync(cancellation: cancellation).ConfigureAwait(false))
-                    .Where(GroupTexts.IsOfConsumers)
-                    .Select(static group => group.GroupId),
-            ]
-            : named;
-    }
-
     private async Task DescribeAsync(
         ParseResult parsed, GroupDescriber describer, string group, CancellationToken cancellation)
     {
@@ -197,8 +170,8 @@ internal sealed class ConsumerGroupsCommand
 
     private async Task ListAsync(ParseResult parsed, KafkaAdmin admin, CancellationToken cancellation)
     {
-        HashSet<string>? states = Words(parsed, _state, "state", States);
-        HashSet<string>? types = Words(parsed, _type, "types", ["Consumer", "Classic"]);
+        HashSet<string>? states = WordLists.Read(parsed, _state, "state", States);
+        HashSet<string>? types = WordLists.Read(parsed, _type, "types", ["Consumer", "Classic"]);
         GroupListing[] groups =
         [
             .. (await admin.ListGroupsAsync(cancellation: cancellation).ConfigureAwait(false))
@@ -233,20 +206,5 @@ internal sealed class ConsumerGroupsCommand
         }
 
         Console.Out.Write(table);
-    }
-
-    private static HashSet<string>? Words(ParseResult parsed, Option<string?> option, string what, string[] valid)
-    {
-        if (parsed.GetValue(option) is not { Length: > 0 } text)
-        {
-            return null;
-        }
-
-        HashSet<string> words =
-            new(text.Split(',', StringSplitOptions.TrimEntries), StringComparer.OrdinalIgnoreCase);
-        return words.IsSubsetOf(valid)
-            ? words
-            : throw new CommandFailure(
-                $"Invalid {what} list '{text}'. Valid {what.TrimEnd('s')}s are: {string.Join(", ", valid)}");
     }
 }

@@ -5,17 +5,16 @@ using Barnabas.Protocol;
 namespace Barnabas.Cli;
 
 /// <summary>Deletes groups with their offsets.</summary>
-internal static class GroupDeletion
+/// <param name="type">The type of the groups, for the output: consumer, share or streams.</param>
+internal sealed class GroupDeletion(KafkaRequests requests, Messages messages, string type)
 {
-    public static async Task<int> DeleteAsync(
-        KafkaRequests requests,
-        IReadOnlyList<string> groups,
-        Messages messages,
-        bool asJson,
-        CancellationToken cancellation)
+    private readonly List<string> _deleted = [];
+    private bool _hasFailed;
+
+    public IReadOnlyList<string> Deleted => _deleted;
+
+    public async Task DeleteAsync(IEnumerable<string> groups, CancellationToken cancellation)
     {
-        List<string> deleted = [];
-        bool hasFailed = false;
         foreach (string group in groups)
         {
             DeleteGroupsResponse response = await requests.AskCoordinatorAsync<DeleteGroupsResponse>(
@@ -26,34 +25,42 @@ internal static class GroupDeletion
             ErrorCode error = (ErrorCode)response.Results[0].ErrorCode;
             if (error == ErrorCode.None)
             {
-                deleted.Add(group);
+                _deleted.Add(group);
                 continue;
             }
 
-            hasFailed = true;
-            string why = error == ErrorCode.NonEmptyGroup
-                ? "The group is not empty."
-                : response.Results[0].ErrorMessage ?? "";
-            messages.Error($"Group '{group}' could not be deleted due to: {error}. {why}".TrimEnd(), error);
+            string? why = response.Results[0].ErrorMessage;
+            Refuse(group, error, error == ErrorCode.NonEmptyGroup ? "The group is not empty." : why ?? "");
         }
+    }
 
+    /// <summary>Reports a group that is not deleted.</summary>
+    public void Refuse(string group, ErrorCode error, string why)
+    {
+        _hasFailed = true;
+        messages.Error($"Group '{group}' could not be deleted due to: {error}. {why}".TrimEnd(), error);
+    }
+
+    /// <summary>Prints the deleted groups, and returns the exit code.</summary>
+    public int Print(bool asJson)
+    {
         if (asJson)
         {
             Console.Out.WriteLine(JsonText.Of(json =>
             {
                 json.WriteStartObject();
                 json.WriteStartArray("deleted");
-                deleted.ForEach(json.WriteStringValue);
+                _deleted.ForEach(json.WriteStringValue);
                 json.WriteEndArray();
                 json.WriteEndObject();
             }));
         }
-        else if (deleted.Count > 0)
+        else if (_deleted.Count > 0)
         {
-            string names = string.Join(", ", deleted.Select(static group => $"'{group}'"));
-            TextOutput.WriteLine($"Deletion of requested consumer groups ({names}) was successful.");
+            string names = string.Join(", ", _deleted.Select(static group => $"'{group}'"));
+            TextOutput.WriteLine($"Deletion of requested {type} groups ({names}) was successful.");
         }
 
-        return hasFailed ? 1 : 0;
+        return _hasFailed ? 1 : 0;
     }
 }

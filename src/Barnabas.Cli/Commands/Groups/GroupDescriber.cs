@@ -3,6 +3,7 @@ using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using static Barnabas.Cli.GroupColumns;
 
 namespace Barnabas.Cli;
 
@@ -10,8 +11,6 @@ namespace Barnabas.Cli;
 internal sealed class GroupDescriber(
     KafkaAdmin admin, KafkaRequests requests, Messages messages, bool asJson, bool isVerbose)
 {
-    private const string None = "-";
-
     private ClusterPartitions? _known;
 
     /// <summary>The committed offset and the lag of each partition, with the member that consumes it.</summary>
@@ -180,10 +179,6 @@ internal sealed class GroupDescriber(
         _ => group.Members.Count == 0 ? $"Consumer group '{group.GroupId}' has no active members." : null,
     };
 
-    private static void Print(Action<Utf8JsonWriter> write) => Console.Out.WriteLine(JsonText.Of(write));
-
-    private static T[] If<T>(bool isShown, params T[] columns) => isShown ? columns : [];
-
     /// <summary>In UTC, as in <c>2026-01-31T12:00:00Z</c>.</summary>
     private static string? Time(GroupDescription group) =>
         group.LastRebalanceTime?.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
@@ -192,17 +187,6 @@ internal sealed class GroupDescriber(
     private static long? Known(int epoch) => epoch < 0 ? null : epoch;
 
     private static string Epoch(int epoch) => Text(Known(epoch));
-
-    private static string Text(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? None;
-
-    /// <summary>As <c>t:0,1;u:2</c>.</summary>
-    private static string Assignment(IReadOnlyList<TopicPartition> partitions) => partitions.Count == 0
-        ? None
-        : string.Join(';', partitions
-            .GroupBy(static partition => partition.Topic)
-            .OrderBy(static topic => topic.Key, StringComparer.Ordinal)
-            .Select(static topic =>
-                $"{topic.Key}:{string.Join(',', topic.Select(static one => one.Partition).Order())}"));
 
     private static void WriteOffsets(
         Utf8JsonWriter json,
@@ -230,18 +214,6 @@ internal sealed class GroupDescriber(
         json.WriteEndArray();
     }
 
-    private static void WriteNumber(Utf8JsonWriter json, string name, long? number)
-    {
-        if (number is { } known)
-        {
-            json.WriteNumber(name, known);
-        }
-        else
-        {
-            json.WriteNull(name);
-        }
-    }
-
     private static void WriteMembers(Utf8JsonWriter json, GroupDescription group)
     {
         json.WriteStartArray();
@@ -262,17 +234,6 @@ internal sealed class GroupDescriber(
             }
 
             json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void WritePartitions(Utf8JsonWriter json, string name, IReadOnlyList<TopicPartition> partitions)
-    {
-        json.WriteStartArray(name);
-        foreach (TopicPartition partition in partitions)
-        {
-            json.WriteStringValue(partition.ToString());
         }
 
         json.WriteEndArray();

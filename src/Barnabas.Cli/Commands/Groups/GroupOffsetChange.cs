@@ -7,10 +7,15 @@ using Barnabas.Protocol;
 namespace Barnabas.Cli;
 
 /// <summary>Deletes and resets committed offsets of a group.</summary>
-internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests, Messages messages, bool asJson)
+internal class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests, Messages messages, bool asJson)
 {
     /// <summary>The last version of OffsetCommit that names topics.</summary>
     private const short NamedTopicsVersion = 9;
+
+    /// <summary>Which topics of a group are reset if none is named: takes the group and the topic.</summary>
+    public Func<string, string, bool> IsInScope { get; init; } = static (_, _) => true;
+
+    protected KafkaAdmin Admin => admin;
 
     public async Task<int> DeleteAsync(
         string groupId, IReadOnlyDictionary<string, HashSet<int>?> topics, CancellationToken cancellation)
@@ -129,7 +134,7 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
     }
 
     /// <summary>Commits offsets for a group without members.</summary>
-    public async Task CommitAsync(
+    public virtual async Task CommitAsync(
         string groupId, SortedDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
     {
         OffsetCommitRequest request = new() { GroupId = groupId };
@@ -156,6 +161,9 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
         new AdminResult(groupId, FirstError(response), null).ThrowIfFailed();
     }
 
+    protected virtual Task<Dictionary<TopicPartition, CommittedPosition>> ReadAsync(
+        string groupId, CancellationToken cancellation) => CommittedOffsets.ReadAsync(requests, groupId, cancellation);
+
     private async Task<SortedDictionary<TopicPartition, long>> PlanAsync(
         string groupId,
         OffsetResetTarget target,
@@ -165,11 +173,12 @@ internal sealed class GroupOffsetChange(KafkaAdmin admin, KafkaRequests requests
     {
         await RequireInactiveAsync(groupId, cancellation).ConfigureAwait(false);
         Dictionary<TopicPartition, CommittedPosition> committed =
-            await CommittedOffsets.ReadAsync(requests, groupId, cancellation).ConfigureAwait(false);
+            await ReadAsync(groupId, cancellation).ConfigureAwait(false);
         IReadOnlyCollection<TopicPartition> wanted = target.File is { } file
             ? file.Offsets.GetValueOrDefault(groupId)?.Keys
                 ?? throw new CommandFailure($"No reset plan for group {groupId} found.")
-            : topics.Count == 0 ? committed.Keys : known.Select(topics);
+            : topics.Count == 0 ? committed.Keys.Where(one => IsInScope(groupId, one.Topic)).ToList()
+            : known.Select(topics);
         known.RequireLeaders(wanted);
         return await new OffsetResetPlan(admin, messages)
             .MakeAsync(groupId, target, wanted, committed, cancellation).ConfigureAwait(false);

@@ -4,8 +4,8 @@ using System.Xml;
 
 namespace Barnabas.Cli;
 
-/// <summary>The options of <c>consumer-groups</c> that say which offsets are changed, and to what.</summary>
-internal sealed class OffsetResetOptions
+/// <summary>The options that say which offsets of a group are changed, and to what.</summary>
+internal sealed class OffsetResetOptions(string topicOption = "--topic", string allOption = "--all-topics")
 {
     /// <summary>With a zone or without. Kafka's tool takes .5 for 5 ms, so three digits are needed, or none.</summary>
     private static readonly string[] TimeFormats =
@@ -15,9 +15,9 @@ internal sealed class OffsetResetOptions
     ];
 
     private readonly Option<string[]> _topics = SharedOptions.Value<string[]>(
-        "--topic", "topic:0,1", "A topic, optionally with some of its partitions; may be repeated");
+        topicOption, "topic:0,1", "A topic, optionally with some of its partitions; may be repeated");
     private readonly Option<bool> _allTopics =
-        SharedOptions.Flag("--all-topics", "All topics for which the group has offsets");
+        SharedOptions.Flag(allOption, "All topics for which the group has offsets");
     private readonly Option<bool> _toEarliest = SharedOptions.Flag("--to-earliest", "To the first record there is");
     private readonly Option<bool> _toLatest = SharedOptions.Flag("--to-latest", "To the end");
     private readonly Option<bool> _toCurrent =
@@ -91,7 +91,7 @@ internal sealed class OffsetResetOptions
 
         return parsed.GetValue(_fromFile) is not null || parsed.GetValue(_allTopics) != (topics.Count > 0)
             ? topics
-            : throw new CommandFailure("One of the reset scopes should be defined: --all-topics, --topic.");
+            : throw new CommandFailure($"One of the reset scopes should be defined: {allOption}, {topicOption}.");
     }
 
     /// <summary>Where the offsets go.</summary>

@@ -105,7 +105,7 @@ internal sealed class ConsumerReport(bool asJson, bool isDetailed, string dateFo
     private string Text(DateTimeOffset at) => at.ToLocalTime().ToString(Format, CultureInfo.InvariantCulture);
 
     /// <summary>The letters of SimpleDateFormat that differ in .NET.</summary>
-    private static string ToDotNet(string format) => format
+    public static string ToDotNet(string format) => format
         .Replace('S', 'f')
         .Replace("a", "tt", StringComparison.Ordinal)
         .Replace("E", "ddd", StringComparison.Ordinal)

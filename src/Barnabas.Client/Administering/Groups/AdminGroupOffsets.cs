@@ -136,7 +136,10 @@ internal sealed class AdminGroupOffsets(AdminCalls calls)
                 new TopicPartition(topic.TopicName, partition.PartitionIndex),
                 new Offset(partition.StartOffset),
                 partition.Lag,
-                (ErrorCode)partition.ErrorCode))),
+                (ErrorCode)partition.ErrorCode)
+            {
+                LeaderEpoch = partition.LeaderEpoch < 0 ? null : new LeaderEpoch(partition.LeaderEpoch),
+            })),
         ];
     }
 

@@ -16,8 +16,8 @@ public sealed record GroupDescription(
     public int Epoch { get; init; } = -1;
 
     /// <summary>
-    /// The group epoch for which the target assignment was computed, at most <see cref="Epoch"/>; -1 unless
-    /// <see cref="Type"/> is <c>consumer</c>.
+    /// The group epoch for which the target assignment was computed, at most <see cref="Epoch"/>; -1 if that is
+    /// unknown, as for a classic group.
     /// </summary>
     public int TargetAssignmentEpoch { get; init; } = -1;
 

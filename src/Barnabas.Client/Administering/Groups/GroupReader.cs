@@ -52,6 +52,7 @@ internal static class GroupReader
         {
             Type = "share",
             Epoch = group.GroupEpoch,
+            TargetAssignmentEpoch = group.AssignmentEpoch,
             AuthorizedOperations = AuthorizedOperations.Read(group.AuthorizedOperations),
         });
 

@@ -10,4 +10,8 @@ namespace Barnabas.Client;
 /// </param>
 /// <param name="Lag">The number of records that remain to be processed; -1 if unknown.</param>
 /// <param name="Error"><see cref="ErrorCode.None"/> on success.</param>
-public readonly record struct ShareGroupOffset(TopicPartition Partition, Offset StartOffset, long Lag, ErrorCode Error);
+public readonly record struct ShareGroupOffset(TopicPartition Partition, Offset StartOffset, long Lag, ErrorCode Error)
+{
+    /// <summary>The leader epoch of the partition that was stored with the start offset; null if unknown.</summary>
+    public LeaderEpoch? LeaderEpoch { get; init; }
+}
