@@ -24,6 +24,7 @@ public sealed partial class OptionTests
         "transactions_list", "transactions_describe", "transactions_describe-producers", "transactions_abort",
         "transactions_find-hanging", "client-metrics", "metadata-shell", "replica-verification",
         "streams-application-reset", "acls",
+        "share-groups", "console-share-consumer", "share-consumer-perf-test", "verifiable-share-consumer",
     ];
 
     [PeerTheory(NeedsKafka = true)]
