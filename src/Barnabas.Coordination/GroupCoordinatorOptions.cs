@@ -103,6 +103,12 @@ public sealed record GroupCoordinatorOptions
     /// <summary>Called with the group and the reason when a rebalance begins. Must not block.</summary>
     public Action<string, string>? Rebalanced { get; init; }
 
+    /// <summary>Like <see cref="ConsumerConfig"/>, for a streams group.</summary>
+    public Func<string, StreamsGroupConfig> StreamsConfig { get; init; } = static _ => StreamsGroupConfig.Default;
+
+    /// <summary><c>group.streams.max.size</c>: like <see cref="ConsumerGroupMaxSize"/>, for a streams group.</summary>
+    public int StreamsGroupMaxSize { get; init; } = int.MaxValue;
+
     /// <summary>False writes offsets in version 3, without topic ids, which brokers before Kafka 3.5 need.</summary>
     public bool StoresTopicIds { get; init; } = true;
 

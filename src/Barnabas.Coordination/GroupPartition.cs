@@ -9,13 +9,21 @@ public static class GroupPartition
     /// </summary>
     public static int Of(ReadOnlySpan<char> groupId, int partitions)
     {
+        int hash = JavaHash(groupId);
+
+        // The absolute value of int.MinValue does not fit, so it counts as 0.
+        return hash == int.MinValue ? 0 : Math.Abs(hash) % partitions;
+    }
+
+    /// <summary>Java's <c>String.hashCode</c>.</summary>
+    internal static int JavaHash(ReadOnlySpan<char> text)
+    {
         int hash = 0;
-        foreach (char unit in groupId)
+        foreach (char unit in text)
         {
             hash = unchecked((31 * hash) + unit);
         }
 
-        // The absolute value of int.MinValue does not fit, so it counts as 0.
-        return hash == int.MinValue ? 0 : Math.Abs(hash) % partitions;
+        return hash;
     }
 }

@@ -367,13 +367,12 @@ public sealed class LoadTests
     {
         var log = new MemoryLog(GroupWorld.Partitions);
         byte[] share = CoordinatorRecordCodec.KeyToBytes(new ShareGroupMetadataKey { GroupId = "s" });
-        byte[] streams = CoordinatorRecordCodec.KeyToBytes(new StreamsGroupMetadataKey { GroupId = "t" });
         byte[] future = [0x7F, 0x00, 1, 2, 3];
         log.Write(0, Batch(
-            new RecordBatchTemplate(), (share, null), (streams, [1, 2, 3]), (future, [9])).Span);
+            new RecordBatchTemplate(), (share, null), (future, [9])).Span);
         log.Commit(0);
         var world = new GroupWorld(log: log);
-        Assert.Equal(3, world.Coordinator.RuntimeCounters.RecordsUnserved);
+        Assert.Equal(2, world.Coordinator.RuntimeCounters.RecordsUnserved);
         Assert.Empty(world.List().Groups);
         Assert.DoesNotContain(world.Events.Partitions, move => move.To == CoordinatorPartitionState.Failed);
     }

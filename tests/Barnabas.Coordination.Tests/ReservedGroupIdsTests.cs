@@ -83,7 +83,8 @@ public sealed class ReservedGroupIdsTests
         var log = new MemoryLog(GroupWorld.Partitions);
         log.Write(Partition, LoadTests.Batch(new RecordBatchTemplate(), records).Span);
         log.Commit(Partition);
-        return new GroupWorld(new GroupCoordinatorOptions { OffsetsRetention = TimeSpan.FromHours(1) }, log);
+        return new GroupWorld(
+            new GroupCoordinatorOptions { OffsetsRetention = TimeSpan.FromHours(1), Offers = static _ => false }, log);
     }
 
     private static (byte[], byte[]?) Record(IRecordMessage key, IRecordMessage value) => (

@@ -55,6 +55,7 @@ internal sealed class BrokerServer
             ShareState.AddHandlers(Handlers);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
             _shareDelivery.AddHandlers(Handlers);
+            StreamsGroupSetup.AddHandlers(Handlers, node, shared, Groups, controller);
         }
     }
 

@@ -30,6 +30,8 @@ internal static class GroupSetup
             {
                 Offers = kind => kind == GroupKind.Share ? support.HasShareGroups : support.HasStreamsGroups,
                 ConsumerConfig = Cached(shared, ConsumerConfig),
+                StreamsConfig = Cached(shared, StreamsGroupSetup.Config),
+                StreamsGroupMaxSize = StreamsKeys.MaxSize.In(node.Configuration.Values),
                 ParallelLoads = loaders,
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,

@@ -21,14 +21,18 @@ internal sealed class GroupKinds
 
     public ConsumerGroupParts Consumers { get; }
 
+    public StreamsGroupParts Streams => (StreamsGroupParts)Of(GroupKind.Streams);
+
     /// <summary>The kind of group to which records of this type belong; null for offsets and unknown types.</summary>
     public static GroupKind? OfRecord(short recordType) =>
         recordType == GroupRecords.GroupMetadataType ? GroupKind.Classic
         : ConsumerGroupRecords.Serves(recordType) ? GroupKind.Consumer
+        : StreamsGroupRecords.Serves(recordType) ? GroupKind.Streams
         : null;
 
     public IGroupParts Of(GroupKind kind) => _parts[(int)kind] ??= kind switch
     {
+        GroupKind.Streams => new StreamsGroupParts(_context),
         _ => throw new InvariantBrokenException($"there are no {kind} groups in {_context.Shard.Partition}"),
     };
 

@@ -88,6 +88,10 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
             transaction.state.log.min.isr=1
             group.consumer.session.timeout.ms=900000
             group.consumer.max.session.timeout.ms=900000
+            group.streams.session.timeout.ms=900000
+            group.streams.max.session.timeout.ms=900000
+            group.streams.initial.rebalance.delay.ms=0
+            group.streams.assignment.interval.ms=0
             metadata.max.idle.interval.ms=0
             """;
     }
@@ -165,7 +169,8 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
 
     /// <summary>
     /// Gives the users their ACLs, and makes the topics <c>t</c> and <c>victim</c>, the group <c>g</c> with an offset,
-    /// the consumer group <c>cg</c> with a member, an open transaction, and a delegation token of Alice.
+    /// the consumer group <c>cg</c> and the streams group <c>sg</c> with a member each, an open transaction, and a
+    /// delegation token of Alice.
     /// </summary>
     public void Fill()
     {
@@ -181,6 +186,8 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
         Await(() => Admin.Ask<ListGroupsResponse>(new ListGroupsRequest(), 4).ErrorCode == 0);
         Await(() => Admin.Ask<ConsumerGroupHeartbeatResponse>(Joining("cg", "t"), 1)
             .Assignment?.TopicPartitions.Count > 0);
+        Await(() => Admin.Ask<StreamsGroupHeartbeatResponse>(StreamsGroupCases.Joining("sg", "member"), 0)
+            .ActiveTasks?.Count > 0);
         TransactionalClient producer = new(Admin, "tx", isOld: true);
         producer.Init(timeoutMs: 900_000);
         Assert.Equal(ErrorCode.None, producer.Add("t", 0));

@@ -103,6 +103,7 @@ public sealed partial class EveryApiTests : IDisposable
         .. new ClientCases(cluster, isReal).All.Concat(new AdminCases(cluster, isReal).All)
             .Concat(ShareStateCases.All)
             .Concat(new ShareDeliveryCases(cluster).All)
+            .Concat(StreamsGroupCases.All(isReal))
             .Select(one => (Case: one, Versions: one.VersionsOf(cluster)))
             .Where(static one => one.Versions.Length > 0),
     ];

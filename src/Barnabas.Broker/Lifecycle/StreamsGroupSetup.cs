@@ -1,0 +1,36 @@
+using Barnabas.Configuration;
+using Barnabas.Coordination;
+
+namespace Barnabas.Broker;
+
+/// <summary>Connects streams groups (KIP-1071) with the configuration and the listeners of a broker.</summary>
+internal static class StreamsGroupSetup
+{
+    public static StreamsGroupConfig Config(IReadOnlyDictionary<string, string> own, ConfigValues broker) => new()
+    {
+        SessionTimeoutMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsSessionTimeoutMs, own, broker),
+        HeartbeatIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsHeartbeatIntervalMs, own, broker),
+        AssignmentIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsAssignmentIntervalMs, own, broker),
+        OffloadsAssignor = GroupConfigs.ValueOf(GroupResourceKeys.StreamsAssignorOffloadEnable, own, broker),
+        InitialRebalanceDelayMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsInitialRebalanceDelayMs, own, broker),
+        StandbyReplicas = GroupConfigs.ValueOf(GroupResourceKeys.StreamsNumStandbyReplicas, own, broker),
+        RackAwareTags = GroupConfigs.ValueOf(GroupResourceKeys.StreamsRackAwareAssignmentTags, own, broker),
+        TaskOffsetIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsTaskOffsetIntervalMs, own, broker),
+        AcceptableRecoveryLag = GroupConfigs.ValueOf(GroupResourceKeys.StreamsAcceptableRecoveryLag, own, broker),
+    };
+
+    public static void AddHandlers(
+        RequestDispatcher table,
+        NodeServices node,
+        SharedState shared,
+        GroupCoordinator groups,
+        IControllerChannel controller)
+    {
+        GroupSupport support = new(shared.Cluster, shared.Configs.Node.Groups);
+        StreamsTopicCreation creation =
+            new(shared.Configs, shared.Quotas, controller, node.Control, node.Seams.Time, node.Events);
+        table.Add(new StreamsGroupHeartbeatHandler(groups, support, creation));
+        table.Add(new StreamsGroupDescribeHandler(groups, support));
+        table.Add(new StreamsGroupTopologyDescriptionUpdateHandler());
+    }
+}
