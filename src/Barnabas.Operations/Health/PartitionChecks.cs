@@ -90,7 +90,7 @@ internal static class PartitionChecks
                 + (topics.Length > 0 ? $"{Verb(topics.Length, "topic", "topics")} {Names(topics)}" : "")
                 + (topics.Length > 0 && brokers.Length > 0 ? ", and on " : "")
                 + (brokers.Length > 0 ? Nodes("broker", brokers) : ""),
-                "nothing is being moved, so the command was probably killed; they slow down replicas that catch up",
+                "nothing is moving; unless the command still runs, it was killed. They slow replicas that catch up",
                 "Repeat the command to resume it, or run: barnabas cluster balance --cancel")
             {
                 Nodes = brokers,

@@ -12,6 +12,9 @@ public sealed record MoveOptions
     /// <summary>No move fills a volume beyond this.</summary>
     public int DiskPercentMax { get; init; } = 90;
 
+    /// <summary>Brokers that get no replicas or leaderships, such as those that were drained before.</summary>
+    public IReadOnlyCollection<int> Excluded { get; init; } = [];
+
     /// <summary>Allows moves after which a partition is in fewer racks.</summary>
     public bool IgnoresRacks { get; init; }
 

@@ -15,8 +15,17 @@ internal static class OwnThrottles
     private const long RateStep = 10_000;
     private const long RateMark = 9_973;
 
-    /// <summary>The highest marked rate that does not exceed a limit, if there is one.</summary>
-    public static long Rate(long limit) => ((limit - RateMark) / RateStep * RateStep) + RateMark;
+    /// <summary>
+    /// The rate of a broker during a run. One that the operator has set on this broker stays, because it could not be
+    /// restored after a kill. Else it is the highest marked rate within the limit, unless a default is lower.
+    /// </summary>
+    public static long RateInForce(BrokerStatus broker, string key, long limit)
+    {
+        long own = ((limit - RateMark) / RateStep * RateStep) + RateMark;
+        return broker.Throttles.FirstOrDefault(rate => rate.Key == key && !IsOwn(rate)) is not { } set ? own
+            : set.IsInherited ? Math.Min(own, set.BytesPerSecond)
+            : set.BytesPerSecond;
+    }
 
     public static bool IsOwn(ThrottleRate rate) => !rate.IsInherited && rate.BytesPerSecond % RateStep == RateMark;
 

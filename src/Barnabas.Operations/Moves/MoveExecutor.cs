@@ -1,0 +1,240 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+
+namespace Barnabas.Operations;
+
+/// <summary>
+/// Carries out one plan, or cancels what earlier runs have left. All state is in the cluster: a run that was killed is
+/// resumed by making a new plan and executing that.
+/// </summary>
+public sealed class MoveExecutor(ClusterClient client)
+{
+    /// <summary>The limit for cancelling moves and removing throttles at the end of a run.</summary>
+    public static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly ThrottleChanges _throttles = new();
+
+    // What this run has asked the controller to copy, and has not seen end.
+    private readonly HashSet<TopicPartition> _copying = [];
+
+    /// <summary>What was cancelled and removed when <see cref="ExecuteAsync"/> has returned or thrown.</summary>
+    public MoveCleanup? Cleanup { get; private set; }
+
+    /// <summary>
+    /// Starts the moves a few at a time, throttled, and waits for their end, also while brokers or the controller are
+    /// away. If it is cancelled or fails, the running moves are cancelled. In any case the throttles are removed.
+    /// </summary>
+    /// <param name="report">Called about twice a second.</param>
+    /// <exception cref="OperationException">Somebody else has cancelled the moves.</exception>
+    /// <exception cref="KafkaException">The cluster has refused a change.</exception>
+    public async Task<MoveProgress> ExecuteAsync(
+        MovePlan plan, Action<MoveProgress> report, CancellationToken cancellation = default)
+    {
+        MoveSchedule schedule = new(plan);
+        long start = client.Time.GetTimestamp();
+        _copying.UnionWith(plan.Moves.Where(static move => move.IsResumed).Select(static move => move.Id));
+        try
+        {
+            while (true)
+            {
+                string? waitingFor = await StepAsync(schedule, plan.BytesPerSecond, start, cancellation)
+                    .ConfigureAwait(false);
+                MoveProgress progress =
+                    schedule.Progress(client.Time.GetElapsedTime(start)) with { WaitingFor = waitingFor };
+                report(progress);
+                if (schedule.WasCancelled)
+                {
+                    throw new OperationException("Somebody else has cancelled the moves.");
+                }
+
+                if (schedule.IsFinished)
+                {
+                    return progress;
+                }
+
+                await Task.Delay(PollInterval, client.Time, cancellation).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            Cleanup = await TryCleanUpAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Cancels the moves that any drain or balance has started, and removes their throttles.</summary>
+    /// <exception cref="OperationException">The moves cannot be listed.</exception>
+    public Task<MoveCleanup> CancelAsync(CancellationToken cancellation = default) =>
+        CleanUpAsync(cancelsAll: true, cancellation);
+
+    private static string? ObstacleOf(ClusterStatus cluster) =>
+        cluster.ControllerProblem is { } problem ? $"there is no active controller: {problem}"
+        : cluster.Gaps is [var gap, ..] ? gap
+        : null;
+
+    /// <returns>What has to be waited for; null if the step was made.</returns>
+    private async Task<string?> StepAsync(MoveSchedule schedule, long rate, long start, CancellationToken cancellation)
+    {
+        try
+        {
+            ClusterStatus? observed = null;
+            if (schedule.Running.Any())
+            {
+                observed = await ReadAsync(schedule.Running, cancellation).ConfigureAwait(false);
+                if (ObstacleOf(observed) is { } obstacle)
+                {
+                    return obstacle;
+                }
+
+                if (schedule.Observe(observed, client.Time.GetElapsedTime(start)) is { Count: > 0 } elections)
+                {
+                    // The next observation shows the outcome.
+                    await client.Admin.ElectLeadersAsync(ElectionType.Preferred, elections, cancellation)
+                        .ConfigureAwait(false);
+                }
+            }
+
+            HashSet<TopicPartition> ended = [.. _copying.Except(schedule.Running.Select(static move => move.Id))];
+            string? waitingFor = await StartAsync(schedule, rate, start, cancellation).ConfigureAwait(false);
+            if (observed is not null)
+            {
+                ended.IntersectWith(
+                    observed.Partitions().Where(static one => !one.IsReassigning).Select(static one => one.Id));
+                ended.ExceptWith(schedule.Running.Select(static move => move.Id));
+                await ApplyAsync(_throttles.RemoveEntries(observed, ended.Contains), cancellation)
+                    .ConfigureAwait(false);
+                _throttles.Forget(ended.Contains);
+                _copying.ExceptWith(ended);
+            }
+
+            return waitingFor;
+        }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            return error.Message;
+        }
+    }
+
+    private async Task<string?> StartAsync(MoveSchedule schedule, long rate, long start, CancellationToken cancellation)
+    {
+        if (schedule.Due() is not { Count: > 0 } due)
+        {
+            return null;
+        }
+
+        ClusterStatus cluster = await ReadAsync(due, cancellation).ConfigureAwait(false);
+        if (ObstacleOf(cluster) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (schedule.Check(due, cluster) is not { Count: > 0 } moves)
+        {
+            return null;
+        }
+
+        List<PlannedMove> copies = moves.FindAll(static move => move.Kind == MoveKind.Replica);
+        await ApplyAsync(_throttles.Add(copies, cluster, rate), cancellation).ConfigureAwait(false);
+        _copying.UnionWith(copies.Select(static move => move.Id));
+        Dictionary<TopicPartition, IReadOnlyList<int>?> targets = moves.Where(static move => !move.IsResumed)
+            .ToDictionary(static move => move.Id, static move => (IReadOnlyList<int>?)move.To);
+        IReadOnlyList<PartitionResult> results = await ReassignAsync(targets, cancellation).ConfigureAwait(false);
+        foreach (PartitionResult refused in results.Where(static result => result.Error != ErrorCode.None))
+        {
+            PlannedMove move = moves.Find(move => move.Id == refused.Partition)!;
+            moves.Remove(move);
+            if (!refused.Error.IsRetriable())
+            {
+                schedule.Refused([move], refused.Message ?? refused.Error.ToString());
+            }
+        }
+
+        schedule.Started(moves, client.Time.GetElapsedTime(start));
+        return null;
+    }
+
+    private async Task<MoveCleanup> TryCleanUpAsync()
+    {
+        using CancellationTokenSource limit = new(CleanupTimeout, client.Time);
+        try
+        {
+            return await CleanUpAsync(cancelsAll: false, limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is KafkaException or OperationException or OperationCanceledException)
+        {
+            string reason = error is OperationCanceledException ? "The cluster did not answer in time." : error.Message;
+            return new MoveCleanup(0, 0, 0, [$"Moves and throttles may be left. {reason}"]);
+        }
+    }
+
+    /// <param name="cancelsAll">False leaves the moves of other runs, and their throttles.</param>
+    private async Task<MoveCleanup> CleanUpAsync(bool cancelsAll, CancellationToken cancellation)
+    {
+        ClusterStatus cluster = await client.ReadStatusAsync(new() { Timeout = StatusTimeout }, cancellation)
+            .ConfigureAwait(false);
+        if (ObstacleOf(cluster) is { } obstacle)
+        {
+            throw new OperationException($"Nothing can be cancelled, because {obstacle}.");
+        }
+
+        HashSet<TopicPartition> running =
+        [
+            .. cluster.Topics.SelectMany(static topic => OwnThrottles.PartitionsIn(topic)
+                .Select(partition => new TopicPartition(topic.Name, partition))).Concat(_copying),
+        ];
+        running.IntersectWith(cluster.Partitions().Where(static one => one.IsReassigning).Select(static one => one.Id));
+        IReadOnlyList<PartitionResult> results = await ReassignAsync(
+            running.Where(id => cancelsAll || _copying.Contains(id))
+                .ToDictionary(static id => id, static _ => (IReadOnlyList<int>?)null),
+            cancellation).ConfigureAwait(false);
+        running.ExceptWith(results
+            .Where(static result => result.Error is ErrorCode.None or ErrorCode.NoReassignmentInProgress)
+            .Select(static result => result.Partition));
+        List<string> problems =
+        [
+            .. results.Where(result => running.Contains(result.Partition)).Select(static result =>
+                $"The move of {result.Partition} continues, throttled: {result.Message ?? result.Error.ToString()}"),
+            .. _throttles.Brokers.Where(id => cluster.FindBroker(id)?.State != BrokerState.Up)
+                .Select(static id => $"Broker {id} is not up, so its throttle could not be removed."),
+        ];
+        var topics = _throttles.RemoveEntries(cluster, id => !running.Contains(id));
+        var brokers = running.Count == 0 ? _throttles.RemoveRates(cluster) : [];
+        await ApplyAsync(topics.Concat(brokers).ToDictionary(), cancellation).ConfigureAwait(false);
+        return new MoveCleanup(
+            results.Count(static result => result.Error == ErrorCode.None), topics.Count, brokers.Count, problems);
+    }
+
+    private Task<ClusterStatus> ReadAsync(IEnumerable<PlannedMove> moves, CancellationToken cancellation) =>
+        client.ReadStatusAsync(
+            new StatusScope { Topics = moves.Select(static move => move.Topic).ToHashSet(), Timeout = StatusTimeout },
+            cancellation);
+
+    private async Task<IReadOnlyList<PartitionResult>> ReassignAsync(
+        Dictionary<TopicPartition, IReadOnlyList<int>?> targets, CancellationToken cancellation) => targets.Count == 0
+        ? []
+        : await client.Admin.AlterPartitionReassignmentsAsync(targets, cancellation).ConfigureAwait(false);
+
+    private async Task ApplyAsync(
+        Dictionary<ConfigResource, IReadOnlyCollection<ConfigAlteration>> changes, CancellationToken cancellation)
+    {
+        if (changes.Keys.Any(static resource => resource.Type == ConfigResourceType.Broker))
+        {
+            // The admin client must know the brokers that have come up since it last asked.
+            await client.Admin.DescribeClusterAsync(cancellation).ConfigureAwait(false);
+        }
+
+        foreach ((ConfigResource resource, AdminResult result) in
+            await client.Admin.AlterConfigsAsync(changes, cancellation: cancellation).ConfigureAwait(false))
+        {
+            if (result.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+            {
+                string kind = resource.Type == ConfigResourceType.Topic ? "topic" : "broker";
+                throw new KafkaException(
+                    result.Error,
+                    $"The throttle of {kind} {resource.Name} cannot be changed: {result.Message ?? $"{result.Error}"}");
+            }
+        }
+    }
+}

@@ -1,0 +1,239 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Operations;
+
+/// <summary>
+/// Decides when the moves of a plan start, and follows them to their end. Only a few run at a time, so that little is
+/// lost by an interruption, and each is checked against the cluster as it is then (I-121). Pure.
+/// </summary>
+internal sealed class MoveSchedule
+{
+    /// <summary>For each broker that gets replicas or leaderships.</summary>
+    public const int MovesPerBrokerMax = 100;
+
+    /// <summary>The throttled replicas of this many partitions fit into the value of one configuration key.</summary>
+    public const int MovesMax = 250;
+
+    /// <summary>A broker gets more moves while it has less to copy than this takes.</summary>
+    private const int SecondsAhead = 10;
+
+    /// <summary>The metadata of brokers follow those of the controller within this time.</summary>
+    private static readonly TimeSpan MetadataDelayMax = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan RateWindow = TimeSpan.FromSeconds(10);
+
+    private readonly MovePlan _plan;
+    private readonly long _bytes;
+    private readonly List<PlannedMove> _pending;
+    private readonly List<RunningMove> _running = [];
+    private readonly List<BlockedMove> _failed = [];
+    private readonly Queue<(TimeSpan At, long Bytes)> _samples = new();
+    private int _movesDone;
+    private long _bytesDone;
+    private long _bytesFailed;
+
+    public MoveSchedule(MovePlan plan)
+    {
+        (_plan, _bytes) = (plan, plan.Bytes);
+        _pending = [.. plan.Moves];
+    }
+
+    public bool IsFinished => _pending.Count + _running.Count == 0;
+
+    /// <summary>Somebody else has cancelled a running move.</summary>
+    public bool WasCancelled { get; private set; }
+
+    public IEnumerable<PlannedMove> Running => _running.Select(static running => running.Move);
+
+    /// <summary>The moves that may start now. Replicas wait for all changes of leaders.</summary>
+    public List<PlannedMove> Due()
+    {
+        bool hasLeaders = _pending.Concat(Running).Any(static move => move.Kind == MoveKind.Leader);
+        bool isInDoubt = WasCancelled || _running.Exists(static running => running.MissingSince is not null);
+        Dictionary<int, (int Moves, double Bytes)> busy = [];
+        _running.ForEach(running => Occupy(running.Move, 1 - running.Done));
+        List<PlannedMove> due = [];
+        foreach (PlannedMove move in _pending.TakeWhile(_ => !isInDoubt))
+        {
+            if (move.IsResumed
+                || (_running.Count + due.Count < MovesMax
+                    && (move.Kind == MoveKind.Leader || !hasLeaders)
+                    && ReceiversOf(move).All(HasCapacity)))
+            {
+                due.Add(move);
+                Occupy(move, 1);
+            }
+        }
+
+        return due;
+
+        bool HasCapacity(int broker) => !busy.TryGetValue(broker, out (int Moves, double Bytes) load)
+            || (load.Moves < MovesPerBrokerMax && load.Bytes < (double)_plan.BytesPerSecond * SecondsAhead);
+
+        void Occupy(PlannedMove move, double share)
+        {
+            foreach (int broker in ReceiversOf(move))
+            {
+                (int moves, double bytes) = busy.GetValueOrDefault(broker);
+                busy[broker] = (moves + 1, bytes + (move.Bytes * share));
+            }
+        }
+    }
+
+    /// <summary>Gives up the due moves that the cluster no longer allows, and returns the others.</summary>
+    public List<PlannedMove> Check(List<PlannedMove> due, ClusterStatus cluster)
+    {
+        Dictionary<TopicPartition, PartitionStatus> partitions = Index(cluster);
+        ILookup<string?, PlannedMove> obstacles =
+            due.ToLookup(move => ObstacleOf(move, partitions.GetValueOrDefault(move.Id), cluster));
+        foreach (IGrouping<string?, PlannedMove> blocked in obstacles.Where(static group => group.Key is not null))
+        {
+            Refused([.. blocked], blocked.Key!);
+        }
+
+        return [.. obstacles[null]];
+    }
+
+    public void Started(IReadOnlyCollection<PlannedMove> moves, TimeSpan now)
+    {
+        _pending.RemoveAll(moves.ToHashSet().Contains);
+        _running.AddRange(moves.Select(move => new RunningMove(move, now)));
+    }
+
+    public void Refused(IReadOnlyCollection<PlannedMove> moves, string reason)
+    {
+        _pending.RemoveAll(moves.ToHashSet().Contains);
+        foreach (PlannedMove move in moves)
+        {
+            Fail(move, reason);
+        }
+    }
+
+    /// <summary>Takes note of what has become of the running moves.</summary>
+    /// <param name="cluster">With their topics, and with the reassignments.</param>
+    /// <returns>The partitions whose preferred leader has to be elected now.</returns>
+    public List<TopicPartition> Observe(ClusterStatus cluster, TimeSpan now)
+    {
+        Dictionary<TopicPartition, PartitionStatus> partitions = Index(cluster);
+        _running.RemoveAll(running => HasEnded(running, partitions.GetValueOrDefault(running.Move.Id), cluster, now));
+        _samples.Enqueue((now, BytesDone()));
+        while (_samples.Count > 2 && now - _samples.Peek().At > RateWindow)
+        {
+            _samples.Dequeue();
+        }
+
+        return [.. _running.Where(static one => one.ElectingSince is not null).Select(static one => one.Move.Id)];
+    }
+
+    public MoveProgress Progress(TimeSpan now)
+    {
+        (long total, long done) = (_bytes - _bytesFailed, BytesDone());
+        long rate = _samples.TryPeek(out (TimeSpan At, long Bytes) first) && now > first.At
+            ? (long)(Math.Max(0, done - first.Bytes) / (now - first.At).TotalSeconds)
+            : 0;
+        return new MoveProgress(
+            _plan.Moves.Count, _movesDone, _running.Count, total, done, rate, rate > 0 ? (total - done) / rate : null)
+        {
+            Failed = [.. _failed],
+            Stalled =
+            [
+                .. _running.Where(static one => one.StallReason is not null)
+                    .Select(static one => new BlockedMove(one.Move.Topic, one.Move.Partition, one.StallReason!)),
+            ],
+        };
+    }
+
+    private static IEnumerable<int> ReceiversOf(PlannedMove move) =>
+        move.Kind == MoveKind.Leader ? [move.To[0]] : move.Targets();
+
+    private static Dictionary<TopicPartition, PartitionStatus> Index(ClusterStatus cluster) =>
+        cluster.Partitions().ToDictionary(static partition => partition.Id);
+
+    private static IEnumerable<int> TargetOf(PartitionStatus partition) =>
+        partition.Replicas.Where(static replica => !replica.IsRemoving).Select(static replica => replica.Broker);
+
+    private static string? ObstacleOf(PlannedMove move, PartitionStatus? partition, ClusterStatus cluster)
+    {
+        if (partition is null)
+        {
+            return "its topic was deleted";
+        }
+
+        // An earlier attempt may have started it.
+        bool isStarted = move.Kind == MoveKind.Replica && TargetOf(partition).SequenceEqual(move.To);
+        int[] absent = [.. ReceiversOf(move).Where(id => cluster.FindBroker(id)?.State != BrokerState.Up)];
+        return isStarted ? null
+            : partition.IsReassigning || !TargetOf(partition).ToHashSet().SetEquals(move.From)
+                ? "somebody else has reassigned it"
+            : partition.Leader is null ? "it has lost its leader"
+            : absent.Length > 0 ? $"broker {absent[0]} is no longer up"
+            : move.Kind == MoveKind.Leader && partition.IsUnderReplicated ? "a replica is no longer in sync"
+            : null;
+    }
+
+    private static string WhyStalled(PartitionStatus partition, ClusterStatus cluster) =>
+        partition.Leader is null ? "it has no leader to copy from; see barnabas why"
+        : partition.Replicas.Where(static replica => !replica.IsInSync && !replica.IsRemoving)
+            .Select(replica => ReplicaTrouble.Of(cluster.FindBroker(replica.Broker)!, replica))
+            .FirstOrDefault(static trouble => !trouble.IsAvailable) is { } trouble
+            ? $"{trouble.Cause}; fix that, or interrupt and repeat the command for a new plan"
+            : "the copy does not gain on the leader; if producers write faster than the throttle, raise --throttle";
+
+    private long BytesDone() => _bytesDone + (long)_running.Sum(static running => running.Move.Bytes * running.Done);
+
+    private bool HasEnded(RunningMove running, PartitionStatus? partition, ClusterStatus cluster, TimeSpan now)
+    {
+        PlannedMove move = running.Move;
+        running.StallReason = null;
+        if (partition is null || !TargetOf(partition).SequenceEqual(move.To))
+        {
+            running.MissingSince ??= now;
+            if (now - running.MissingSince < MetadataDelayMax)
+            {
+                return false;
+            }
+
+            WasCancelled |= partition is not null && TargetOf(partition).ToHashSet().SetEquals(move.From);
+            Fail(move, partition is null ? "its topic was deleted" : "somebody else has cancelled or changed the move");
+            return true;
+        }
+
+        running.MissingSince = null;
+        if (partition.IsReassigning)
+        {
+            ReassignmentProgress progress = ReassignmentProgress.Of(partition);
+            long missing = progress.Bytes - progress.BytesDone;
+            running.Done = progress.Bytes == 0 ? 0 : (double)progress.BytesDone / progress.Bytes;
+            running.AdvancedAt = missing < running.LeastMissing ? now : running.AdvancedAt;
+            running.LeastMissing = Math.Min(missing, running.LeastMissing);
+            running.StallReason = now - running.AdvancedAt < StalledAfter ? null : WhyStalled(partition, cluster);
+            return false;
+        }
+
+        running.Done = 1;
+        if (partition.Leader != move.To[0] && partition.FindReplica(move.To[0])!.IsInSync
+            && now - (running.ElectingSince ??= now) < MetadataDelayMax)
+        {
+            return false;
+        }
+
+        if (partition.Leader != move.To[0] && move.Kind == MoveKind.Leader)
+        {
+            Fail(move, $"broker {move.To[0]} was not elected");
+        }
+        else
+        {
+            _movesDone++;
+            _bytesDone += move.Bytes;
+        }
+
+        return true;
+    }
+
+    private void Fail(PlannedMove move, string reason)
+    {
+        _failed.Add(new BlockedMove(move.Topic, move.Partition, reason));
+        _bytesFailed += move.Bytes;
+    }
+}

@@ -1,0 +1,127 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Changes = System.Collections.Generic.Dictionary<
+    Barnabas.Client.ConfigResource, System.Collections.Generic.IReadOnlyCollection<Barnabas.Client.ConfigAlteration>>;
+
+namespace Barnabas.Operations;
+
+/// <summary>
+/// The changes of configurations that set and remove the throttles of one run (I-122). It remembers what it has asked
+/// for, because the status may not show that yet. Pure.
+/// </summary>
+internal sealed class ThrottleChanges
+{
+    private static readonly string[] RateKeys = [ThrottleKeys.LeaderRate, ThrottleKeys.FollowerRate];
+
+    private readonly HashSet<(string Topic, string Key, int Partition, string Entry)> _entries = [];
+    private readonly HashSet<(int Broker, string Key)> _rates = [];
+
+    /// <summary>The brokers on which this run has set rates.</summary>
+    public IEnumerable<int> Brokers => _rates.Select(static rate => rate.Broker).Distinct();
+
+    /// <summary>Throttles moves. The topics come first: their marks are how a later run finds the moves.</summary>
+    public Changes Add(IReadOnlyCollection<PlannedMove> moves, ClusterStatus cluster, long bytesPerSecond)
+    {
+        Changes changes = [];
+        ILookup<string, PlannedMove> byTopic = moves.ToLookup(static move => move.Topic);
+        foreach (TopicStatus topic in cluster.Topics.Where(topic => byTopic.Contains(topic.Name)))
+        {
+            Put(changes, new(ConfigResourceType.Topic, topic.Name), [
+                .. Append(topic, ThrottleKeys.LeaderReplicas, topic.ThrottledLeaders, static move => move.From),
+                .. Append(topic, ThrottleKeys.FollowerReplicas, topic.ThrottledFollowers, static one => one.Targets()),
+            ]);
+        }
+
+        HashSet<int> involved = [.. moves.SelectMany(static move => move.From.Concat(move.To))];
+        foreach (BrokerStatus broker in cluster.Brokers
+            .Where(broker => broker.State == BrokerState.Up && involved.Contains(broker.Id)))
+        {
+            Put(changes, new(ConfigResourceType.Broker, $"{broker.Id}"), [.. SetRates(broker, bytesPerSecond)]);
+        }
+
+        return changes;
+
+        IEnumerable<ConfigAlteration> Append(
+            TopicStatus topic, string key, IReadOnlyList<string> list, Func<PlannedMove, IEnumerable<int>> brokersOf)
+        {
+            (int Partition, string Entry)[] added =
+            [
+                .. byTopic[topic.Name].SelectMany(move => brokersOf(move)
+                    .SelectMany(broker => OwnThrottles.EntriesToAdd(list, move.Partition, broker))
+                    .Select(entry => (move.Partition, entry))),
+            ];
+            _entries.UnionWith(added.Select(one => (topic.Name, key, one.Partition, one.Entry)));
+            return added.Length == 0
+                ? []
+                : [new(key, ConfigOperation.Append, string.Join(',', added.Select(static one => one.Entry)))];
+        }
+    }
+
+    /// <summary>Removes our entries of some partitions from the lists of their topics.</summary>
+    public Changes RemoveEntries(ClusterStatus cluster, Func<TopicPartition, bool> isReleased)
+    {
+        Changes changes = [];
+        var asked = _entries.ToLookup(static one => (one.Topic, one.Key), static one => (one.Partition, one.Entry));
+        foreach (TopicStatus topic in cluster.Topics)
+        {
+            Put(changes, new(ConfigResourceType.Topic, topic.Name), [
+                .. Remove(topic.Name, ThrottleKeys.LeaderReplicas, topic.ThrottledLeaders),
+                .. Remove(topic.Name, ThrottleKeys.FollowerReplicas, topic.ThrottledFollowers),
+            ]);
+        }
+
+        return changes;
+
+        IEnumerable<ConfigAlteration> Remove(string topic, string key, IReadOnlyList<string> list)
+        {
+            ILookup<bool, string> own = OwnThrottles.EntriesIn(list).Union(asked[(topic, key)])
+                .ToLookup(one => isReleased(new TopicPartition(topic, one.Partition)), static one => one.Entry);
+            return !own.Contains(true) ? []
+                : own.Contains(false) || list.Except(own[true]).Any()
+                    ? [new(key, ConfigOperation.Subtract, string.Join(',', own[true]))]
+                    : [new(key, ConfigOperation.Delete, null)];
+        }
+    }
+
+    /// <summary>The entries of these partitions were removed.</summary>
+    public void Forget(Func<TopicPartition, bool> isReleased) =>
+        _entries.RemoveWhere(one => isReleased(new TopicPartition(one.Topic, one.Partition)));
+
+    /// <summary>Removes our rates. Only a broker itself can change its configuration, so it must answer.</summary>
+    public Changes RemoveRates(ClusterStatus cluster)
+    {
+        Changes changes = [];
+        foreach (BrokerStatus broker in cluster.Brokers.Where(static broker => broker.State == BrokerState.Up))
+        {
+            Put(changes, new(ConfigResourceType.Broker, $"{broker.Id}"), [
+                .. RateKeys
+                    .Where(key => broker.Throttles.FirstOrDefault(rate => rate.Key == key && !rate.IsInherited)
+                        is { } rate ? OwnThrottles.IsOwn(rate) : _rates.Contains((broker.Id, key)))
+                    .Select(static key => new ConfigAlteration(key, ConfigOperation.Delete, null)),
+            ]);
+        }
+
+        return changes;
+    }
+
+    private static void Put(Changes changes, ConfigResource resource, ConfigAlteration[] alterations)
+    {
+        if (alterations.Length > 0)
+        {
+            changes[resource] = alterations;
+        }
+    }
+
+    private IEnumerable<ConfigAlteration> SetRates(BrokerStatus broker, long bytesPerSecond)
+    {
+        foreach (string key in RateKeys)
+        {
+            long rate = OwnThrottles.RateInForce(broker, key, bytesPerSecond);
+            if (!broker.Throttles.Any(present => present.Key == key && present.BytesPerSecond == rate))
+            {
+                _rates.Add((broker.Id, key));
+                yield return new ConfigAlteration(key, ConfigOperation.Set, $"{rate}");
+            }
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using static Barnabas.Operations.Wording;
+
+namespace Barnabas.Operations;
+
+/// <summary>Plans the moves that leave brokers without replicas. The brokers may be down. Pure.</summary>
+public static class DrainPlanner
+{
+    /// <param name="cluster">With all topics.</param>
+    /// <exception cref="OperationException">No plan can be made; the message says why.</exception>
+    public static MovePlan Plan(ClusterStatus cluster, IReadOnlyCollection<int> brokers, MoveOptions options)
+    {
+        int[] drained = [.. brokers.Distinct().Order()];
+        Placement placement = new(cluster, options, drained);
+        if (drained.Select(cluster.FindBroker).FirstOrDefault(static one => one!.HiddenReplicas > 0) is { } hiding)
+        {
+            throw new OperationException(
+                $"Broker {hiding.Id} has {Count(hiding.HiddenReplicas, "replica")} of topics that this user cannot "
+                + "see, or that are being created or deleted. Draining needs the permission Describe on all topics.");
+        }
+
+        string reason = $"{Nodes("broker", drained)} {Verb(drained.Length, "is", "are")} drained";
+        Dictionary<int, int> leaders = placement.CountLeaders();
+        List<BlockedMove> blocked = [];
+
+        // The large ones first, while there is room, and so that the small ones can even out the rest.
+        foreach (PlacedPartition partition in placement.Partitions.OrderByDescending(static one => one.Bytes))
+        {
+            PartitionStatus status = partition.Status;
+            bool isAffected = options.LeadersOnly
+                ? IsLedByDrained(partition)
+                : partition.Replicas.Exists(drained.Contains) || (status.IsReassigning && !partition.IsResumed
+                    && partition.From.Any(drained.Contains));
+            string? obstacle = !isAffected ? null
+                : status.IsReassigning ? "a reassignment is running; repeat the command when it has ended"
+                : status.Leader is null ? "there is no leader to copy from; see barnabas why"
+                : Drain(partition);
+            if (obstacle is not null)
+            {
+                blocked.Add(new BlockedMove(status.Topic, status.Partition, obstacle));
+            }
+        }
+
+        return placement.ToPlan(
+            drained,
+            [.. blocked.OrderBy(static one => one.Topic, StringComparer.Ordinal).ThenBy(static one => one.Partition)],
+            []);
+
+        bool IsLedByDrained(PlacedPartition partition) =>
+            drained.Contains(partition.Replicas[0]) || drained.Contains(partition.Status.Leader ?? -1);
+
+        string? Drain(PlacedPartition partition)
+        {
+            int? former = partition.Leader;
+            string? obstacle = IsLedByDrained(partition) && !TryHandOver(placement, partition, leaders, reason)
+                && options.LeadersOnly ? "not all replicas are in sync, or none is on another broker" : null;
+            foreach (int source in options.LeadersOnly ? [] : partition.Replicas.FindAll(drained.Contains))
+            {
+                if (placement.FindTarget(partition, source) is { } target)
+                {
+                    placement.Replace(partition, source, target, reason);
+                }
+                else
+                {
+                    obstacle = WhyNoTarget(placement, partition, source, options);
+                }
+            }
+
+            leaders[former!.Value]--;
+            leaders[partition.Leader!.Value]++;
+            return obstacle;
+        }
+    }
+
+    /// <summary>Prefers the remaining in-sync replica that leads the fewest partitions.</summary>
+    /// <returns>True if that can be done before anything is copied.</returns>
+    private static bool TryHandOver(
+        Placement placement, PlacedPartition partition, Dictionary<int, int> leaders, string reason)
+    {
+        int[] heirs =
+        [
+            .. partition.Status.Replicas.Where(one => one.IsInSync && placement.Brokers[one.Broker].MayLead)
+                .Select(static replica => replica.Broker),
+        ];
+        if (heirs.Length > 0)
+        {
+            int leader = partition.Status.Leader!.Value;
+            partition.Prefer(heirs.Contains(leader) ? leader : heirs.MinBy(heir => leaders[heir]), reason);
+        }
+
+        return heirs.Length > 0 && partition.IsSettled;
+    }
+
+    private static string WhyNoTarget(Placement placement, PlacedPartition partition, int source, MoveOptions options)
+    {
+        PlacedBroker[] others = [.. placement.Receivers.Where(broker => !partition.Replicas.Contains(broker.Id))];
+        return others.Length == 0
+            ? $"it has {Count(partition.Replicas.Count, "replica")}, and no other broker is up and takes replicas; "
+                + "add a broker, or lower the replication factor with barnabas reassign-partitions"
+            : others.All(target => placement.RackGain(partition, source, target.Id) < 0)
+                ? $"it would be in fewer racks; add a broker to rack {placement.Brokers[source].Status.Rack}, or "
+                    + "accept that with --ignore-racks"
+                : $"it would fill the disk of every suitable broker beyond {options.DiskPercentMax}%; make room, or "
+                    + "raise --disk-limit";
+    }
+}
