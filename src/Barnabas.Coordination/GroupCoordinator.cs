@@ -17,6 +17,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     private readonly GroupCoordinatorOptions _options;
     private readonly ICoordinatorLog _log;
     private readonly ICoordinatorTopics _topics;
+    private readonly IShareStatePersister _shareState;
     private readonly CoordinatorRuntime<GroupShard> _runtime;
     private readonly CoordinatorDriver<GroupShard> _driver;
 
@@ -27,6 +28,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         GroupCoordinatorOptions options,
         ICoordinatorLog log,
         ICoordinatorTopics topics,
+        IShareStatePersister shareState,
         ICoordinatorEvents events,
         TimeProvider time,
         IEntropy entropy,
@@ -37,6 +39,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _options = options;
         _log = log;
         _topics = topics;
+        _shareState = shareState;
         var settings = new CoordinatorSettings<GroupShard>(
             "__consumer_offsets",
             log,
@@ -201,7 +204,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
 
     /// <summary>DeleteGroups, versions 0 to 3: deletes groups without members, with their offsets.</summary>
     public void DeleteGroups(DeleteGroupsRequest request, IReplyTo<DeleteGroupsResponse> replyTo) =>
-        _driver.Submit(new DeleteGroupsCall(_driver, _options.OffsetsTopicPartitions, request, replyTo));
+        _driver.Submit(new DeleteGroupsCall(_driver, _options.OffsetsTopicPartitions, request, _shareState, replyTo));
 
     private void Describe<TResponse, TDescribed>(
         List<string> groupIds,

@@ -94,6 +94,18 @@ public sealed record GroupCoordinatorOptions
     /// </summary>
     public Func<string, EpochGroupConfig> ConsumerConfig { get; init; } = static _ => EpochGroupConfig.Default;
 
+    /// <summary>Like <see cref="ConsumerConfig"/>, for a share group.</summary>
+    public Func<string, EpochGroupConfig> ShareConfig { get; init; } = static _ => EpochGroupConfig.Default;
+
+    /// <summary><c>group.share.max.size</c>: the maximum of members. Others get GROUP_MAX_SIZE_REACHED.</summary>
+    public int ShareGroupMaxSize { get; init; } = 200;
+
+    /// <summary>
+    /// <c>group.share.initialize.retry.interval.ms</c>: the longest pause before a failed initialization of share
+    /// partitions is repeated.
+    /// </summary>
+    public int ShareInitializeRetryMs { get; init; } = 30_000;
+
     /// <summary>
     /// Whether the cluster has share or streams groups at the moment. While it does not, such groups in the log stay as
     /// they are, and their ids are reserved. Called on the coordinator's mailbox.

@@ -140,6 +140,9 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
 
     public void GroupIdReserved(string groupId, string type) => Log.GroupIdReserved(_groups, groupId, type);
 
+    public void ShareStateFailed(string groupId, string what, ErrorCode error, string? message) =>
+        Log.ShareStateFailed(_groups, groupId, what, message is null ? $"{error}" : $"{error}, {message}");
+
     public void GroupJobFailed(string groupId, string what, Exception failure) =>
         Log.GroupJobFailed(_groups, groupId, what, failure);
 }

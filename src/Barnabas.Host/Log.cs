@@ -120,6 +120,9 @@ internal static partial class Log
         "Group {Group} is a {Type} group, and these are not enabled. It is kept unchanged: its id cannot be used")]
     public static partial void GroupIdReserved(ILogger log, string group, string type);
 
+    [LoggerMessage(100, LogLevel.Warning, "The state of share group {Group} could not be {What}: {Why}")]
+    public static partial void ShareStateFailed(ILogger log, string group, string what, string why);
+
     [LoggerMessage(26, LogLevel.Information, "{Change}")]
     public static partial void MetadataChanged(ILogger log, string change);
 

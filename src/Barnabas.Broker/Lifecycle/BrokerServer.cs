@@ -34,7 +34,7 @@ internal sealed class BrokerServer
         };
         _autoCreation = new TopicAutoCreation(shared.Configs, controller, node.Control, node.Events);
         ShareState = new ShareStateServices(node, shared.Cluster, replicas, _autoCreation);
-        Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender);
+        Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender, ShareState.Persister);
         TransactionServices transactions = new(node, shared, controller, replicas.Topics, replicas.Appender, Groups);
         Transactions = transactions.Coordinator;
 
@@ -53,6 +53,7 @@ internal sealed class BrokerServer
         else
         {
             ShareState.AddHandlers(Handlers);
+            HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, replicas.Topics, Groups);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
             _shareDelivery.AddHandlers(Handlers);
             StreamsGroupSetup.AddHandlers(Handlers, node, shared, Groups, controller);

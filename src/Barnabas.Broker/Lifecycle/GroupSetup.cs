@@ -15,7 +15,8 @@ internal static class GroupSetup
     /// </summary>
     private const int LoadersMax = 4;
 
-    public static GroupCoordinator Make(NodeServices node, SharedState shared, LocalTopics topics, LogAppender appender)
+    public static GroupCoordinator Make(
+        NodeServices node, SharedState shared, LocalTopics topics, LogAppender appender, IShareStatePersister shares)
     {
         // The partition of a group depends on the number of partitions. So that of the existing topic counts; the
         // setting is only used to create it.
@@ -32,12 +33,16 @@ internal static class GroupSetup
                 ConsumerConfig = Cached(shared, ConsumerConfig),
                 StreamsConfig = Cached(shared, StreamsGroupSetup.Config),
                 StreamsGroupMaxSize = StreamsKeys.MaxSize.In(node.Configuration.Values),
+                ShareConfig = Cached(shared, ShareConfig),
+                ShareGroupMaxSize = ShareKeys.MaxSize.In(node.Configuration.Values),
+                ShareInitializeRetryMs = ShareKeys.InitializeRetryIntervalMs.In(node.Configuration.Values),
                 ParallelLoads = loaders,
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
             },
             new CoordinatorLog(InternalTopics.ConsumerOffsets, topics, appender),
             new CoordinatorTopics(shared.Cluster),
+            shares,
             node.Events,
             node.Seams.Time,
             node.Seams.Entropy,
@@ -59,6 +64,14 @@ internal static class GroupSetup
             AssignmentIntervalMs = GroupConfigs.ValueOf(ConsumerGroupKeys.AssignmentIntervalMs, own, broker),
             OffloadsAssignor = GroupConfigs.ValueOf(ConsumerGroupKeys.AssignorOffloadEnable, own, broker),
         };
+
+    private static EpochGroupConfig ShareConfig(IReadOnlyDictionary<string, string> own, ConfigValues broker) => new()
+    {
+        SessionTimeoutMs = GroupConfigs.ValueOf(GroupResourceKeys.ShareSessionTimeoutMs, own, broker),
+        HeartbeatIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.ShareHeartbeatIntervalMs, own, broker),
+        AssignmentIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.ShareAssignmentIntervalMs, own, broker),
+        OffloadsAssignor = GroupConfigs.ValueOf(GroupResourceKeys.ShareAssignorOffloadEnable, own, broker),
+    };
 
     /// <param name="partitions">
     /// The number of partitions of <c>__consumer_offsets</c>, which determines the partition of each group.

@@ -120,6 +120,26 @@ internal static class HandlerTable
         table.Add(new ConsumerGroupDescribeHandler(groups, support));
     }
 
+    /// <summary>Not in ZooKeeper mode.</summary>
+    public static void AddShareGroups(
+        RequestDispatcher table, NodeServices node, ClusterView cluster, LocalTopics topics, GroupCoordinator groups)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        GroupSupport support = new(cluster, configuration.Groups);
+        InterBrokerChannels leaders = new(
+            "share-lag",
+            cluster,
+            node.Peers,
+            configuration.InterBrokerListenerName,
+            configuration.Groups.CommitTimeout,
+            node.Control);
+        table.Add(new ShareGroupHeartbeatHandler(groups, support));
+        table.Add(new ShareGroupDescribeHandler(groups, support));
+        table.Add(new DescribeShareGroupOffsetsHandler(groups, support, new PartitionEnds(cluster, topics, leaders)));
+        table.Add(new AlterShareGroupOffsetsHandler(groups, support));
+        table.Add(new DeleteShareGroupOffsetsHandler(groups, support));
+    }
+
     public static void AddTransactions(
         RequestDispatcher table,
         SharedState shared,

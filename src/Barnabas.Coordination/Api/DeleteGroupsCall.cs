@@ -7,9 +7,12 @@ internal sealed class DeleteGroupsCall(
     CoordinatorDriver<GroupShard> driver,
     int partitions,
     DeleteGroupsRequest request,
+    IShareStatePersister persister,
     IReplyTo<DeleteGroupsResponse> receiver)
     : GatheringCall<GroupShard, DeleteGroupsResponse>(driver, receiver, new DeleteGroupsResponse())
 {
+    private CoordinatorDriver<GroupShard> Driver { get; } = driver;
+
     protected override IEnumerable<CoordinatorCall<GroupShard>> Parts()
     {
         // A group that is named twice is deleted once.
@@ -20,19 +23,41 @@ internal sealed class DeleteGroupsCall(
             {
                 var result = new DeleteGroupsResponse.DeletableGroupResult { GroupId = groupId };
                 Response.Results.Add(result);
-                yield return new DeletePart(this, GroupPartition.Of(groupId, partitions), result);
+                yield return new DeletePart(this, GroupPartition.Of(groupId, partitions), persister, result);
             }
         }
     }
 
     private sealed class DeletePart(
-        DeleteGroupsCall whole, int partition, DeleteGroupsResponse.DeletableGroupResult result)
+        DeleteGroupsCall whole,
+        int partition,
+        IShareStatePersister persister,
+        DeleteGroupsResponse.DeletableGroupResult result)
         : Part(whole, partition)
     {
         public override CoordinatorResult Ask(GroupShard shard, CoordinatorTime now, long committed)
         {
             var records = new List<CoordinatorRecord>();
-            result.ErrorCode = (short)shard.Queries.Delete(result.GroupId, records);
+            if (!shard.Groups.TryFind(result.GroupId, out ShareGroup? group))
+            {
+                Delete(shard, records);
+            }
+            else if (shard.Kinds.Shares.Offsets.DeleteAll(group, records, out ShareStateChange? change) is { } refusal)
+            {
+                result.ErrorCode = (short)refusal.Error;
+            }
+            else
+            {
+                // The group is deleted last, so that a failed deletion of its state can be repeated.
+                var call = new ShareStateChangeCall(whole.Driver, Partition, persister, change!, Ended)
+                {
+                    Then = Delete,
+                };
+                return CoordinatorResult.Write(records, call);
+
+                void Ended(ErrorCode error) => Complete(change!.Failure?.Error ?? error);
+            }
+
             // The tombstones of very many offsets need several batches; the last one contains that of the group.
             return CoordinatorResult.WriteInParts(records, this);
         }
@@ -44,5 +69,8 @@ internal sealed class DeleteGroupsCall(
                 result.ErrorCode = (short)error;
             }
         }
+
+        private void Delete(GroupShard shard, List<CoordinatorRecord> records) =>
+            result.ErrorCode = (short)shard.Queries.Delete(result.GroupId, records);
     }
 }

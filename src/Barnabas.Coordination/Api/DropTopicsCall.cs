@@ -3,13 +3,17 @@ using Barnabas.Kernel;
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// Removes the offsets of deleted topics from one partition. If this fails, <see cref="OffsetFetches"/> ignores them.
+/// Removes deleted topics from the offsets and share groups of one partition. If this fails, readers ignore them.
 /// </summary>
 internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics)
     : CoordinatorCall<GroupShard>(partition)
 {
-    public override CoordinatorResult Ask(GroupShard shard, CoordinatorTime now, long committed) =>
-        CoordinatorResult.Write(shard.Expiry.DropTopics(topics));
+    public override CoordinatorResult Ask(GroupShard shard, CoordinatorTime now, long committed)
+    {
+        List<CoordinatorRecord> records = shard.Expiry.DropTopics(topics);
+        shard.Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
+        return CoordinatorResult.Write(records);
+    }
 
     public override void Refuse(ErrorCode error)
     {

@@ -23,16 +23,23 @@ internal sealed class GroupKinds
 
     public StreamsGroupParts Streams => (StreamsGroupParts)Of(GroupKind.Streams);
 
+    public ShareGroupParts Shares => (ShareGroupParts)Of(GroupKind.Share);
+
+    /// <summary>Null if the shard has never had a share group.</summary>
+    public ShareGroupParts? SharesIfUsed => (ShareGroupParts?)_parts[(int)GroupKind.Share];
+
     /// <summary>The kind of group to which records of this type belong; null for offsets and unknown types.</summary>
     public static GroupKind? OfRecord(short recordType) =>
         recordType == GroupRecords.GroupMetadataType ? GroupKind.Classic
         : ConsumerGroupRecords.Serves(recordType) ? GroupKind.Consumer
         : StreamsGroupRecords.Serves(recordType) ? GroupKind.Streams
+        : ShareGroupRecords.Serves(recordType) ? GroupKind.Share
         : null;
 
     public IGroupParts Of(GroupKind kind) => _parts[(int)kind] ??= kind switch
     {
         GroupKind.Streams => new StreamsGroupParts(_context),
+        GroupKind.Share => new ShareGroupParts(_context),
         _ => throw new InvariantBrokenException($"there are no {kind} groups in {_context.Shard.Partition}"),
     };
 

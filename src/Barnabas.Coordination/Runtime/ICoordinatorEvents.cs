@@ -34,6 +34,11 @@ public interface ICoordinatorEvents
     /// <summary>A computation for a group has failed; the group keeps its current state.</summary>
     void GroupJobFailed(string groupId, string what, Exception failure);
 
+    /// <summary>The state of a share group's partitions could not be "initialized" or "deleted".</summary>
+    void ShareStateFailed(string groupId, string what, ErrorCode error, string? message)
+    {
+    }
+
     /// <summary>
     /// A partition that was loaded contains a group whose <paramref name="type"/> is not enabled in the cluster, so its
     /// id cannot be used.

@@ -46,6 +46,11 @@ internal sealed class EventLog : ICoordinatorEvents
 
     public void GroupIdReserved(string groupId, string type) => Reserved.Add((groupId, type));
 
+    public List<(string What, ErrorCode Error)> ShareStateFailures { get; } = [];
+
+    public void ShareStateFailed(string groupId, string what, ErrorCode error, string? message) =>
+        ShareStateFailures.Add((what, error));
+
     public void GroupJobFailed(string groupId, string what, Exception failure) =>
         throw new Xunit.Sdk.XunitException($"{what} failed for {groupId}: {failure}");
 }

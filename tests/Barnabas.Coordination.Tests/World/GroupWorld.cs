@@ -26,7 +26,7 @@ internal sealed class GroupWorld
         _loader = new VirtualMailbox("coordinator-loader", Clock);
         _jobs = new VirtualMailbox("coordinator-jobs", Clock);
         Coordinator = new GroupCoordinator(
-            Options, Log, Topics, Events, Clock, new SimulatedRandom((ulong)seed), _mailbox, _loader, _jobs);
+            Options, Log, Topics, Shares, Events, Clock, new SimulatedRandom((ulong)seed), _mailbox, _loader, _jobs);
         Coordinator.Start();
         GainAll(new LeaderEpoch(1));
         Run();
@@ -41,6 +41,8 @@ internal sealed class GroupWorld
     public VirtualClock Clock { get; }
 
     public TestTopics Topics { get; } = new();
+
+    public MemoryShareState Shares { get; } = new();
 
     public EventLog Events { get; } = new();
 
@@ -63,7 +65,7 @@ internal sealed class GroupWorld
     /// <summary>Runs everything that waits, without moving time.</summary>
     public void Run()
     {
-        while (_mailbox.Run() | (!LoaderIsStuck && _loader.Run()) | (!JobsAreStuck && _jobs.Run()))
+        while (_mailbox.Run() | (!LoaderIsStuck && _loader.Run()) | (!JobsAreStuck && _jobs.Run()) | Shares.Run())
         {
         }
     }

@@ -8,6 +8,8 @@ namespace Barnabas.Broker;
 /// <summary>What is required to list, describe and delete groups, and to be a member of a consumer group.</summary>
 internal static class GroupAccess
 {
+    public const string HiddenTopics = "The group has described topic(s) that the client is not authorized to describe.";
+
     public static AccessRule<ListGroupsRequest> ListGroups { get; } = new(
         static (request, _) =>
         {
@@ -42,9 +44,10 @@ internal static class GroupAccess
 
     /// <summary>The coordinator leaves topics that the member may not describe out of its regular expression.</summary>
     public static AccessRule<ConsumerGroupHeartbeatRequest> ConsumerGroupHeartbeat { get; } = new(
-        static (request, message) => ErrorOfHeartbeat(request, message) is var error and not ErrorCode.None
-            ? new ConsumerGroupHeartbeatResponse { ErrorCode = (short)error }
-            : null,
+        static (request, message) =>
+            ErrorOfHeartbeat(request, message.GroupId, message.SubscribedTopicNames) is var error and not ErrorCode.None
+                ? new ConsumerGroupHeartbeatResponse { ErrorCode = (short)error }
+                : null,
         Permission.Group(Read),
         Permission.Topic(Describe));
 
@@ -63,9 +66,9 @@ internal static class GroupAccess
         Permission.Group(Describe),
         Permission.Topic(Describe));
 
-    private static ErrorCode ErrorOfHeartbeat(Request request, ConsumerGroupHeartbeatRequest message) =>
-        !request.Allows(Permission.Group(Read), message.GroupId) ? ErrorCode.GroupAuthorizationFailed
-        : message.SubscribedTopicNames?.Exists(topic => !request.Allows(Permission.Topic(Describe), topic)) == true
+    public static ErrorCode ErrorOfHeartbeat(Request request, string groupId, List<string>? subscribed) =>
+        !request.Allows(Permission.Group(Read), groupId) ? ErrorCode.GroupAuthorizationFailed
+        : subscribed?.Exists(topic => !request.Allows(Permission.Topic(Describe), topic)) == true
             ? ErrorCode.TopicAuthorizationFailed
         : ErrorCode.None;
 
@@ -81,6 +84,6 @@ internal static class GroupAccess
             {
                 GroupId = group.GroupId,
                 ErrorCode = (short)ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = "The group has described topic(s) that the client is not authorized to describe.",
+                ErrorMessage = HiddenTopics,
             };
 }

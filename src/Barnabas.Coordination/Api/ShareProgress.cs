@@ -1,0 +1,88 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Coordination;
+
+/// <summary>
+/// Completes a response to DescribeShareGroupOffsets: the start offsets from the share coordinators, and then the lag
+/// (KIP-1226) with the high watermarks from the leaders.
+/// </summary>
+internal sealed class ShareProgress(
+    ICoordinatorTopics topics,
+    IShareStatePersister persister,
+    IPartitionEnds ends,
+    IReplyTo<DescribeShareGroupOffsetsResponse> receiver) : IReplyTo<DescribeShareGroupOffsetsResponse>
+{
+    private readonly List<Entry> _entries = [];
+
+    public void Reply(DescribeShareGroupOffsetsResponse response)
+    {
+        _entries.AddRange(
+            from described in response.Groups
+            from topic in described.Topics
+            from partition in topic.Partitions
+            where topics.HasPartition(topic.TopicId, partition.PartitionIndex)
+            select new Entry(
+                new SharePartitionKey(described.GroupId, topic.TopicId, partition.PartitionIndex),
+                topic.TopicName,
+                partition));
+        var summaries = new Countdown(() => ReadEnds(response));
+        foreach (Entry entry in _entries)
+        {
+            persister.ReadSummary(entry.Key, summaries.Expect<ShareStateResult>(entry.SetState));
+        }
+
+        summaries.Close();
+    }
+
+    private void ReadEnds(DescribeShareGroupOffsetsResponse response)
+    {
+        var answers = new Countdown(() => receiver.Reply(response));
+        ends.Read(
+        [
+            .. _entries.Where(static entry => entry.HasLag).GroupBy(static entry => entry.Partition).Select(same =>
+                (same.Key, answers.Expect<(ErrorCode Error, Offset End)>(end =>
+                {
+                    foreach (Entry entry in same)
+                    {
+                        entry.SetEnd(end.Error, end.End);
+                    }
+                }))),
+        ]);
+        answers.Close();
+    }
+
+    private sealed class Entry(
+        SharePartitionKey key,
+        string topic,
+        DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition described)
+    {
+        private int _completed = -1;
+
+        public SharePartitionKey Key => key;
+
+        public TopicPartition Partition => new(topic, key.Partition);
+
+        public bool HasLag => described.StartOffset >= 0 && _completed >= 0;
+
+        public void SetState(ShareStateResult state)
+        {
+            if (state.Error == ErrorCode.None)
+            {
+                (described.StartOffset, described.LeaderEpoch) = (state.StartOffset, state.LeaderEpoch);
+                _completed = state.DeliveryCompleteCount;
+            }
+            else if (state.Error != ErrorCode.UnknownTopicOrPartition)
+            {
+                (described.ErrorCode, described.ErrorMessage) = ((short)state.Error, state.Message);
+            }
+        }
+
+        public void SetEnd(ErrorCode error, Offset end)
+        {
+            described.ErrorCode = (short)error;
+            // A start offset can be set beyond the end.
+            described.Lag = error == ErrorCode.None ? Math.Max(0, end.Value - described.StartOffset - _completed) : -1;
+        }
+    }
+}
