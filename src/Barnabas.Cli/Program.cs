@@ -19,6 +19,7 @@ internal static class Program
             StartCommand.Create(),
             ServerStartCommand.Create(),
             ContainerStartCommand.Create(),
+            ConsoleCommand.Create(),
             StorageCommand.Create(),
             TopicsCommand.Create(),
             ReassignPartitionsCommand.Create(),

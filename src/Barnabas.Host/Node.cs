@@ -38,10 +38,13 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
 
     public IReadOnlyList<string> Problems => _broker?.Problems ?? [];
 
-    public TlsParameters? MetricsTls =>
-        _broker?.Tls.FirstOrDefault(static status => status.Name == TlsLink.Metrics)?.Parameters;
+    public TlsParameters? MetricsTls => TlsOf(TlsLink.Metrics);
 
     public Task<string> Failed => _failed.Task;
+
+    /// <summary>The present certificates of a listener; null until they are read, and without TLS.</summary>
+    public TlsParameters? TlsOf(string listener) =>
+        _broker?.Tls.FirstOrDefault(status => status.Name == listener)?.Parameters;
 
     public bool Open(Task stop)
     {

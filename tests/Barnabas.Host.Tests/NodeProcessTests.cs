@@ -146,7 +146,7 @@ public sealed class NodeProcessTests : IDisposable
         _metrics.Add("kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec", "messages", counter);
         FakeNode node = new() { State = NodeState.Ready };
         using HttpClient client = new();
-        using (MetricsServer server = MetricsServer.Start(new HostAndPort("127.0.0.1", 0), _metrics, node, _loggers))
+        using (HttpServer server = MetricsServer.Start(new HostAndPort("127.0.0.1", 0), _metrics, node, _loggers))
         {
             Uri at = server.Address;
             string metrics = await client.GetStringAsync(new Uri(at, "/metrics"));

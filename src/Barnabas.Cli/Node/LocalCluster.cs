@@ -162,6 +162,7 @@ internal sealed class LocalCluster
             Say($"""
 
                 {(_nodes.Count == 1 ? "1 node is" : $"{_nodes.Count} nodes are")} ready: {addresses}{ensemble}
+                Console: http://127.0.0.1:{StartCommand.MetricsPort(_nodes[0].Port)}/
                 Ctrl+C ends them. To see one fail: kill -9 {processes[^1].Id}; to bring it back:
                   {StartCommand.Called(Environment.GetCommandLineArgs()[0])} server-start {_nodes[^1].PropertiesFile}
 

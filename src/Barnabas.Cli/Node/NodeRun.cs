@@ -32,17 +32,23 @@ internal static class NodeRun
     }
 
     /// <param name="logSetup">Logs what there is to say about the configuration.</param>
+    /// <param name="whenReady">Gets the address of the console, if there is one.</param>
     public static int Run(
         NodeConfiguration configuration,
         StreamLoggerFactory loggers,
         Action<ILogger> logSetup,
-        Action<INode>? whenReady = null)
+        Action<Uri?>? whenReady = null)
     {
         using MetricRegistry metrics = new();
+        Node node = new(configuration, loggers, metrics);
+        NodeConsole? console = NodeConsole.For(configuration, node, metrics, loggers);
         NodeProcess process = new(configuration, loggers, metrics)
         {
             WhenAnnounced = () => logSetup(loggers.CreateLogger("configuration")),
+            Pages = console is null ? null : console.HandleAsync,
+            WhenHttpListens = address => console?.Announce(address),
+            WhenStopping = () => console?.Close(),
         };
-        return process.Run(new Node(configuration, loggers, metrics), whenReady);
+        return process.Run(node, _ => whenReady?.Invoke(console?.Address));
     }
 }

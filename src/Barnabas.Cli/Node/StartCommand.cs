@@ -138,7 +138,7 @@ internal static class StartCommand
             loggers,
             setup.Log,
             options.IsForPeople(parsed)
-                ? _ => PrintWelcome(parsed.InvocationConfiguration.Output, configuration, security)
+                ? console => PrintWelcome(parsed.InvocationConfiguration.Output, configuration, security, console)
                 : null);
     }
 
@@ -238,16 +238,18 @@ internal static class StartCommand
         return called.Contains(' ', StringComparison.Ordinal) ? $"'{called}'" : called;
     }
 
-    private static void PrintWelcome(TextWriter output, NodeConfiguration configuration, SecureStart security)
+    private static void PrintWelcome(
+        TextWriter output, NodeConfiguration configuration, SecureStart security, Uri? console)
     {
         ListenerEndpoint listener = configuration.AdvertisedListeners[0];
         string address = new HostAndPort(listener.Host ?? "localhost", listener.Port).ToString();
         string barnabas = Called(Environment.GetCommandLineArgs()[0]);
         string data = configuration.LogDirectories[0];
         string server = address + security.ToolOptions;
+        string pages = console is null ? "" : $"\nConsole: {console}";
         output.WriteLine($"""
 
-            Barnabas is ready at {address}. Data: {data}. Ctrl+C ends it.{security.Explanation}
+            Barnabas is ready at {address}. Data: {data}. Ctrl+C ends it.{pages}{security.Explanation}
 
               {barnabas} topics --bootstrap-server {server} --create --topic hello --partitions 3
               {barnabas} console-producer --bootstrap-server {server} --topic hello

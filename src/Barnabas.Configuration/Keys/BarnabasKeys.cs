@@ -7,8 +7,8 @@ public static class BarnabasKeys
 {
     public static readonly ConfigKey<string> MetricsListener =
         Key<string>("barnabas.metrics.listener", Text, "", Medium, Fixed,
-            "Where metrics, health and readiness are served over HTTP, as host:port. Empty: nowhere. The pages carry " +
-            "no authentication, so the address should not be reachable from outside.",
+            "Where metrics, health and readiness are served over HTTP, as host:port, and the web console. Empty: " +
+            "nowhere. Metrics need no login, so the address should not be reachable from outside.",
             new HostAndPortRule());
 
     public static readonly ConfigKey<int> ReactorThreads =

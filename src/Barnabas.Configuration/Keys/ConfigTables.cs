@@ -37,6 +37,7 @@ public static class ConfigTables
         SaslKeys.WithoutEffect,
         TokenKeys.WithEffect,
         TieringKeys.WithoutEffect,
+        ConsoleKeys.WithEffect,
         BarnabasKeys.WithEffect);
 
     /// <summary>Keys of Kafka 3.9 for nodes that use ZooKeeper, in addition to <see cref="Broker"/>.</summary>

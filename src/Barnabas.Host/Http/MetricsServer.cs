@@ -1,82 +1,31 @@
-using System.Net;
 using Barnabas.Configuration;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Host;
 
 /// <summary>
-/// An HTTP server with three endpoints: <c>/metrics</c> for Prometheus, <c>/health</c> (the process is alive) and
-/// <c>/ready</c> (clients are served). The web framework is only loaded if a listener is configured.
+/// The HTTP listener of a node: <c>/metrics</c> for Prometheus, <c>/health</c> (the process is alive) and <c>/ready</c>
+/// (clients are served). The web framework is only loaded if a listener is configured.
 /// </summary>
-internal sealed class MetricsServer : IDisposable
+internal static class MetricsServer
 {
-    /// <summary>There are few scrapers; more connections are a mistake or an attack.</summary>
-    private const int ConnectionsMax = 64;
-
-    private const int RequestHeaderBytesMax = 8 * 1024;
-
-    private readonly WebApplication _web;
-
-    private MetricsServer(WebApplication web)
-    {
-        _web = web;
-    }
-
-    /// <summary>Where the server listens, with the port that was chosen if 0 was asked for.</summary>
-    internal Uri Address => new(_web.Urls.First());
-
-    /// <summary>
-    /// Listens; throws <see cref="IOException"/>, <see cref="System.Net.Sockets.SocketException"/> or
-    /// <see cref="NetworkException"/> if it cannot.
-    /// </summary>
-    public static MetricsServer Start(
-        HostAndPort endpoint, MetricRegistry registry, INode node, ILoggerFactory loggers, bool usesTls = false)
-    {
-        IPAddress address = Resolve(endpoint.Host);
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(loggers);
-        builder.Services.AddSingleton<IHostLifetime, NodeLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = ConnectionsMax;
-            kestrel.Limits.MaxRequestBodySize = 0;
-            kestrel.Limits.MaxRequestHeadersTotalSize = RequestHeaderBytesMax;
-            kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(5);
-            kestrel.Listen(address, endpoint.Port, listener =>
-            {
-                if (usesTls)
-                {
-                    listener.UseHttps(new MetricsTls(node).Options);
-                }
-            });
-        });
-        WebApplication web = builder.Build();
-        web.Run(context => Answer(context, registry, node));
-        // Blocking once at start is fine: the main thread has nothing else to do.
-        web.StartAsync().GetAwaiter().GetResult();
-        return new MetricsServer(web);
-    }
-
-    public void Dispose()
-    {
-        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(1));
-        try
-        {
-            _web.StopAsync(patience.Token).GetAwaiter().GetResult();
-        }
-        catch (OperationCanceledException)
-        {
-            // Do not wait for a scraper that keeps its connection open.
-        }
-
-        ((IDisposable)_web).Dispose();
-    }
+    /// <inheritdoc cref="HttpServer.Start"/>
+    /// <param name="pages">Answers all other paths, if it is given.</param>
+    public static HttpServer Start(
+        HostAndPort endpoint,
+        MetricRegistry registry,
+        INode node,
+        ILoggerFactory loggers,
+        bool usesTls = false,
+        RequestDelegate? pages = null) => HttpServer.Start(
+            endpoint,
+            loggers,
+            context => pages is null || context.Request.Path.Value is "/metrics" or "/health" or "/ready"
+                ? Answer(context, registry, node)
+                : pages(context),
+            servesBrowsers: pages is not null,
+            usesTls ? new MetricsTls(node).Options : null);
 
     private static Task Answer(HttpContext context, MetricRegistry registry, INode node)
     {
@@ -119,33 +68,5 @@ internal sealed class MetricsServer : IDisposable
         context.Response.StatusCode = status;
         context.Response.ContentType = contentType;
         return HttpMethods.IsHead(context.Request.Method) ? Task.CompletedTask : context.Response.WriteAsync(body);
-    }
-
-    /// <summary>
-    /// Replaces the framework's default, which would stop the server at the first signal, while the node is still
-    /// shutting down.
-    /// </summary>
-    private sealed class NodeLifetime : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
-
-    private static IPAddress Resolve(string host)
-    {
-        if (IPAddress.TryParse(host, out IPAddress? address))
-        {
-            return address;
-        }
-
-        try
-        {
-            return Dns.GetHostAddresses(host)[0];
-        }
-        catch (Exception exception) when (exception is System.Net.Sockets.SocketException or IndexOutOfRangeException)
-        {
-            throw new NetworkException($"'{host}' has no address ({exception.Message})");
-        }
     }
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Barnabas.Configuration;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Host;
@@ -29,6 +30,15 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
     /// <summary>Logs remarks about the configuration; called after the first line, which has the version.</summary>
     public Action? WhenAnnounced { get; init; }
 
+    /// <summary>Answers the requests to the HTTP listener that are not for metrics or health.</summary>
+    public RequestDelegate? Pages { get; init; }
+
+    /// <summary>Called with the address of the HTTP listener, if that could be opened.</summary>
+    public Action<Uri>? WhenHttpListens { get; init; }
+
+    /// <summary>Called before the node is closed, while it still serves.</summary>
+    public Action? WhenStopping { get; init; }
+
     /// <summary>Logs a warning about the configuration.</summary>
     public static void Note(ILogger log, ConfigProblem note) => Log.ConfigurationNote(log, note.ToString());
 
@@ -46,7 +56,7 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
         ServiceNotifier service = new(NotifySocket, _log);
         service.Starting();
         // Before the node opens: recovery may take long, and health checks must succeed meanwhile.
-        using MetricsServer? server = StartMetrics(node);
+        using HttpServer? server = StartMetrics(node);
         try
         {
             return OpenAndWait(node, signals, service, whenReady);
@@ -59,6 +69,7 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
         finally
         {
             service.Stopping();
+            WhenStopping?.Invoke();
             // Also if it did not open: otherwise the next start would have to recover what was opened so far.
             node.Close(ClosePatience);
             Log.Closed(_log);
@@ -130,7 +141,7 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
         }
     }
 
-    private MetricsServer? StartMetrics(INode node)
+    private HttpServer? StartMetrics(INode node)
     {
         if (configuration.MetricsListener is not { } endpoint)
         {
@@ -140,8 +151,9 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
         try
         {
             bool usesTls = TlsKeys.MetricsEnable.In(configuration.Values);
-            MetricsServer server = MetricsServer.Start(endpoint, metrics, node, loggers, usesTls);
+            HttpServer server = MetricsServer.Start(endpoint, metrics, node, loggers, usesTls, Pages);
             Log.MetricsServed(_log, usesTls ? "https" : "http", endpoint.ToString());
+            WhenHttpListens?.Invoke(server.Address);
             return server;
         }
         catch (Exception exception) when (exception is IOException or SocketException or NetworkException)

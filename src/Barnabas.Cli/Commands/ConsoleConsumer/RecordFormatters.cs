@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Barnabas.Client;
+using Barnabas.Operations;
 using Barnabas.Protocol;
 
 namespace Barnabas.Cli;
@@ -27,7 +28,7 @@ internal static class RecordFormatters
         "ShareGroupStateMessageFormatter" =>
             new CoordinatorRecordFormatter(CoordinatorRecordCodec.Share, WritePlain, static _ => true).Format,
         "TransactionLogMessageFormatter" => new CoordinatorRecordFormatter(
-            CoordinatorRecordCodec.Transaction, CoordinatorRecordParser.WriteTransaction, static _ => true).Format,
+            CoordinatorRecordCodec.Transaction, CoordinatorRecordJson.WriteValue, static _ => true).Format,
         _ => throw new CommandFailure($"--formatter: there is no {name} here, only those of Kafka's own tools"),
     };
 

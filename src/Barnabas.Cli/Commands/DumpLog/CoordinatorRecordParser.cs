@@ -1,6 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using Barnabas.Operations;
 using Barnabas.Protocol;
 using Barnabas.Records;
 
@@ -12,21 +11,17 @@ namespace Barnabas.Cli;
 internal sealed class CoordinatorRecordParser : IRecordParser
 {
     private readonly CoordinatorRecordCodec _codec;
-    private readonly Action<Utf8JsonWriter, MessageAndVersion> _writeValue;
 
-    private CoordinatorRecordParser(CoordinatorRecordCodec codec, Action<Utf8JsonWriter, MessageAndVersion> writeValue)
+    private CoordinatorRecordParser(CoordinatorRecordCodec codec)
     {
         _codec = codec;
-        _writeValue = writeValue;
     }
 
-    public static CoordinatorRecordParser ForOffsets() => new(CoordinatorRecordCodec.Group, GroupMetadataJson.Write);
+    public static CoordinatorRecordParser ForOffsets() => new(CoordinatorRecordCodec.Group);
 
-    public static CoordinatorRecordParser ForTransactions() =>
-        new(CoordinatorRecordCodec.Transaction, WriteTransaction);
+    public static CoordinatorRecordParser ForTransactions() => new(CoordinatorRecordCodec.Transaction);
 
-    public static CoordinatorRecordParser ForShareState() => new(
-        CoordinatorRecordCodec.Share, static (json, value) => value.Message.WriteJson(json, value.Version));
+    public static CoordinatorRecordParser ForShareState() => new(CoordinatorRecordCodec.Share);
 
     public (string? Key, string? Value) Parse(Record record)
     {
@@ -66,31 +61,8 @@ internal sealed class CoordinatorRecordParser : IRecordParser
             json.WriteStartObject();
             json.WriteString("version", value.Version.ToString(CultureInfo.InvariantCulture));
             json.WritePropertyName("data");
-            _writeValue(json, value);
+            CoordinatorRecordJson.WriteValue(json, value);
             json.WriteEndObject();
         }));
-    }
-
-    /// <summary>Writes the name of the transaction's state instead of its number.</summary>
-    public static void WriteTransaction(Utf8JsonWriter json, MessageAndVersion value)
-    {
-        JsonNode node = JsonNode.Parse(JsonText.Of(writer => value.Message.WriteJson(writer, value.Version)))!;
-        if (value.Message is TransactionLogValue transaction)
-        {
-            node["transactionStatus"] = transaction.TransactionStatus switch
-            {
-                0 => "Empty",
-                1 => "Ongoing",
-                2 => "PrepareCommit",
-                3 => "PrepareAbort",
-                4 => "CompleteCommit",
-                5 => "CompleteAbort",
-                6 => "Dead",
-                7 => "PrepareEpochFence",
-                sbyte other => other.ToString(CultureInfo.InvariantCulture),
-            };
-        }
-
-        node.WriteTo(json);
     }
 }

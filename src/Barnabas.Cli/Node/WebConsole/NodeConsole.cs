@@ -1,0 +1,114 @@
+using System.Net;
+using Barnabas.Client;
+using Barnabas.Configuration;
+using Barnabas.Host;
+using Barnabas.Kernel;
+using Barnabas.Platform;
+using Barnabas.WebConsole;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Barnabas.Cli;
+
+/// <summary>The console of a node. It is built at its first request, so it costs nothing until then.</summary>
+internal sealed class NodeConsole
+{
+    private const string RequestMetrics = "kafka.network:type=RequestMetrics,name=";
+
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly NodeConfiguration _configuration;
+    private readonly ConsoleAccess _access;
+    private readonly Node _node;
+    private readonly MetricRegistry _metrics;
+    private readonly ILogger _log;
+    private readonly Lazy<ConsoleApplication> _application;
+
+    private NodeConsole(
+        NodeConfiguration configuration, ConsoleAccess access, Node node, MetricRegistry metrics, ILogger log)
+    {
+        (_configuration, _access, _node, _metrics, _log) = (configuration, access, node, metrics, log);
+        _application = new(Build);
+    }
+
+    /// <summary>Null until the listener is open.</summary>
+    public Uri? Address { get; private set; }
+
+    /// <summary>Null if the node serves no console.</summary>
+    public static NodeConsole? For(
+        NodeConfiguration configuration, Node node, MetricRegistry metrics, ILoggerFactory loggers) =>
+        ConsoleAccess.Of(configuration) is { } access
+            ? new NodeConsole(configuration, access, node, metrics, loggers.CreateLogger(ConsoleLog.Category))
+            : null;
+
+    public Task HandleAsync(HttpContext context) => _application.Value.HandleAsync(context);
+
+    public void Announce(Uri address)
+    {
+        Address = address;
+        ConsoleLog.Served(_log, address);
+        if (_access is { Listener: not null, Mechanisms: [] } && !address.IsLoopback)
+        {
+            ConsoleLog.Open(_log, address);
+        }
+    }
+
+    /// <summary>Ends the sessions, and cancels a running plan while its throttles can still be removed.</summary>
+    public void Close()
+    {
+        if (_application.IsValueCreated)
+        {
+            Task.WaitAny([_application.Value.DisposeAsync().AsTask()], CloseTimeout);
+        }
+    }
+
+    private ConsoleApplication Build() => new(new ConsoleOptions
+    {
+        Cluster = Cluster,
+        Mechanisms = _access.Mechanisms,
+        LoginRefusal = _access.Refusal,
+        AllowedHosts =
+        [
+            .. ConsoleKeys.AllowedHosts.In(_configuration.Values),
+            .. _configuration.AdvertisedListeners.Select(static listener => listener.Host ?? Dns.GetHostName()),
+            _configuration.MetricsListener!.Value.Host,
+        ],
+        AllowsPlainHttp = ConsoleKeys.AllowPlainHttp.In(_configuration.Values),
+        SchemaRegistry = ConsoleKeys.SchemaRegistry.In(_configuration.Values) is { Length: > 0 } url ? new(url) : null,
+        Version = BuildFacts.Version,
+        NodeId = _configuration.NodeId < 0 ? null : _configuration.NodeId,
+        RequestTimes = RequestTimes,
+    }.LoggingTo(_log));
+
+    private ClientOptions? Cluster()
+    {
+        string prefix = $"{_access.Listener}://";
+        if (_node.State != NodeState.Ready
+            || _node.Endpoints.FirstOrDefault(one => one.StartsWith(prefix, StringComparison.Ordinal)) is not { } bound)
+        {
+            return null;
+        }
+
+        ListenerEndpoint advertised = _configuration.AdvertisedListeners.First(one => one.Name == _access.Listener);
+        int port = advertised.Port > 0 ? advertised.Port : IPEndPoint.Parse(bound[prefix.Length..]).Port;
+        return new ClientOptions
+        {
+            BootstrapServers = [new BrokerAddress(advertised.Host ?? Dns.GetHostName(), port)],
+            Codecs = NativeCodecs.Create(),
+            // The other brokers have certificates from the trusted authorities or from the issuer of this one.
+            Tls = _node.TlsOf(advertised.Name) is not { Certificate: { } own } tls ? null : new TlsOptions
+            {
+                TrustedAuthorities = [.. tls.Trusted ?? [], .. tls.Chain, own],
+                CheckHostName = tls.ChecksHostName,
+            },
+        };
+    }
+
+    // The total time of a fetch is mostly its wait for new records.
+    private HistogramSnapshot? RequestTimes(string request)
+    {
+        (string time, string label) = request == "Fetch" ? ("LocalTimeMs", "FetchConsumer") : ("TotalTimeMs", request);
+        return _metrics.Metrics.FirstOrDefault(metric => metric.Name.Bean == RequestMetrics + time)?.Samples
+            .FirstOrDefault(sample => sample.Labels.Contains(KeyValuePair.Create("request", label))).Distribution;
+    }
+}

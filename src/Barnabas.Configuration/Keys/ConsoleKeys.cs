@@ -1,0 +1,37 @@
+using static Barnabas.Configuration.ConfigKeyRow;
+
+namespace Barnabas.Configuration;
+
+/// <summary>The web console on the HTTP listener.</summary>
+public static class ConsoleKeys
+{
+    public static readonly ConfigKey<string> Enable =
+        Key<string>("barnabas.console.enable", Text, "auto", Medium, Fixed,
+            "Whether barnabas.metrics.listener also serves the web console. auto: if users have to log in, or if " +
+            "that listener is bound to a loopback address. With true and no login, everybody who reaches it can " +
+            "administer the cluster.",
+            OneOf("auto", "true", "false"));
+
+    public static readonly ConfigKey<string> ListenerName =
+        Key<string>("barnabas.console.listener.name", Text, "", Low, Fixed,
+            "The listener through which the console reaches the brokers; it decides how users log in. Empty: one " +
+            "with SASL, or else that between the brokers if no listener authenticates.");
+
+    public static readonly ConfigKey<IReadOnlyList<string>> AllowedHosts =
+        Key<IReadOnlyList<string>>("barnabas.console.allowed.hosts", Names, "", Low, Fixed,
+            "The host names under which browsers may reach the console, besides localhost, IP addresses and the " +
+            "advertised names of this node.",
+            Set(emptyAllowed: true));
+
+    public static readonly ConfigKey<bool> AllowPlainHttp =
+        Key<bool>("barnabas.console.allow.plain.http", Bool, "false", Low, Fixed,
+            "Whether the console accepts logins from other machines without TLS, as behind a proxy that adds it.");
+
+    public static readonly ConfigKey<string?> SchemaRegistry =
+        Key<string?>("barnabas.console.schema.registry.url", Secret, null, Low, Fixed,
+            "The schema registry with which the console decodes records: http(s)://[user:password@]host:port.",
+            new HttpAddressRule());
+
+    internal static IReadOnlyList<ConfigKey> WithEffect { get; } =
+        [Enable, ListenerName, AllowedHosts, AllowPlainHttp, SchemaRegistry];
+}

@@ -1,0 +1,71 @@
+using Barnabas.Kernel;
+using Barnabas.Operations;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>The reassignments that are running, whoever has started them.</summary>
+internal static class ReassignmentsApi
+{
+    public static Route[] Routes =>
+    [
+        Route.Get("reassignments", ListAsync),
+        Route.Change("reassignments/start", StartAsync),
+        Route.Change("reassignments/cancel", CancelAsync),
+    ];
+
+    private static async Task<object?> ListAsync(ApiCall call)
+    {
+        ListQuery list = new(call.Query);
+        ClusterView view = await call.Session.Cluster.ViewAsync(call.Cancellation);
+        IEnumerable<string> unknown = view.Status.KnowsReassignments
+            ? []
+            : ["Reassignments cannot be listed. That takes an active controller, and Describe on the cluster."];
+        return list.Page(
+                ReassignmentProgress.Of(view.Status).Where(one => list.Matches(one.Topic)),
+                [.. view.Warnings, .. unknown],
+                ("topic", ListQuery.ByText<ReassignmentProgress>(static one => one.Topic)))
+            .Select(one => new ReassignmentRow(
+                one.Topic,
+                one.Partition,
+                [.. view.Topic(one.Topic).Partitions[one.Partition].Replicas.Select(static replica => replica.Broker)],
+                one.Adding,
+                one.Removing,
+                one.Bytes,
+                one.BytesDone));
+    }
+
+    private static Task StartAsync(ApiCall call)
+    {
+        TopicPartition partition = new(call.Body.Text("topic"), call.Body.Int32("partition"));
+        List<int> replicas = call.Body.Int32s("replicas");
+        call.Changes($"{partition} to {string.Join(',', replicas)}");
+        return AlterAsync(call, [partition], replicas);
+    }
+
+    private static async Task CancelAsync(ApiCall call)
+    {
+        (string? topic, int? index) = (call.Body.OptionalText("topic"), call.Body.OptionalInt32("partition"));
+        call.Changes(topic ?? "all topics");
+        await AlterAsync(
+            call,
+            (await call.Admin.ListPartitionReassignmentsAsync(null, call.Cancellation))
+                .Select(static one => one.Partition)
+                .Where(one => (topic ?? one.Topic) == one.Topic && (index ?? one.Partition) == one.Partition),
+            null);
+    }
+
+    private static async Task AlterAsync(
+        ApiCall call, IEnumerable<TopicPartition> partitions, IReadOnlyList<int>? replicas) =>
+        PartitionsApi.ThrowIfFailed((await call.Admin.AlterPartitionReassignmentsAsync(
+                partitions.ToDictionary(static one => one, _ => replicas), call.Cancellation))
+            .Where(static result => result.Error != ErrorCode.NoReassignmentInProgress));
+
+    internal sealed record ReassignmentRow(
+        string Topic,
+        int Partition,
+        IReadOnlyList<int> Replicas,
+        IReadOnlyList<int> Adding,
+        IReadOnlyList<int> Removing,
+        long BytesTotal,
+        long BytesCopied);
+}

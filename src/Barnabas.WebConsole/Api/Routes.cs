@@ -1,0 +1,19 @@
+namespace Barnabas.WebConsole;
+
+/// <summary>All routes that need a session.</summary>
+internal static class Routes
+{
+    public static Route[] All(ConsoleOptions options, SchemaCatalog schemas) =>
+    [
+        .. new ClusterApi(options).Routes,
+        .. PartitionsApi.Routes,
+        .. TopicsApi.Routes,
+        .. ConfigsApi.Routes,
+        .. new RecordsApi(schemas).Routes,
+        .. GroupsApi.Routes,
+        .. OffsetResetApi.Routes,
+        .. TransactionsApi.Routes,
+        .. ReassignmentsApi.Routes,
+        .. SecurityApi.Routes,
+    ];
+}

@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Barnabas.Client.SchemaRegistry;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>
+/// The decoders for the schemas of the configured registry, by id. A failure is remembered for a while, so that a page
+/// of records asks once. Thread-safe.
+/// </summary>
+internal sealed class SchemaCatalog(Uri? address, TimeProvider time) : IDisposable
+{
+    private const int SchemasMax = 1000;
+    private const int ReferencesMax = 100;
+
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(15);
+
+    private readonly SchemaRegistryClient? _registry = address is null ? null : new(OptionsFor(address));
+    private readonly ConcurrentDictionary<int, Task<Lookup>> _lookups = new();
+    private volatile Lookup? _outage;
+
+    public bool HasRegistry => _registry is not null;
+
+    public async Task<Lookup> FindAsync(int id, CancellationToken cancellation)
+    {
+        if (_lookups.TryGetValue(id, out Task<Lookup>? known) && await known.WaitAsync(cancellation) is var lookup
+            && IsCurrent(lookup))
+        {
+            return lookup;
+        }
+
+        if (_outage is { } outage && IsCurrent(outage))
+        {
+            return outage;
+        }
+
+        if (_lookups.Count >= SchemasMax)
+        {
+            _lookups.Clear();
+        }
+
+        return await (_lookups[id] = LoadAsync(id)).WaitAsync(cancellation);
+    }
+
+    public void Dispose() => _registry?.Dispose();
+
+    private bool IsCurrent(Lookup lookup) => lookup.Error is null || time.GetUtcNow() - lookup.Time < RetryAfter;
+
+    private async Task<Lookup> LoadAsync(int id)
+    {
+        try
+        {
+            Schema schema = await _registry!.GetAsync(id);
+            List<string> texts = [];
+            await CollectAsync(schema, texts, []);
+            return schema.Type switch
+            {
+                SchemaType.Avro => new Lookup("avro", new AvroDecoder(texts), null, default),
+                SchemaType.Protobuf => new Lookup("protobuf", new ProtobufDecoder(texts), null, default),
+                _ => new Lookup("json", null, null, default),
+            };
+        }
+        catch (SchemaRegistryException failure) when (failure.Status is null)
+        {
+            return _outage = Failure("The schema registry does not answer.");
+        }
+        catch (SchemaRegistryException failure)
+        {
+            return Failure($"The schema registry answers {(int?)failure.Status} for schema {id}.");
+        }
+        catch (Exception failure) when (
+            failure is FormatException or JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            return Failure($"Schema {id} cannot be read: {failure.Message}");
+        }
+
+        Lookup Failure(string error) => new("hex", null, error, time.GetUtcNow());
+    }
+
+    /// <summary>Adds the text of a schema after the texts of all that it refers to.</summary>
+    private async Task CollectAsync(Schema schema, List<string> texts, HashSet<SchemaReference> seen)
+    {
+        foreach (SchemaReference reference in schema.References.Where(seen.Add))
+        {
+            if (seen.Count > ReferencesMax)
+            {
+                throw new FormatException($"it refers to more than {ReferencesMax} others");
+            }
+
+            await CollectAsync(await _registry!.GetReferencedAsync(reference, CancellationToken.None), texts, seen);
+        }
+
+        texts.Add(schema.Text);
+    }
+
+    private static SchemaRegistryOptions OptionsFor(Uri address) => new()
+    {
+        Urls = [new UriBuilder(address) { UserName = "", Password = "" }.Uri],
+        Authorization = address.UserInfo.Split(':', 2) is [var user, var password]
+            ? SchemaRegistryOptions.Basic(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password))
+            : null,
+        RequestTimeout = TimeSpan.FromSeconds(3),
+        RetriesMax = 0,
+    };
+
+    /// <param name="Decoder">Null for a JSON schema, whose records are text, and after an error.</param>
+    internal sealed record Lookup(string Format, ISchemaDecoder? Decoder, string? Error, DateTimeOffset Time);
+}

@@ -1,0 +1,36 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>An operation of the API.</summary>
+/// <param name="Path">The part after <c>api/</c>.</param>
+/// <param name="Answer">
+/// Returns an object that <see cref="ConsoleJson"/> knows, or null if it has written the response itself.
+/// </param>
+internal sealed record Route(string Method, string Path, Func<ApiCall, Task<object?>> Answer)
+{
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
+
+    public bool IsChange => HttpMethods.IsPost(Method);
+
+    public static Route Get(string path, Func<ApiCall, Task<object?>> answer) => new(HttpMethods.Get, path, answer);
+
+    public static Route Post(string path, Func<ApiCall, Task<object?>> answer) => new(HttpMethods.Post, path, answer);
+
+    /// <summary>A change that has no result.</summary>
+    public static Route Change(string path, Func<ApiCall, Task> change) => Post(path, async call =>
+    {
+        await change(call);
+        return new Nothing();
+    });
+
+    /// <summary>A response that is written while the work goes on. It limits its own time.</summary>
+    public static Route Stream(string path, Func<ApiCall, Task> write) => Get(path, async call =>
+    {
+        await write(call);
+        return null;
+    }) with
+    { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+
+    internal sealed record Nothing;
+}

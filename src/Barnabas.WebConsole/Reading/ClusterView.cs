@@ -1,0 +1,42 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Operations;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>A status of the cluster, indexed for the lists of the console. Immutable.</summary>
+internal sealed class ClusterView
+{
+    private readonly Dictionary<string, TopicStatus> _topics;
+    private readonly Lazy<HealthReport> _health;
+
+    public ClusterView(ClusterStatus status)
+    {
+        Status = status;
+        _topics = status.Topics.ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
+        _health = new(() => ClusterHealth.Check(status));
+        Answering = status.Brokers.Where(static broker => broker.State == BrokerState.Up).ToDictionary(
+            static broker => broker.Id, static broker => new BrokerInfo(broker.Id, broker.Address!, broker.Rack));
+        Warnings =
+        [
+            .. status.Brokers.Where(static broker => broker.State == BrokerState.Unreachable)
+                .Select(static broker => $"Broker {broker.Id} does not answer."),
+        ];
+    }
+
+    public ClusterStatus Status { get; }
+
+    public HealthReport Health => _health.Value;
+
+    /// <summary>The brokers that are worth asking, by id.</summary>
+    public IReadOnlyDictionary<int, BrokerInfo> Answering { get; }
+
+    public IReadOnlyList<string> Warnings { get; }
+
+    public TopicStatus Topic(string name) => _topics.GetValueOrDefault(name)
+        ?? throw new ApiException(ApiError.NotFound, $"There is no topic {name}, or your ACLs hide it.");
+
+    /// <summary>Null if the partition has no leader that answers.</summary>
+    public BrokerInfo? LeaderOf(TopicPartition partition) => Answering.GetValueOrDefault(
+        _topics.GetValueOrDefault(partition.Topic)?.Partitions.ElementAtOrDefault(partition.Partition)?.Leader ?? -1);
+}

@@ -1,0 +1,9 @@
+namespace Barnabas.WebConsole;
+
+/// <summary>The offsets from a start up to before an end.</summary>
+internal readonly record struct OffsetRange(long Start, long End)
+{
+    public long Length => End - Start;
+
+    public long Clamp(long offset) => Math.Clamp(offset, Start, End);
+}

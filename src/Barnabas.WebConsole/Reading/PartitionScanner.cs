@@ -1,0 +1,130 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Records;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>
+/// Fetches records and shows them to a visitor where they lie in the response. It allocates nothing for a record,
+/// because the console shares the garbage collector of its node. Not thread-safe.
+/// </summary>
+internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
+{
+    /// <summary>Small enough that a fetch does not hold up the producers on the broker's thread.</summary>
+    public const int FetchBytesMax = 256 * 1024;
+
+    private const short HighestWithNames = 12;
+
+    private readonly RecordScratch _scratch = new();
+
+    /// <summary>Bytes that a wanted record contains. An uncompressed batch without them is skipped whole.</summary>
+    public ReadOnlyMemory<byte> Needle { get; init; }
+
+    public int FetchBytes { get; init; } = FetchBytesMax;
+
+    /// <summary>The size of all batches that were read.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Visits the records of one fetch that lie from one offset up to before another.</summary>
+    /// <returns>The offset to go on from, which is the same if the user is over a quota.</returns>
+    /// <exception cref="KafkaException">The leader refuses, does not answer, or sends a damaged batch.</exception>
+    public async Task<long> StepAsync(
+        BrokerInfo leader,
+        TopicPartition partition,
+        long from,
+        long to,
+        RecordVisitor visit,
+        CancellationToken cancellation)
+    {
+        ResponseMemory memory = new();
+        FetchResponse response = await calls.AskAsync<FetchResponse>(
+            leader, Request(partition, from), cancellation, HighestWithNames, memory);
+        try
+        {
+            if (response is { Responses: [], ThrottleTimeMs: > 0 })
+            {
+                await Task.Delay(response.ThrottleTimeMs, cancellation);
+                return from;
+            }
+
+            FetchResponse.PartitionData? data = response.Responses is [{ Partitions: [var only] }] ? only : null;
+            ErrorCode error = (ErrorCode)(data?.ErrorCode ?? response.ErrorCode);
+            return error == ErrorCode.None && data is not null
+                ? Scan(data, partition, from, to, visit)
+                : throw new KafkaException(error, $"{partition} cannot be read at offset {from}: {error}");
+        }
+        finally
+        {
+            memory.Release();
+        }
+    }
+
+    private FetchRequest Request(TopicPartition partition, long offset) => new()
+    {
+        MaxBytes = FetchBytes,
+        IsolationLevel = (sbyte)(isCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted),
+        Topics =
+        [
+            new()
+            {
+                Topic = partition.Topic,
+                Partitions =
+                    [new() { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = FetchBytes }],
+            },
+        ],
+    };
+
+    private long Scan(
+        FetchResponse.PartitionData data, TopicPartition partition, long from, long to, RecordVisitor visit)
+    {
+        AbortedTransactions? aborted = isCommitted && data.AbortedTransactions is { Count: > 0 } listed
+            ? new([.. listed.Select(static one => new AbortedTransaction(one.ProducerId, one.FirstOffset))])
+            : null;
+        long next = from;
+        RecordBatchIterator batches = new(data.Records.GetValueOrDefault().Span);
+        while (next < to && batches.MoveNext())
+        {
+            RecordBatch batch = batches.Current;
+            Bytes += batch.Size;
+            if (aborted?.IsAborted(batch) == true || batch.IsControl)
+            {
+                aborted?.OnSkipped(batch);
+            }
+            else if ((batch.Compression != CompressionType.None || batch.Bytes.IndexOf(Needle.Span) >= 0)
+                && Visit(batch, partition, next, to, visit) is { } stop)
+            {
+                return stop;
+            }
+
+            next = Math.Max(next, batch.NextOffset.Value);
+        }
+
+        return next > from
+            ? Math.Min(next, to)
+            : throw new KafkaException(ErrorCode.OffsetNotAvailable, $"{partition} has no batch at offset {from}");
+    }
+
+    /// <summary>Returns the next offset if the visitor has stopped.</summary>
+    private long? Visit(in RecordBatch batch, TopicPartition partition, long from, long to, RecordVisitor visit)
+    {
+        if (!batch.IsCrcValid())
+        {
+            throw Unreadable(partition, from, "its checksum is wrong");
+        }
+
+        RecordReader reader = _scratch.Read(batch, calls.Codecs, DecompressionLimit.Default with { Ratio = 0 });
+        while (reader.MoveNext() && reader.Offset.Value < to)
+        {
+            if (reader.Offset.Value >= from && !visit(batch, reader.Current))
+            {
+                return reader.Offset.Value + 1;
+            }
+        }
+
+        return reader.Fault == RecordFault.None ? null : throw Unreadable(partition, from, $"{reader.Fault}");
+    }
+
+    private static KafkaException Unreadable(TopicPartition partition, long offset, string reason) => new(
+        ErrorCode.CorruptMessage, $"the batch at offset {offset} of {partition} cannot be read: {reason}", true);
+}

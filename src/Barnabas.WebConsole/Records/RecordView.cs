@@ -1,0 +1,16 @@
+namespace Barnabas.WebConsole;
+
+/// <summary>A record as the pages get it.</summary>
+internal sealed record RecordView(
+    int Partition,
+    string Offset,
+    string Timestamp,
+    Payload? Key,
+    Payload? Value,
+    IReadOnlyList<RecordView.Header> Headers,
+    string? ProducerId,
+    bool Transactional,
+    string Compression)
+{
+    internal sealed record Header(string Name, Payload? Value);
+}

@@ -1,0 +1,99 @@
+using System.Security.Cryptography;
+using Barnabas.Client;
+using Barnabas.Operations;
+
+namespace Barnabas.WebConsole;
+
+/// <summary>
+/// The connections of one user, and all that was read through them. Nothing of it is shared with other users [I-123].
+/// Thread-safe.
+/// </summary>
+internal sealed class UserSession : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _ending = new();
+    private long _lastUsed;
+    private int _streams;
+
+    /// <param name="user">Null without a login.</param>
+    public UserSession(string? user, string csrfToken, ClientOptions options, DateTimeOffset now)
+    {
+        (User, CsrfToken, Began, LastUsed, Ended) = (user, csrfToken, now, now, _ending.Token);
+        Options = new AdminOptions(options)
+        {
+            ClientId = "barnabas-console",
+            CallTimeout = TimeSpan.FromSeconds(15),
+            RequestTimeout = TimeSpan.FromSeconds(15),
+            ConnectionSetupTimeout = TimeSpan.FromSeconds(4),
+            ReconnectBackoffMax = options.ReconnectBackoff,
+            ConnectionFailed = static _ => { },
+        };
+        Client = new ClusterClient(Options);
+        Calls = new BrokerCalls(Options);
+        Caches = new Caches(Ended);
+        Cluster = new ClusterReader(Client, Calls, Caches);
+        Groups = new GroupCatalog(Cluster, Calls, Caches);
+    }
+
+    /// <summary>The value of the cookie.</summary>
+    public string Id { get; } = NewSecret();
+
+    public string? User { get; }
+
+    public string CsrfToken { get; }
+
+    public DateTimeOffset Began { get; }
+
+    public DateTimeOffset LastUsed
+    {
+        get => new(Volatile.Read(ref _lastUsed), TimeSpan.Zero);
+        set => Volatile.Write(ref _lastUsed, value.UtcTicks);
+    }
+
+    /// <summary>A search or a live view is running.</summary>
+    public bool IsBusy => Volatile.Read(ref _streams) > 0;
+
+    public CancellationToken Ended { get; }
+
+    /// <summary>Contains the credentials.</summary>
+    public AdminOptions Options { get; }
+
+    public ClusterClient Client { get; }
+
+    public KafkaAdmin Admin => Client.Admin;
+
+    public BrokerCalls Calls { get; }
+
+    public Caches Caches { get; }
+
+    public ClusterReader Cluster { get; }
+
+    public GroupCatalog Groups { get; }
+
+    public Sampler Sampler { get; } = new();
+
+    public GroupTrends Trends { get; } = new();
+
+    public static string NewSecret() => RandomNumberGenerator.GetHexString(64, lowercase: true);
+
+    /// <summary>The session does not count as idle while the work runs.</summary>
+    public async Task KeepOpenAsync(Func<Task> work)
+    {
+        Interlocked.Increment(ref _streams);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _streams);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        await Client.DisposeAsync();
+        await Calls.DisposeAsync();
+        _ending.Dispose();
+    }
+}
