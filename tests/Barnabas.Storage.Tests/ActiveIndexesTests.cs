@@ -33,9 +33,24 @@ public sealed class ActiveIndexesTests
     public void Housekeeping_keeps_the_limit()
     {
         List<PartitionLog> logs = Fill();
-        var mailbox = new OneRound();
-        new LogHousekeeping(_test.Directories, [_test.Directory], TimeProvider.System, mailbox, new()).Start();
-        mailbox.First!.Fire();
+        new ManualHousekeeping(_test).Tick();
+        Assert.InRange(Measure(logs), 1, IndexBytesMax / 2);
+    }
+
+    [Fact]
+    public void Housekeeping_limits_the_indexes_that_readers_load()
+    {
+        List<PartitionLog> logs = Fill();
+        Assert.True(_test.Directory.Close(1));
+        _test.Simulated.EndProcess();
+        TestLog test = new(config: _config, disk: _test.Disk, indexBytesMax: IndexBytesMax);
+        logs = logs.ConvertAll(log => test.Open(log.Partition));
+        ManualHousekeeping housekeeping = new(test);
+        housekeeping.Tick(2);
+
+        logs.ForEach(static log => log.ReadAll());
+        Assert.True(Measure(logs) > IndexBytesMax);
+        housekeeping.Tick();
         Assert.InRange(Measure(logs), 1, IndexBytesMax / 2);
     }
 
@@ -51,7 +66,7 @@ public sealed class ActiveIndexesTests
         open.CloseSurplus();
         Assert.InRange(open.IndexBytes, IndexBytesMax / 2, IndexBytesMax);
 
-        open.ActiveIndexBytes = 2 * IndexBytesMax;
+        open.CountActiveIndexes(2 * IndexBytesMax);
         open.CloseSurplus();
         Assert.InRange(open.IndexBytes, IndexBytesMax / 4, IndexBytesMax / 2);
     }
@@ -251,26 +266,6 @@ public sealed class ActiveIndexesTests
             TimeIndexEntry[] times = segment.Indexes.Times.Entries.ToArray();
             Assert.Equal(rebuilt.Times.Entries[..times.Length].ToArray(), times);
             Assert.InRange(times.Length, rebuilt.Times.Count - 1, rebuilt.Times.Count);
-        }
-    }
-
-    /// <summary>Runs what is posted at once, and keeps the timer of the most frequent round.</summary>
-    private sealed class OneRound : IMailbox
-    {
-        public TimerItem? First { get; private set; }
-
-        public string Name => "housekeeping";
-
-        public bool IsCurrent => true;
-
-        public MonotonicTime Now => default;
-
-        public void Post(WorkItem item) => item.Run();
-
-        public void Arm(TimerItem timer, TimeSpan delay) => First ??= timer;
-
-        public void Disarm(TimerItem timer)
-        {
         }
     }
 }

@@ -547,8 +547,13 @@ public sealed class Partition
             return AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null);
         }
 
-        ValidationResult? validated =
-            origin == AppendOrigin.Client ? Log.ValidateCompressed(records, nowMs, budget) : null;
+        ValidationResult? validated = null;
+        if (origin == AppendOrigin.Client)
+        {
+            Log.PrepareAppend(records);
+            validated = Log.ValidateCompressed(records, nowMs, budget);
+        }
+
         AppendResult result;
         using (_replica.Enter())
         {

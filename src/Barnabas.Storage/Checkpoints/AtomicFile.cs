@@ -42,6 +42,13 @@ internal static class AtomicFile
     public static byte[] Read(IDisk disk, string path)
     {
         using IDiskFile file = disk.Open(path, FileOpening.Read);
+        // Each partition has small files, for which one system call is enough.
+        Span<byte> small = stackalloc byte[256];
+        if (file.Read(small, 0) is var count && count < small.Length)
+        {
+            return small[..count].ToArray();
+        }
+
         long length = file.Length;
         if (length > LengthMax)
         {

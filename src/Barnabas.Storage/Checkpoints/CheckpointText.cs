@@ -1,5 +1,8 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
+
+using Barnabas.Kernel;
 
 namespace Barnabas.Storage;
 
@@ -9,8 +12,6 @@ namespace Barnabas.Storage;
 /// </summary>
 internal static class CheckpointText
 {
-    private const string Version = "0";
-    private const string MarkedVersion = "00";
     private const int QuotedMax = 300;
 
     /// <summary>
@@ -26,24 +27,32 @@ internal static class CheckpointText
     public static string Quote(string line) =>
         $"'{string.Concat(line.Take(QuotedMax).Select(static one => char.IsControl(one) ? '?' : one))}'";
 
-    public static byte[] Format(IReadOnlyList<string> entries, bool isMarked = false)
-    {
-        var text = new StringBuilder();
-        text.Append(isMarked ? MarkedVersion : Version).Append('\n');
-        text.Append(entries.Count.ToString(CultureInfo.InvariantCulture)).Append('\n');
-        foreach (string entry in entries)
-        {
-            text.Append(entry).Append('\n');
-        }
+    public static CheckpointFormatException Malformed(string name, ReadOnlySpan<byte> line) =>
+        new($"{name}: malformed line {Quote(Encoding.UTF8.GetString(line))}");
 
-        return Encoding.UTF8.GetBytes(text.ToString());
+    /// <summary>Writes the lines before the entries.</summary>
+    public static void WriteHead(IBufferWriter<byte> text, int count, bool isMarked = false)
+    {
+        text.Write(isMarked ? "00\n"u8 : "0\n"u8);
+        WriteNumber(text, count, (byte)'\n');
+    }
+
+    public static void WriteNumber(IBufferWriter<byte> text, long number, byte separator)
+    {
+        const int LengthMax = 20;
+        Span<byte> room = text.GetSpan(LengthMax + 1);
+        Invariant.That(number.TryFormat(room, out int length, provider: CultureInfo.InvariantCulture));
+        room[length] = separator;
+        text.Advance(length + 1);
     }
 
     /// <summary>
-    /// The lines of the entries. An empty file has none, because Kafka creates files empty before it fills them.
+    /// The lines of the entries, to be taken with <see cref="TakeLine"/>. An empty file has none, because Kafka creates
+    /// files empty before it fills them.
     /// </summary>
-    public static string[] Parse(ReadOnlySpan<byte> content, string name)
+    public static ReadOnlySpan<byte> Parse(ReadOnlySpan<byte> content, string name, out int count)
     {
+        count = 0;
         if (content.IsEmpty)
         {
             return [];
@@ -54,33 +63,37 @@ internal static class CheckpointText
             throw new CheckpointFormatException($"{name}: it contains only zero bytes");
         }
 
-        string[] lines = Encoding.UTF8.GetString(content).Split('\n');
-        if (lines[0].TrimEnd('\r') is not (Version or MarkedVersion))
+        ReadOnlySpan<byte> line = TakeLine(ref content);
+        if (line.TrimEnd((byte)'\r') is not ([(byte)'0'] or [(byte)'0', (byte)'0']))
         {
-            throw new CheckpointFormatException($"{name}: unsupported version {Quote(lines[0])}");
+            throw new CheckpointFormatException($"{name}: unsupported version {Quote(Encoding.UTF8.GetString(line))}");
         }
 
-        if (lines.Length < 2 || lines[1].Length == 0)
+        line = TakeLine(ref content);
+        if (line.IsEmpty)
         {
             return [];
         }
 
-        if (!int.TryParse(lines[1], NumberStyles.None, CultureInfo.InvariantCulture, out int count))
+        if (!int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out count))
         {
-            throw new CheckpointFormatException($"{name}: {Quote(lines[1])} is not a number of entries");
+            throw new CheckpointFormatException(
+                $"{name}: {Quote(Encoding.UTF8.GetString(line))} is not a number of entries");
         }
 
-        int last = lines.Length;
-        while (last > 2 && lines[last - 1].Length == 0)
-        {
-            last--;
-        }
+        content = content.TrimEnd((byte)'\n');
+        int found = content.IsEmpty ? 0 : content.Count((byte)'\n') + 1;
+        return found == count
+            ? content
+            : throw new CheckpointFormatException($"{name}: {found} entries instead of {count}");
+    }
 
-        if (last - 2 != count)
-        {
-            throw new CheckpointFormatException($"{name}: {last - 2} entries instead of {count}");
-        }
-
-        return lines[2..last];
+    /// <summary>Removes the first line from a text, and returns it without its line break.</summary>
+    public static ReadOnlySpan<byte> TakeLine(scoped ref ReadOnlySpan<byte> text)
+    {
+        int end = text.IndexOf((byte)'\n');
+        ReadOnlySpan<byte> line = end < 0 ? text : text[..end];
+        text = end < 0 ? [] : text[(end + 1)..];
+        return line;
     }
 }

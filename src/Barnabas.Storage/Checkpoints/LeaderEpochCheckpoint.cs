@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Buffers;
 
 using Barnabas.Kernel;
 
@@ -11,26 +11,28 @@ internal static class LeaderEpochCheckpoint
 
     public static byte[] Format(ReadOnlySpan<EpochEntry> entries)
     {
-        var lines = new List<string>(entries.Length);
+        ArrayBufferWriter<byte> text = new();
+        CheckpointText.WriteHead(text, entries.Length);
         foreach (EpochEntry entry in entries)
         {
-            lines.Add(string.Create(CultureInfo.InvariantCulture, $"{entry.Epoch.Value} {entry.StartOffset.Value}"));
+            CheckpointText.WriteNumber(text, entry.Epoch.Value, (byte)' ');
+            CheckpointText.WriteNumber(text, entry.StartOffset.Value, (byte)'\n');
         }
 
-        return CheckpointText.Format(lines);
+        return text.WrittenSpan.ToArray();
     }
 
     public static List<EpochEntry> Parse(ReadOnlySpan<byte> content, string name)
     {
-        var entries = new List<EpochEntry>();
-        foreach (string line in CheckpointText.Parse(content, name))
+        ReadOnlySpan<byte> lines = CheckpointText.Parse(content, name, out int count);
+        var entries = new List<EpochEntry>(count);
+        while (!lines.IsEmpty)
         {
-            string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length != 2
-                || !int.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out int epoch)
-                || !long.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out long offset))
+            ReadOnlySpan<byte> text = CheckpointText.TakeLine(ref lines);
+            CheckpointLine line = new(text);
+            if (!line.TryRead(out int epoch) || !line.TryRead(out long offset) || !line.IsAtEnd)
             {
-                throw new CheckpointFormatException($"{name}: malformed line {CheckpointText.Quote(line)}");
+                throw CheckpointText.Malformed(name, text);
             }
 
             entries.Add(new EpochEntry(new LeaderEpoch(epoch), new Offset(offset)));

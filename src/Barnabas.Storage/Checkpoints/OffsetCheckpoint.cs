@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.Globalization;
+using System.Text;
 
 using Barnabas.Kernel;
 
@@ -17,33 +19,44 @@ internal static class OffsetCheckpoint
     /// <param name="isMarked">See <see cref="CheckpointText.IsMarked"/>.</param>
     public static byte[] Format(IEnumerable<KeyValuePair<TopicPartition, Offset>> offsets, bool isMarked = false)
     {
-        var lines = new List<string>();
-        foreach ((TopicPartition partition, Offset offset) in offsets)
-        {
-            lines.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{partition.Topic} {partition.Partition} {offset.Value}"));
-        }
-
+        KeyValuePair<TopicPartition, Offset>[] entries = [.. offsets];
         // Sorted, so that the same state always produces the same bytes.
-        lines.Sort(StringComparer.Ordinal);
-        return CheckpointText.Format(lines, isMarked);
+        Array.Sort(entries, static (left, right) =>
+            string.CompareOrdinal(left.Key.Topic, right.Key.Topic) is not 0 and int byTopic
+                ? byTopic
+                : left.Key.Partition.CompareTo(right.Key.Partition));
+        ArrayBufferWriter<byte> text = new();
+        CheckpointText.WriteHead(text, entries.Length, isMarked);
+        Array.ForEach(entries, entry => WriteLine(text, entry.Key, entry.Value));
+        return text.WrittenSpan.ToArray();
+    }
+
+    public static void WriteLine(IBufferWriter<byte> text, TopicPartition partition, Offset offset)
+    {
+        Encoding.UTF8.GetBytes(partition.Topic, text);
+        text.Write(" "u8);
+        CheckpointText.WriteNumber(text, partition.Partition, (byte)' ');
+        CheckpointText.WriteNumber(text, offset.Value, (byte)'\n');
     }
 
     public static Dictionary<TopicPartition, Offset> Parse(ReadOnlySpan<byte> content, string name)
     {
-        var offsets = new Dictionary<TopicPartition, Offset>();
-        CultureInfo culture = CultureInfo.InvariantCulture;
-        foreach (string line in CheckpointText.Parse(content, name))
+        ReadOnlySpan<byte> lines = CheckpointText.Parse(content, name, out int count);
+        var offsets = new Dictionary<TopicPartition, Offset>(count);
+        string topic = "";
+        while (!lines.IsEmpty)
         {
-            string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length != 3
-                || !int.TryParse(words[1], NumberStyles.None, culture, out int partition)
-                || !long.TryParse(words[2], NumberStyles.AllowLeadingSign, culture, out long offset))
+            ReadOnlySpan<byte> text = CheckpointText.TakeLine(ref lines);
+            CheckpointLine line = new(text);
+            topic = line.ReadTopic(topic);
+            if (!line.TryRead(out int partition)
+                || !line.TryRead(out long offset, NumberStyles.AllowLeadingSign)
+                || !line.IsAtEnd)
             {
-                throw new CheckpointFormatException($"{name}: malformed line {CheckpointText.Quote(line)}");
+                throw CheckpointText.Malformed(name, text);
             }
 
-            offsets[new TopicPartition(words[0], partition)] = new Offset(offset);
+            offsets[new TopicPartition(topic, partition)] = new Offset(offset);
         }
 
         return offsets;

@@ -36,15 +36,17 @@ internal static class PartitionMetadataFile
     {
         Uuid id = default;
         bool hasVersion = false;
-        foreach (string line in Encoding.UTF8.GetString(content).Split('\n'))
+        ReadOnlySpan<char> text = Encoding.UTF8.GetString(content);
+        foreach (Range range in text.Split('\n'))
         {
-            int colon = line.IndexOf(':', StringComparison.Ordinal);
+            ReadOnlySpan<char> line = text[range];
+            int colon = line.IndexOf(':');
             if (colon < 0)
             {
                 continue;
             }
 
-            string value = line[(colon + 1)..].Trim();
+            ReadOnlySpan<char> value = line[(colon + 1)..].Trim();
             switch (line[..colon].Trim())
             {
                 case "version":

@@ -127,7 +127,7 @@ public sealed class LogCleaner
         {
             int logs = 0;
             long bytes = 0;
-            foreach (PartitionLog log in directory.OpenLogs)
+            foreach (PartitionLog log in _uncleanable.Count == 0 ? [] : directory.OpenLogs)
             {
                 if (_uncleanable.ContainsKey(log))
                 {
@@ -153,7 +153,7 @@ public sealed class LogCleaner
             long overdue = 0;
             foreach (LogDirectory directory in _directories.All)
             {
-                foreach (PartitionLog log in directory.OpenLogs)
+                foreach (PartitionLog log in directory.CompactedLogs)
                 {
                     if (log.IsBeingCopied
                         || _busy.Contains(log)

@@ -22,7 +22,10 @@ internal sealed class DirectoryCheckpoints(
     // Taken first, and held while all logs are examined. Opening a log does not need it.
     private readonly Lock _validating = new();
     private readonly HighWatermarkText _highWatermarks = new();
-    private bool _validatedWritten;
+    private readonly ValidatedPositionsFile _positionsFile = new(disk, found.Path, session);
+
+    // The open logs when all positions were written. Null if the file has a position that was dropped since.
+    private IReadOnlyList<PartitionLog>? _logsInPositionsFile;
     private bool _hasStaleEntries;
     private bool _hasStaleCleanerEntries;
     private bool _isMarked = !found.KafkaRanHere;
@@ -91,6 +94,7 @@ internal sealed class DirectoryCheckpoints(
                     > found.RecoveryPoints.GetValueOrDefault(partition))
                 {
                     found.Validated.Logs.Remove(partition);
+                    _logsInPositionsFile = null;
                 }
             }
         }
@@ -151,7 +155,7 @@ internal sealed class DirectoryCheckpoints(
                 // All files: the values of an earlier partition would look like lost records of the new one.
                 WriteRecoveryPoints();
                 WriteLogStartOffsets();
-                WritePositions();
+                WritePositions(changed: null);
                 _hasStaleEntries = false;
             }
         }
@@ -282,17 +286,39 @@ internal sealed class DirectoryCheckpoints(
                 }
             }
 
-            if (changed.Count == 0 && _validatedWritten)
+            if (changed.Count == 0 && _positionsFile.IsComplete)
             {
                 return 0;
             }
 
-            together.WriteEpochs(changed.ConvertAll(static one => one.Log));
-            changed.ForEach(static one => one.Log.LastValidated = one.Position);
-            WritePositions();
-            changed.ForEach(static one => RemoveTruncationMark(one.Log, one.Position));
-            _validatedWritten = true;
+            var byEpochs = changed.ToLookup(static one => one.Log.Flusher.HasNewEpochs());
+            if (byEpochs[true].Count() > SyncTogether.FewLogs && byEpochs.Contains(false))
+            {
+                // Thousands of epoch files take seconds, for which the other logs need not wait.
+                Record([.. byEpochs[false]]);
+                changed = [.. byEpochs[true]];
+            }
+
+            together.WriteEpochs([.. byEpochs[true].Select(static one => one.Log)]);
+            Record(changed);
             return 1;
+        }
+    }
+
+    /// <summary>
+    /// The last <see cref="WriteValidatedPositions"/>. It replaces the file: with a clean-shutdown marker the positions
+    /// count after a power failure, too, which may take appended ones and leave outdated ones.
+    /// </summary>
+    public void WriteFinalPositions()
+    {
+        lock (_validating)
+        {
+            lock (_positions)
+            {
+                _positionsFile.RequireReplacement();
+            }
+
+            WriteValidatedPositions();
         }
     }
 
@@ -424,34 +450,34 @@ internal sealed class DirectoryCheckpoints(
         }
     }
 
-    private void WritePositions()
+    private void Record(List<(PartitionLog Log, ValidatedPosition Position)> changed)
+    {
+        changed.ForEach(static one => one.Log.LastValidated = one.Position);
+        WritePositions(changed.Select(static one => one.Log));
+        changed.ForEach(static one => RemoveTruncationMark(one.Log, one.Position));
+    }
+
+    /// <param name="changed">The logs that have a new position; null to write all.</param>
+    private void WritePositions(IEnumerable<PartitionLog>? changed)
     {
         lock (_positions)
         {
-            // Not synced, because the positions are only valid until the next boot.
-            string path = $"{found.Path}/{ValidatedPositions.Name}";
-            using (IDiskFile file = disk.Open(path + AtomicFile.TemporarySuffix, FileOpening.CreateOrTruncate))
+            IReadOnlyList<PartitionLog> logs = openLogs();
+            // A log that was deleted meanwhile must not get back into the file.
+            if (changed is null
+                || !ReferenceEquals(logs, _logsInPositionsFile)
+                || !_positionsFile.TryAppend(PositionsOf(changed.Where(static log => log.OfflineReason is null))))
             {
-                long position = 0;
-                foreach (byte[] piece in ValidatedPositions.Format(disk.BootId, session, Positions()))
-                {
-                    file.Write(piece, position);
-                    position += piece.Length;
-                }
+                _positionsFile.Replace(found.Validated.Logs.Concat(PositionsOf(logs)));
+                _logsInPositionsFile = logs;
             }
-
-            disk.Rename(path + AtomicFile.TemporarySuffix, path);
         }
     }
 
-    private IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> Positions()
+    private static IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> PositionsOf(
+        IEnumerable<PartitionLog> logs)
     {
-        foreach (KeyValuePair<TopicPartition, ValidatedPosition> known in found.Validated.Logs)
-        {
-            yield return known;
-        }
-
-        foreach (PartitionLog log in openLogs())
+        foreach (PartitionLog log in logs)
         {
             if (log.LastValidated is { } position)
             {

@@ -17,9 +17,10 @@ internal sealed class DirectoryLogs
     private readonly List<PartitionLog> _created = [];
     private readonly List<PartitionLog> _perhapsCreated = [];
 
-    // Cached until a log is added or removed, because housekeeping needs the lists several times per second.
+    // Cached until a log is added or removed.
     private PartitionLog[]? _served;
     private PartitionLog[]? _all;
+    private (PartitionLog[] Logs, int Configurations)? _compacted;
 
     public DirectoryLogs(DirectoryState found)
     {
@@ -35,6 +36,27 @@ internal sealed class DirectoryLogs
             lock (_gate)
             {
                 return _served ??= [.. _open.Values];
+            }
+        }
+    }
+
+    /// <summary>Every log begins in this list.</summary>
+    public ChangedLogs Changed { get; } = new();
+
+    /// <summary>Those of <see cref="Served"/> whose <c>cleanup.policy</c> contains <c>compact</c>.</summary>
+    public IReadOnlyList<PartitionLog> Compacted
+    {
+        get
+        {
+            lock (_gate)
+            {
+                int configurations = Changed.Configurations;
+                if (_compacted?.Configurations != configurations)
+                {
+                    _compacted = ([.. _open.Values.Where(static log => log.Config.Append.IsCompacted)], configurations);
+                }
+
+                return _compacted.Value.Logs;
             }
         }
     }
@@ -156,6 +178,7 @@ internal sealed class DirectoryLogs
         {
             Forget(log.Partition, log.Identity.IsFuture);
             (log.Identity.IsFuture ? _futures : _open).Add(log.Partition, log);
+            Changed.Add(log);
             if (isCreated || isPerhapsCreated)
             {
                 (isCreated ? _created : _perhapsCreated).Add(log);
@@ -172,6 +195,7 @@ internal sealed class DirectoryLogs
         {
             Forget(log.Partition, isFuture: true);
             _open.Add(log.Partition, log);
+            Changed.Add(log);
             _created.Add(log);
         }
     }
@@ -233,6 +257,7 @@ internal sealed class DirectoryLogs
     {
         _served = null;
         _all = null;
+        _compacted = null;
         return isFuture
             ? _futures.Remove(partition) | _unopenedFutures.Remove(partition)
             : _open.Remove(partition) | _unopened.Remove(partition);

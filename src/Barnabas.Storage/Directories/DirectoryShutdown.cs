@@ -24,7 +24,7 @@ internal sealed class DirectoryShutdown(
             return false;
         }
 
-        checkpoints.WriteValidatedPositions();
+        checkpoints.WriteFinalPositions();
         bool isFlushed = true;
         foreach (PartitionLog log in all)
         {

@@ -162,6 +162,15 @@ public sealed class LogDirectories
     internal void LimitIndexes() =>
         ActiveIndexes.Limit([.. All.SelectMany(static one => one.OpenLogsAndFutures)], _services.OpenSegments);
 
+    /// <summary>Counts the indexes of changed logs, and visits all logs only if the limit may be exceeded.</summary>
+    internal void LimitIndexes(List<PartitionLog> changed)
+    {
+        if (!ActiveIndexes.FitAfterChanges(changed, _services.OpenSegments))
+        {
+            LimitIndexes();
+        }
+    }
+
     /// <summary>
     /// To be called when the replicas were compared with the metadata. Later starts then know that these directories
     /// were in use, and notice one that is missing. Blocks.

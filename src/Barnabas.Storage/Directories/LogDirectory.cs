@@ -57,8 +57,8 @@ public sealed class LogDirectory : IDisposable
             _deletions.Add($"{found.Path}/{name}", isDirectory: true, dueMs: 0);
         }
 
-        _host = new LogHost(
-            services.OpenSegments, _deletions, _checkpoints, _health, new TruncatedRecords(services.Disk, found.Path));
+        TruncatedRecords truncated = new(services.Disk, found.Path);
+        _host = new LogHost(services.OpenSegments, _deletions, _checkpoints, _health, truncated, _logs.Changed);
         _removal = new LogRemoval(services, found.Path, _logs, _checkpoints, _deletions, _health);
         _opener = new LogOpener(services, found, _logs, _checkpoints, _health, _host);
         _futures = new FutureLogs(services, found.Path, _logs, _opener, _removal, _health, _host);
@@ -445,6 +445,12 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>Releases the lock without closing the logs, like the end of the process.</summary>
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>See <see cref="DirectoryLogs.Compacted"/>.</summary>
+    internal IReadOnlyList<PartitionLog> CompactedLogs => _logs.Compacted;
+
+    /// <summary>See <see cref="ChangedLogs.Take"/>.</summary>
+    internal List<PartitionLog> TakeChangedLogs() => _logs.Changed.Take();
 
     /// <summary>True if a log lies here, even if it was deleted since.</summary>
     internal bool Holds(PartitionLog log) => ReferenceEquals(log.Host, _host);

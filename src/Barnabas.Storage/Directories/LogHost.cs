@@ -8,8 +8,11 @@ internal sealed class LogHost(
     DeletionQueue deletions,
     DirectoryCheckpoints checkpoints,
     DirectoryHealth health,
-    TruncatedRecords truncated)
+    TruncatedRecords truncated,
+    ChangedLogs changed)
 {
+    public ChangedLogs Changed => changed;
+
     public TruncatedRecords Truncated => truncated;
 
     /// <summary>The segments whose files are open, of all logs of the node.</summary>

@@ -15,7 +15,6 @@ public sealed class LogHousekeeping
     private readonly Round[] _rounds;
     private readonly WorkItem _start;
     private volatile bool _stopped;
-    private int _logsAtLastTick;
 
     /// <param name="used">The directories that the node writes to, with that of the metadata log.</param>
     /// <param name="mailbox">A blocking mailbox with one thread, used by nobody else.</param>
@@ -52,48 +51,36 @@ public sealed class LogHousekeeping
 
     private void Tick(long nowMs)
     {
-        bool hasChanges = false;
-        int logs = 0;
         foreach (LogDirectory directory in _used)
         {
             directory.RemoveDeleted(nowMs);
-            List<PartitionLog> changed =
-                [.. directory.OpenLogsAndFutures.Where(static log => !log.Settled.Matches(log))];
-            List<(PartitionLog Log, LogFingerprint State)> flushed = Flush(changed, nowMs);
+            List<PartitionLog> changed = directory.TakeChangedLogs();
+            Flush(changed, nowMs);
             directory.SyncCreated();
             directory.WriteBrokerEpochAgain();
             directory.WriteValidatedPositions(changed);
             directory.FindGaps();
-            foreach ((PartitionLog log, LogFingerprint state) in flushed)
+            foreach (PartitionLog log in changed)
             {
-                if (!log.NeedsFlushChecks && DirectoryCheckpoints.IsValidated(log))
+                if (!DirectoryCheckpoints.IsValidated(log))
                 {
-                    log.Settled = state;
+                    log.RequestHousekeeping();
                 }
             }
 
-            hasChanges |= changed.Count > 0;
-            logs += directory.LogCount;
-        }
-
-        if (hasChanges || logs != _logsAtLastTick)
-        {
-            _logsAtLastTick = logs;
-            _directories.LimitIndexes();
+            _directories.LimitIndexes(changed);
         }
     }
 
-    /// <summary>Returns the logs that had no failure, with their state before.</summary>
-    private static List<(PartitionLog Log, LogFingerprint State)> Flush(List<PartitionLog> changed, long nowMs)
+    private static void Flush(List<PartitionLog> changed, long nowMs)
     {
-        List<(PartitionLog Log, LogFingerprint State)> written = [];
         List<PartitionLog> served = changed.FindAll(static log => !log.Identity.IsFuture);
         foreach (PartitionLog log in served)
         {
-            LogFingerprint state = new(log);
-            if (log.WriteOutSealedSegments() == ErrorCode.None)
+            // Also if the flush succeeds: the next round starts the clock of flush.ms again.
+            if (log.WriteOutSealedSegments() != ErrorCode.None || log.NeedsFlushChecks)
             {
-                written.Add((log, state));
+                log.RequestHousekeeping();
             }
         }
 
@@ -105,8 +92,6 @@ public sealed class LogHousekeeping
                 log.Flush();
             }
         }
-
-        return written;
     }
 
     private void CheckpointHighWatermarks()
@@ -125,6 +110,9 @@ public sealed class LogHousekeeping
         {
             directory.CheckpointOffsets();
         }
+
+        // Between these counts, the indexes of deleted logs are not subtracted.
+        _directories.LimitIndexes();
     }
 
     private void DeleteOldSegments(long nowMs)

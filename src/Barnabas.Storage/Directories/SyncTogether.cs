@@ -47,12 +47,11 @@ internal sealed class SyncTogether(IDirectoryLock directory, string path)
     }
 
     /// <summary>
-    /// Writes the epoch files that are outdated. For thousands of new partitions this needs one sync, instead of two
-    /// for each.
+    /// Writes the outdated epoch files of these logs. For thousands of new partitions this needs one sync, instead of
+    /// two for each.
     /// </summary>
-    public void WriteEpochs(List<PartitionLog> logs)
+    public void WriteEpochs(List<PartitionLog> lacking)
     {
-        List<PartitionLog> lacking = logs.FindAll(static log => log.Flusher.HasNewEpochs());
         if (lacking.Count <= FewLogs)
         {
             lacking.ForEach(static log => UnlessGone(log, () => log.Flusher.WriteEpochs()));

@@ -12,7 +12,8 @@ namespace Barnabas.Storage;
 /// </summary>
 /// <remarks>
 /// Text: <c>1 bootId session</c>, then for each log <c>topic partition segmentBase position endOffset lastBatchPosition
-/// lastBatchCrc hasProducers</c>, then the CRC-32C of all previous lines. A malformed file is ignored as a whole.
+/// lastBatchCrc hasProducers</c>, then the CRC-32C of all previous lines. More sections of such lines may follow, each
+/// with a checksum of everything before it. A last section that is unfinished is ignored, a malformed file as a whole.
 /// </remarks>
 internal sealed record ValidatedPositions(
     string BootId, Uuid Session, Dictionary<TopicPartition, ValidatedPosition> Logs)
@@ -29,12 +30,16 @@ internal sealed record ValidatedPositions(
     /// are two entries for a log, the second counts.
     /// </summary>
     public static IEnumerable<byte[]> Format(
-        string bootId, Uuid session, IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> logs)
+        string bootId, Uuid session, IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> logs) =>
+        FormatSection($"1 {bootId} {session}\n", crc: 0, logs);
+
+    /// <param name="head">The first line of the file; empty for a later section.</param>
+    /// <param name="crc">The checksum of the file so far.</param>
+    public static IEnumerable<byte[]> FormatSection(
+        string head, uint crc, IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> logs)
     {
         CultureInfo culture = CultureInfo.InvariantCulture;
-        var text = new StringBuilder();
-        text.Append(culture, $"1 {bootId} {session}\n");
-        uint crc = 0;
+        var text = new StringBuilder(head);
         foreach ((TopicPartition partition, ValidatedPosition log) in logs)
         {
             if (text.Length >= PieceLength)
@@ -63,44 +68,47 @@ internal sealed record ValidatedPositions(
         }
 
         using IDiskFile file = disk.Open($"{directory}/{Name}", FileOpening.Read);
-        return file.IsResident(0, 1);
+        // The end was written last. The kernel may have evicted older pages.
+        return file.IsResident(Math.Max(0, file.Length - 1), 1);
     }
 
     /// <summary><see cref="None"/> if the content is malformed.</summary>
     public static ValidatedPositions Parse(ReadOnlySpan<byte> content)
     {
-        int sealAt = content.Length < 2 ? -1 : content[..^1].LastIndexOf((byte)'\n') + 1;
-        if (sealAt <= 0
-            || !uint.TryParse(
-                Encoding.UTF8.GetString(content[sealAt..]).AsSpan().TrimEnd('\n'),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out uint crc)
-            || crc != Crc32C.Compute(content[..sealAt]))
+        int position = content.IndexOf((byte)'\n') + 1;
+        if (Encoding.UTF8.GetString(content[..position]).TrimEnd('\n').Split(' ') is not ["1", var bootId, var id]
+            || !Uuid.TryParse(id, out Uuid session))
         {
             return None;
         }
 
-        string[] lines = Encoding.UTF8.GetString(content[..(sealAt - 1)]).Split('\n');
-        string[] head = lines[0].Split(' ');
-        if (head.Length != 3 || head[0] != "1" || !Uuid.TryParse(head[2], out Uuid session))
+        Dictionary<TopicPartition, ValidatedPosition>? logs = null;
+        List<(TopicPartition Partition, ValidatedPosition Position)> section = [];
+        (int checkedTo, uint crc, string topic) = (0, 0, "");
+        while (content[position..].IndexOf((byte)'\n') is >= 0 and int length)
         {
-            return None;
-        }
-
-        var logs = new Dictionary<TopicPartition, ValidatedPosition>(lines.Length);
-        foreach (string line in lines.AsSpan(1))
-        {
-            string[] words = line.Split(' ');
-            if (words.Length != 8 || !TryParse(words, out TopicPartition partition, out ValidatedPosition? log))
+            ReadOnlySpan<byte> line = content.Slice(position, length);
+            if (TryParse(line, ref topic) is { } entry)
             {
-                return None;
+                section.Add(entry);
+            }
+            else
+            {
+                (checkedTo, crc) = (position, Crc32C.Append(crc, content[checkedTo..position]));
+                if (!uint.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out uint seal) || seal != crc)
+                {
+                    return None;
+                }
+
+                logs ??= new(section.Count);
+                section.ForEach(one => logs[one.Partition] = one.Position);
+                section.Clear();
             }
 
-            logs[partition] = log;
+            position += length + 1;
         }
 
-        return new ValidatedPositions(head[1], session, logs);
+        return logs is null ? None : new ValidatedPositions(bootId, session, logs);
     }
 
     private static byte[] TakePiece(StringBuilder text, ref uint crc)
@@ -111,27 +119,26 @@ internal sealed record ValidatedPositions(
         return piece;
     }
 
-    private static bool TryParse(
-        string[] words,
-        out TopicPartition partition,
-        [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out ValidatedPosition? log)
+    /// <param name="topic">That of the previous line, then that of this one.</param>
+    private static (TopicPartition, ValidatedPosition)? TryParse(ReadOnlySpan<byte> text, ref string topic)
     {
-        CultureInfo culture = CultureInfo.InvariantCulture;
-        partition = default;
-        log = null;
-        if (!int.TryParse(words[1], NumberStyles.None, culture, out int number)
-            || !long.TryParse(words[2], NumberStyles.None, culture, out long segmentBase)
-            || !int.TryParse(words[3], NumberStyles.None, culture, out int position)
-            || !long.TryParse(words[4], NumberStyles.None, culture, out long end)
-            || !int.TryParse(words[5], NumberStyles.AllowLeadingSign, culture, out int lastBatch)
-            || !uint.TryParse(words[6], NumberStyles.None, culture, out uint lastCrc))
+        CheckpointLine line = new(text);
+        topic = line.ReadTopic(topic);
+        if (!line.TryRead(out int number)
+            || !line.TryRead(out long segmentBase)
+            || !line.TryRead(out int position)
+            || !line.TryRead(out long end)
+            || !line.TryRead(out int lastBatch, NumberStyles.AllowLeadingSign)
+            || !line.TryRead(out uint lastCrc)
+            || !line.TryRead(out int hasProducers)
+            || !line.IsAtEnd)
         {
-            return false;
+            return null;
         }
 
-        partition = new TopicPartition(words[0], number);
-        log = new ValidatedPosition(
-            new Offset(segmentBase), position, new Offset(end), lastBatch, lastCrc, words[7] != "0");
-        return true;
+        return (
+            new TopicPartition(topic, number),
+            new ValidatedPosition(
+                new Offset(segmentBase), position, new Offset(end), lastBatch, lastCrc, hasProducers != 0));
     }
 }

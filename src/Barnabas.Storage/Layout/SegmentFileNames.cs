@@ -32,7 +32,7 @@ internal static class SegmentFileNames
         baseOffset.Value.ToString("D20", CultureInfo.InvariantCulture) + suffix;
 
     public static string PathOf(string directory, Offset baseOffset, string suffix) =>
-        $"{directory}/{Of(baseOffset, suffix)}";
+        string.Create(CultureInfo.InvariantCulture, $"{directory}/{baseOffset.Value:D20}{suffix}");
 
     /// <summary>True for exactly the names that <see cref="Of"/> returns for this suffix.</summary>
     public static bool TryParse(string name, string suffix, out Offset baseOffset)

@@ -15,10 +15,21 @@ internal static class ActiveIndexes
     // segments needs about 24 MiB then.
     private const int SpacingMax = 1024 * 1024;
 
-    /// <summary>To be called often, after the indexes were written. From one thread; takes the gates.</summary>
+    /// <summary>
+    /// Updates the estimate of the memory. False if it is above the limit. From the thread of <see cref="Limit"/>.
+    /// </summary>
+    public static bool FitAfterChanges(List<PartitionLog> changed, OpenSegments open)
+    {
+        long before = changed.Sum(static log => (long)log.CountedIndexBytes);
+        open.CountActiveIndexes(changed.Sum(Count) - before);
+        return open.ActiveIndexBytes <= open.ActiveIndexBytesMax;
+    }
+
+    /// <summary>To be called after the indexes were written. From one thread; takes the gates.</summary>
     public static void Limit(IReadOnlyList<PartitionLog> logs, OpenSegments open)
     {
-        long bytes = logs.Sum(IndexBytesOf);
+        long estimate = open.ActiveIndexBytes;
+        long bytes = logs.Sum(Count);
         for (int spacing = SpacingMin; bytes > open.ActiveIndexBytesMax && spacing <= SpacingMax; spacing *= 2)
         {
             foreach (PartitionLog log in logs.Where(static log => IndexBytesOf(log) > BytesMin))
@@ -29,11 +40,13 @@ internal static class ActiveIndexes
                 }
             }
 
-            bytes = logs.Sum(IndexBytesOf);
+            bytes = logs.Sum(Count);
         }
 
-        open.ActiveIndexBytes = bytes;
+        open.CountActiveIndexes(bytes - estimate);
     }
 
-    private static long IndexBytesOf(PartitionLog log) => log.Contents.Segments.Active.IndexBytes;
+    private static long Count(PartitionLog log) => log.CountedIndexBytes = IndexBytesOf(log);
+
+    private static int IndexBytesOf(PartitionLog log) => log.Contents.Segments.Active.IndexBytes;
 }

@@ -7,6 +7,29 @@ namespace Barnabas.Storage;
 /// <remarks>A struct, so that a log needs no further object.</remarks>
 internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServices services)
 {
+    /// <summary>See <see cref="PartitionLog.PrepareAppend"/>. Not under the gate.</summary>
+    public void Prepare(ReadOnlySpan<byte> records)
+    {
+        try
+        {
+            _ = log.Contents.Segments.Active.Indexes;
+            if (log.Contents.Producers.MayLackBatches
+                && RecordBatch.Probe(records, out int size) == BatchFrame.Whole
+                && new RecordBatch(records[..size]) is { Magic: RecordBatch.CurrentMagic, HasProducerId: true } batch)
+            {
+                EarlierBatches.TryRecall(log.Contents, log.Gate, batch);
+            }
+        }
+        catch (DiskException failure) when (failure.Error == DiskError.NotFound || failure.IsTransient)
+        {
+            // A segment was deleted meanwhile, or the append fails in the same way and reports it.
+        }
+        catch (DiskException failure)
+        {
+            log.Health.OnFailure(failure);
+        }
+    }
+
     /// <summary>See <see cref="PartitionLog.AppendAsLeader"/>.</summary>
     public AppendResult AppendAsLeader(
         Span<byte> records,
@@ -161,9 +184,11 @@ internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServic
         }
 
         ProducerCheck check = producers.CheckClientBatch(batch, claim);
-        return check.Error == ErrorCode.OutOfOrderSequenceNumber && EarlierBatches.TryRecall(log.Contents, batch)
-            ? producers.CheckClientBatch(batch, claim)
-            : check;
+        // Usually PrepareAppend has searched already.
+        return check.Error == ErrorCode.OutOfOrderSequenceNumber
+            && EarlierBatches.TryRecall(log.Contents, log.Gate, batch)
+                ? producers.CheckClientBatch(batch, claim)
+                : check;
     }
 
     private void RollAt(Offset baseOffset, long nowMs) =>
@@ -179,7 +204,7 @@ internal readonly struct LogAppender(LogState log, LogFlusher flusher, LogServic
             RollAt(last - log.Marks.LogEnd <= int.MaxValue ? log.Marks.LogEnd : first, nowMs);
         }
 
-        log.HasChanged = true;
+        log.OnChange();
         Segment segment = segments.Active;
         int size = LogWriter.Write(segment, bytes, log.Contents, config);
         // The offset before the size: see <see cref="LogEnd"/>.

@@ -7,7 +7,7 @@ namespace Barnabas.Storage;
 /// them).
 /// </summary>
 internal sealed class LogState(
-    LogIdentity identity, LogConfig config, LogContents contents, LogMarks marks, LogHost host)
+    PartitionLog owner, LogIdentity identity, LogConfig config, LogContents contents, LogMarks marks, LogHost host)
 {
     private LogConfig _config = config;
     private LogState? _movedTo;
@@ -32,7 +32,10 @@ internal sealed class LogState(
     }
 
     /// <summary>The files were changed since the log was opened. Under the gate.</summary>
-    public bool HasChanged { get; set; }
+    public bool HasChanged { get; private set; }
+
+    /// <summary>The log is in <see cref="ChangedLogs"/>. Under the gate.</summary>
+    public bool AwaitsHousekeeping { get; set; }
 
     /// <summary>See <see cref="LogTruncation.Complete"/>. Under the gate.</summary>
     public Action? UnfinishedTruncation { get; set; }
@@ -47,10 +50,27 @@ internal sealed class LogState(
         set => Volatile.Write(ref _movedTo, value);
     }
 
+    /// <summary>To be called when records or segments are added or removed. Under the gate.</summary>
+    public void OnChange()
+    {
+        HasChanged = true;
+        RequestHousekeeping();
+    }
+
+    /// <summary>Makes the next round of housekeeping visit this log. Under the gate.</summary>
+    public void RequestHousekeeping()
+    {
+        if (!AwaitsHousekeeping)
+        {
+            AwaitsHousekeeping = true;
+            Host.Changed.Add(owner);
+        }
+    }
+
     /// <summary>Sets the offsets after a truncation or deletion. Under the gate.</summary>
     public void SetBounds(Offset logStart, Offset logEnd)
     {
-        HasChanged = true;
+        OnChange();
         Marks.SetBounds(logStart, logEnd);
         PublishFirstUnstable();
     }

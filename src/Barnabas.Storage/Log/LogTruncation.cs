@@ -50,7 +50,7 @@ internal static class LogTruncation
         {
             store.RemoveNewest(removed, nowMs + log.Config.FileDeleteDelayMs);
             last.TruncateTo(last.Size, end);
-            ReloadProducers(log);
+            TruncateProducers(log);
             store.SyncTruncated();
         };
         CompleteUnlessFull(log);
@@ -110,10 +110,11 @@ internal static class LogTruncation
     {
         RetentionResult result;
         long[] snapshots = [];
+        ReadTimestamps(log, nowMs);
         lock (log.Gate)
         {
             Complete(log);
-            result = Decide(log, nowMs);
+            result = Decide(log, nowMs, static segment => segment.LargestTimestamp());
             if (result.Segments > 0)
             {
                 snapshots = Take(log, flusher, entropy, result.Segments, nowMs);
@@ -148,7 +149,25 @@ internal static class LogTruncation
         return log.Contents.Snapshots.TakeOutside(start, log.Marks.LogEnd);
     }
 
-    private static RetentionResult Decide(LogState log, long nowMs)
+    /// <summary>
+    /// After a restart the timestamps of segments must be read, and their indexes perhaps rebuilt. A trial run without
+    /// the gate does that; sealed segments keep the result.
+    /// </summary>
+    private static void ReadTimestamps(LogState log, long nowMs)
+    {
+        try
+        {
+            Decide(log, nowMs, static segment => segment.MaxTimestampSnapshot() is >= 0 and long known
+                ? known
+                : segment.Files.LastModifiedMs());
+        }
+        catch (DiskException failure) when (failure.Error == DiskError.NotFound)
+        {
+            // The log was truncated meanwhile, or the run under the gate reports it.
+        }
+    }
+
+    private static RetentionResult Decide(LogState log, long nowMs, Func<Segment, long> largestTimestamp)
     {
         Segment[] segments = log.Contents.Segments.All;
         var summaries = new SegmentSummary[segments.Length];
@@ -161,7 +180,7 @@ internal static class LogTruncation
 
         return Retention.Decide(
             summaries,
-            index => LargestTimestamp(segments.AsSpan(index)),
+            index => largestTimestamp(FirstWithRecords(segments.AsSpan(index))),
             log.Config,
             log.Marks.LogStart,
             log.Marks.HighWatermark,
@@ -169,10 +188,10 @@ internal static class LogTruncation
     }
 
     /// <summary>
-    /// The age of the first segment; of one that compaction has emptied, that of the next one with records, because the
-    /// modification time of its file is that of the compaction.
+    /// A segment that compaction has emptied has the age of the next one with records, because the modification time
+    /// of its file is that of the compaction.
     /// </summary>
-    private static long LargestTimestamp(ReadOnlySpan<Segment> segments)
+    private static Segment FirstWithRecords(ReadOnlySpan<Segment> segments)
     {
         int first = 0;
         while (first < segments.Length - 1 && segments[first].Size == 0)
@@ -180,7 +199,7 @@ internal static class LogTruncation
             first++;
         }
 
-        return segments[first].LargestTimestamp();
+        return segments[first];
     }
 
     private static void LowerRecoveryPoint(LogState log, LogFlusher flusher, Offset offset)
@@ -198,6 +217,7 @@ internal static class LogTruncation
     private static void ReplaceSegments(LogState log, LogFlusher flusher, Offset baseOffset, long nowMs)
     {
         SegmentStore store = log.Contents.Segments;
+        log.RequestHousekeeping();
         Segment[] old = store.TakeAll(baseOffset, log.Config, nowMs);
         log.UnfinishedTruncation = () =>
         {
@@ -220,13 +240,32 @@ internal static class LogTruncation
         }
     }
 
+    private static void TruncateProducers(LogState log)
+    {
+        log.Contents.Snapshots.RemoveOutside(log.Marks.LogStart, log.Marks.LogEnd);
+        if (!log.Contents.Producers.TryTruncate(log.Marks.LogEnd))
+        {
+            ReloadProducers(log);
+        }
+    }
+
     private static void ReloadProducers(LogState log)
     {
         (Offset start, Offset end) = (log.Marks.LogStart, log.Marks.LogEnd);
         ProducerState producers = log.Contents.Producers;
         log.Contents.Snapshots.RemoveOutside(start, end);
-        log.Contents.Snapshots.LoadLatest(producers, start, end);
-        ProducerReplay.Run(log.Contents.Segments.All, producers, producers.MapEndOffset, end);
+        try
+        {
+            log.Contents.Snapshots.LoadLatest(producers, start, end);
+            ProducerReplay.Run(log.Contents.Segments.All, producers, producers.MapEndOffset, end);
+        }
+        catch (DiskException)
+        {
+            // The state is incomplete, so the next attempt must not build on it.
+            producers.ReversibleFrom = new Offset(long.MaxValue);
+            throw;
+        }
+
         producers.MapEndOffset = end;
         // The replay also finds transactions that ended long ago.
         producers.OnHighWatermark(log.Marks.HighWatermark);

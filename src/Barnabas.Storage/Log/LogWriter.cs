@@ -34,7 +34,7 @@ internal static class LogWriter
         // With a producer snapshot at the base of each segment, recovery has to replay one segment at most.
         log.Contents.Producers.MapEndOffset = baseOffset;
         log.Contents.Snapshots.Prepare(log.Contents.Producers);
-        log.HasChanged = true;
+        log.OnChange();
         log.Contents.Segments.Roll(baseOffset, config, nowMs, jitter);
         flusher.NamesChanged();
     }

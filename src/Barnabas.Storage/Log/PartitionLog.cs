@@ -35,7 +35,11 @@ public sealed class PartitionLog
         IsNew = opened.IsNew;
         _services = services;
         LogMarks marks = new(opened.LogStartOffset, opened.EndOffset, highWatermark);
-        _state = new LogState(identity, config, opened.Contents, marks, host);
+        _state = new LogState(this, identity, config, opened.Contents, marks, host)
+        {
+            // The directory adds the log to the changed ones when it has listed it.
+            AwaitsHousekeeping = true,
+        };
         _flusher = new LogFlusher(services.Disk, _state, opened);
         _state.Contents.Producers.OnHighWatermark(marks.HighWatermark);
         _state.PublishFirstUnstable();
@@ -65,7 +69,7 @@ public sealed class PartitionLog
             host)
     {
         // The last records may not be synced yet.
-        _state.HasChanged = true;
+        _state.OnChange();
         _state.Marks.ContinueFrom(before._state.Marks);
         _state.Health.ContinueFrom(before._state.Health);
         before._state.MovedTo = _state;
@@ -176,12 +180,15 @@ public sealed class PartitionLog
     /// </summary>
     internal ValidatedPosition? LastValidated { get; set; }
 
-    /// <summary>The state for which housekeeping has nothing left to do. Only for housekeeping.</summary>
-    internal LogFingerprint Settled { get; set; }
+    /// <summary>What <see cref="ActiveIndexes"/> has counted for this log, in bytes. Belongs to it.</summary>
+    internal int CountedIndexBytes { get; set; }
 
     /// <summary>True if a flush is owed, or may become due without a change of the log.</summary>
     internal bool NeedsFlushChecks =>
-        HasRolled || Config is not { FlushMs: long.MaxValue, FlushMessages: long.MaxValue };
+        HasRolled || (Config is not { FlushMs: long.MaxValue, FlushMessages: long.MaxValue }
+            && RecoveryPoint < LogEndOffset);
+
+    internal LogMarks Marks => _state.Marks;
 
     internal LogContents Contents => _state.Contents;
 
@@ -192,7 +199,12 @@ public sealed class PartitionLog
     internal LogFlusher Flusher => _flusher;
 
     /// <summary>Applies a new configuration from the next call on.</summary>
-    public void Configure(LogConfig config) => _state.Config = config;
+    public void Configure(LogConfig config)
+    {
+        _state.Config = config;
+        Host.Changed.OnConfigured();
+        RequestHousekeeping();
+    }
 
     /// <summary>
     /// Appends one batch as the leader: validates it, sets offsets, epoch and timestamp in place, and writes it.
@@ -221,6 +233,12 @@ public sealed class PartitionLog
             return Appender.AppendAsLeader(records, epoch, origin, nowMs, claim, budget, validated);
         }
     }
+
+    /// <summary>
+    /// To be called without the gate before a client's batch is appended. After a restart the append may need an index
+    /// that must be rebuilt, or earlier batches of its producer. They are read now, so that others do not wait.
+    /// </summary>
+    public void PrepareAppend(ReadOnlySpan<byte> records) => Appender.Prepare(records);
 
     /// <summary>
     /// Validates a client's batch that needs a codec, without the gate, so that other producers do not wait for it.
@@ -476,6 +494,27 @@ public sealed class PartitionLog
 
     /// <summary>Closes the files that nobody is reading. They are opened again when needed.</summary>
     public void ReleaseFiles() => _state.Contents.Segments.ReleaseFiles();
+
+    /// <summary>See <see cref="LogState.RequestHousekeeping"/>.</summary>
+    internal void RequestHousekeeping()
+    {
+        lock (Gate)
+        {
+            _state.RequestHousekeeping();
+        }
+    }
+
+    /// <summary>
+    /// The log has left <see cref="ChangedLogs"/>. Waits for a change in progress, so that each change is either
+    /// complete now, or adds the log again.
+    /// </summary>
+    internal void BeginHousekeeping()
+    {
+        lock (Gate)
+        {
+            _state.AwaitsHousekeeping = false;
+        }
+    }
 
     /// <summary>Returns a message. Unless the failure is transient, takes the log and its directory offline.</summary>
     internal string OnFailure(DiskException failure) => _state.Health.OnFailure(failure);

@@ -8,7 +8,7 @@ namespace Barnabas.Storage;
 /// leader. Apache Kafka answers the earlier ones with OUT_OF_ORDER_SEQUENCE_NUMBER, after which clients give up or
 /// write them a second time. Here they are looked up in the log, when such a retry arrives (I-29).
 /// </summary>
-/// <remarks>Under the gate. May wait for the device, at most four times for each producer of a snapshot.</remarks>
+/// <remarks>May wait for the device, at most four times for each producer of a snapshot.</remarks>
 internal static class EarlierBatches
 {
     // Batches that were in flight together are close to each other, so the search is widened step by step.
@@ -20,26 +20,49 @@ internal static class EarlierBatches
     /// Adds the batches before its oldest known one to the state of a producer, if <paramref name="retry"/> may be one
     /// of them. True if they were searched. Throws <see cref="DiskException"/> and then changes nothing.
     /// </summary>
-    public static bool TryRecall(LogContents contents, RecordBatch retry)
+    /// <param name="gate">Taken before and after the search, but not during it.</param>
+    public static bool TryRecall(LogContents contents, Lock gate, RecordBatch retry)
     {
-        if (contents.Producers.Find(retry.Producer.ProducerId) is not { } entry
-            || !entry.MayHaveLost(retry.Producer.Epoch, retry.BaseSequence))
+        ProducerIdAndEpoch producer = retry.Producer;
+        int sequence = retry.BaseSequence;
+        ProducerStateEntry? entry;
+        BatchMetadata oldest;
+        int places;
+        int resets;
+        lock (gate)
         {
-            return false;
+            entry = contents.Producers.Find(producer.ProducerId);
+            if (entry is null || !entry.MayHaveLost(producer.Epoch, sequence))
+            {
+                return false;
+            }
+
+            (oldest, places, resets) = (entry.Oldest, entry.FreePlaces, contents.Producers.Resets);
         }
 
         List<BatchMetadata> found = [];
-        int sequence = retry.BaseSequence;
         bool hasRetry = false;
-        for (int bytes = BytesFirst; bytes <= BytesMax && !hasRetry && found.Count < entry.FreePlaces; bytes *= 16)
+        for (int bytes = BytesFirst; bytes <= BytesMax && !hasRetry && found.Count < places; bytes *= 16)
         {
-            found = FindBefore(contents.Segments.All, new Offset(entry.Oldest.FirstOffset), bytes, retry.Producer);
-            hasRetry = found.Exists(batch => batch.FirstSequence == sequence);
+            found = FindBefore(contents.Segments.All, new Offset(oldest.FirstOffset), bytes, producer);
+            hasRetry = Contains(found, sequence);
         }
 
-        entry.Prepend(found, mayLackMore: hasRetry);
+        lock (gate)
+        {
+            if (resets == contents.Producers.Resets
+                && entry.MayHaveLost(producer.Epoch, sequence)
+                && oldest == entry.Oldest)
+            {
+                entry.Prepend(found, mayLackMore: hasRetry);
+            }
+        }
+
         return true;
     }
+
+    private static bool Contains(List<BatchMetadata> batches, int sequence) =>
+        batches.Exists(batch => batch.FirstSequence == sequence);
 
     /// <summary>The last batches of a producer in about so many bytes before an offset, oldest first.</summary>
     private static List<BatchMetadata> FindBefore(

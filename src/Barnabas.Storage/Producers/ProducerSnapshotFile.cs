@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 using Barnabas.Kernel;
 
@@ -15,19 +17,35 @@ internal static class ProducerSnapshotFile
     private const int EntriesAt = 6;
     private const int EntrySize = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
 
-    public static byte[] Format(ProducerState state)
-    {
-        var entries = new List<ProducerStateEntry>(state.Entries);
-        entries.Sort((left, right) => left.ProducerId.CompareTo(right.ProducerId));
+    public static byte[] Format(ProducerState state) => Complete(Copy(state));
 
-        var bytes = new byte[EntriesAt + 4 + (entries.Count * EntrySize)];
+    /// <summary>The part of <see cref="Format"/> that needs the gate of the log.</summary>
+    public static byte[] Copy(ProducerState state)
+    {
+        var bytes = new byte[EntriesAt + 4 + (state.Count * EntrySize)];
         BinaryPrimitives.WriteInt16BigEndian(bytes, Version);
-        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(EntriesAt), entries.Count);
-        for (int i = 0; i < entries.Count; i++)
+        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(EntriesAt), state.Count);
+        int position = EntriesAt + 4;
+        foreach (ProducerStateEntry entry in state.Entries)
         {
-            WriteEntry(bytes.AsSpan(EntriesAt + 4 + (i * EntrySize)), entries[i]);
+            WriteEntry(bytes.AsSpan(position), entry);
+            position += EntrySize;
         }
 
+        return bytes;
+    }
+
+    /// <summary>Sorts the result of <see cref="Copy"/> by producer id and adds the checksum, in place.</summary>
+    public static byte[] Complete(byte[] bytes)
+    {
+        Span<Slot> slots = MemoryMarshal.Cast<byte, Slot>(bytes.AsSpan(EntriesAt + 4));
+        var ids = new long[slots.Length];
+        for (int i = 0; i < ids.Length; i++)
+        {
+            ids[i] = BinaryPrimitives.ReadInt64BigEndian(slots[i]);
+        }
+
+        ids.AsSpan().Sort(slots);
         BinaryPrimitives.WriteUInt32BigEndian(bytes.AsSpan(CrcAt), Crc32C.Compute(bytes.AsSpan(EntriesAt)));
         return bytes;
     }
@@ -92,5 +110,11 @@ internal static class ProducerSnapshotFile
             BinaryPrimitives.ReadInt32BigEndian(slot[34..]),
             BinaryPrimitives.ReadInt64BigEndian(slot[38..]));
         return entry;
+    }
+
+    [InlineArray(EntrySize)]
+    private struct Slot
+    {
+        private byte _first;
     }
 }

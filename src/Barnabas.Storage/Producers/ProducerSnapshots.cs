@@ -7,17 +7,15 @@ namespace Barnabas.Storage;
 /// recovery has to replay one segment at most. Belongs to the writer, except for <see cref="WritePrepared"/> and
 /// <see cref="DeleteFiles"/>.
 /// </summary>
-internal sealed class ProducerSnapshots(IDisk disk, string directory)
+/// <param name="found">The offsets of the files that exist.</param>
+internal sealed class ProducerSnapshots(IDisk disk, string directory, List<Offset> found)
 {
     // Ascending; replaced as a whole.
-    private long[] _offsets = [];
+    private long[] _offsets = found.Count == 0 ? [] : [.. found.Select(static offset => offset.Value).Order()];
 
     // Snapshots that were taken but not written yet. Guarded by the monitor of this object, which is also held while
     // they are written.
     private List<(long Offset, byte[] Content)>? _prepared;
-
-    /// <summary>Adds a file that was found at startup.</summary>
-    public void Add(Offset offset) => Note(offset.Value);
 
     /// <summary>
     /// Takes a snapshot at <see cref="ProducerState.MapEndOffset"/>, unless there is one already. The file is written
@@ -28,9 +26,10 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
         long offset = state.MapEndOffset.Value;
         if (Note(offset))
         {
+            byte[] content = ProducerSnapshotFile.Copy(state);
             lock (this)
             {
-                (_prepared ??= []).Add((offset, ProducerSnapshotFile.Format(state)));
+                (_prepared ??= []).Add((offset, content));
             }
         }
     }
@@ -50,7 +49,7 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
             while (_prepared is { Count: > 0 })
             {
                 (long offset, byte[] content) = _prepared[0];
-                Write(offset, content, sync: false);
+                Write(offset, ProducerSnapshotFile.Complete(content), sync: false);
                 _prepared.RemoveAt(0);
             }
 
@@ -78,6 +77,7 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
             byte[]? content = AtomicFile.TryRead(disk, PathOf(offset));
             if (content is not null && ProducerSnapshotFile.TryParse(content, new Offset(offset), state))
             {
+                state.ReversibleFrom = state.MapEndOffset;
                 return;
             }
 
@@ -137,6 +137,11 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
     /// </summary>
     public long[] TakeStray(ReadOnlySpan<Segment> segments)
     {
+        if (_offsets.Length <= 1)
+        {
+            return [];
+        }
+
         var bases = new HashSet<long>();
         foreach (Segment segment in segments)
         {
@@ -151,7 +156,7 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
         long[] taken = Array.FindAll(_offsets, isTaken);
         if (taken.Length > 0)
         {
-            _offsets = Array.FindAll(_offsets, offset => !taken.Contains(offset));
+            _offsets = Array.FindAll(_offsets, offset => Array.BinarySearch(taken, offset) < 0);
             lock (this)
             {
                 _prepared?.RemoveAll(one => taken.Contains(one.Offset));
@@ -170,13 +175,13 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory)
 
     private bool Note(long offset)
     {
-        if (_offsets.Contains(offset))
+        int found = Array.BinarySearch(_offsets, offset);
+        if (found >= 0)
         {
             return false;
         }
 
-        _offsets = [.. _offsets, offset];
-        Array.Sort(_offsets);
+        _offsets = [.. _offsets.AsSpan(0, ~found), offset, .. _offsets.AsSpan(~found)];
         return true;
     }
 

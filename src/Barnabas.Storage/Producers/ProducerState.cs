@@ -20,6 +20,18 @@ internal sealed class ProducerState
 
     public int Count => _entries?.Count ?? 0;
 
+    /// <summary>Some producers were restored without all of their last batches. Only a hint.</summary>
+    public bool MayLackBatches { get; private set; }
+
+    /// <summary>How often the state was cleared or truncated.</summary>
+    public int Resets { get; private set; }
+
+    /// <summary>
+    /// <see cref="TryTruncate"/> cannot go below this offset: what is before it was not applied batch by batch, belongs
+    /// to transactions, or was forgotten.
+    /// </summary>
+    public Offset ReversibleFrom { get; set; }
+
     /// <summary>The offset after the last applied batch.</summary>
     public Offset MapEndOffset { get; set; }
 
@@ -150,6 +162,11 @@ internal sealed class ProducerState
             _verifications?.OnAppended(batch);
         }
 
+        if (batch.IsTransactional || batch.IsControl)
+        {
+            ReversibleFrom = batch.NextOffset;
+        }
+
         ProducerIdAndEpoch producer = batch.Producer;
         ProducerStateEntry entry = GetOrAdd(producer.ProducerId);
         if (batch.IsControl)
@@ -176,6 +193,7 @@ internal sealed class ProducerState
     public void Add(ProducerStateEntry entry)
     {
         (_entries ??= [])[entry.ProducerId] = entry;
+        MayLackBatches = true;
         if (entry.CurrentTransactionFirstOffset >= 0)
         {
             (_transactions ??= new()).Begin(new Offset(entry.CurrentTransactionFirstOffset), entry.ProducerId);
@@ -188,6 +206,31 @@ internal sealed class ProducerState
         _transactions = null;
         _verifications = null;
         MapEndOffset = default;
+        ReversibleFrom = default;
+        MayLackBatches = false;
+        Resets++;
+    }
+
+    /// <summary>
+    /// Forgets the batches from an offset on, which saves the replay of up to a segment. False, with nothing changed,
+    /// if the state at that offset does not follow from the retained batches.
+    /// </summary>
+    public bool TryTruncate(Offset end)
+    {
+        if (end < ReversibleFrom || !Entries.All(entry => entry.CanTruncate(end.Value)))
+        {
+            return false;
+        }
+
+        foreach (ProducerStateEntry entry in Entries)
+        {
+            MayLackBatches |= entry.Truncate(end.Value);
+        }
+
+        _verifications = null;
+        MapEndOffset = end;
+        Resets++;
+        return true;
     }
 
     /// <summary>
@@ -209,6 +252,7 @@ internal sealed class ProducerState
         foreach (long id in expired ?? [])
         {
             _entries!.Remove(id);
+            ReversibleFrom = MapEndOffset;
         }
 
         return expired?.Count ?? 0;

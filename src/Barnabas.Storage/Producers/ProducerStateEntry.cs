@@ -63,6 +63,28 @@ internal sealed class ProducerStateEntry(long producerId)
         _mayLackBatches = mayLackMore;
     }
 
+    /// <summary>
+    /// True if it has no batch from this offset on, or still knows the last one before it and has never had a marker,
+    /// whose timestamp would count.
+    /// </summary>
+    public bool CanTruncate(long end) => HasBatches
+        ? Last.LastOffset < end || (Oldest.LastOffset < end && CoordinatorEpoch < 0)
+        : CoordinatorEpoch >= 0;
+
+    /// <summary>Removes the batches from an offset on. False if there were none.</summary>
+    public bool Truncate(long end)
+    {
+        int before = _count;
+        while (HasBatches && Last.LastOffset >= end)
+        {
+            _count--;
+            LastTimestamp = Last.Timestamp;
+            _mayLackBatches = true;
+        }
+
+        return _count < before;
+    }
+
     public bool IsInTransaction(short epoch) => CurrentTransactionFirstOffset >= 0 && epoch == Epoch;
 
     public bool IsInOpenTransaction(in BatchMetadata batch) =>

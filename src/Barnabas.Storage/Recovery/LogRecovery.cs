@@ -74,8 +74,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         {
             HasTruncationMark = files.HasTruncationMark,
         };
-        var snapshots = new ProducerSnapshots(disk, opening.Directory);
-        files.Snapshots.ForEach(snapshots.Add);
+        var snapshots = new ProducerSnapshots(disk, opening.Directory, files.Snapshots);
         ProducerState producers = new ProducerRecovery(store.All, logStart, _endOffset)
         {
             Validated = opening.Validated,
@@ -410,8 +409,13 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
 
         segment.Publish((int)scan.ValidBytes);
         segment.Adopt(indexes, scan.MaxTimestamp, scan.OffsetOfMaxTimestamp);
-        // Below the recovery point, indexes are not checked again.
-        indexes.Replace(sync: scan.EndOffset <= opening.RecoveryPoint);
+        // As after appends, the active segment gets its index files with their first entries.
+        if (!isLast || indexes.Offsets.Count + indexes.Times.Count > 0 || indexes.HasFiles)
+        {
+            // Below the recovery point, indexes are not checked again.
+            indexes.Replace(sync: scan.EndOffset <= opening.RecoveryPoint);
+        }
+
         _segments.Add(segment);
     }
 

@@ -42,21 +42,25 @@ internal sealed class PartitionFiles
 
         files.Segments.Sort();
         files.Swaps.Sort();
-        var bases = new HashSet<Offset>(files.Segments);
         foreach (string name in names)
         {
-            if (IsIndex(name, out Offset baseOffset) && !bases.Contains(baseOffset))
+            if (IsIndex(name, out Offset baseOffset) && !files.HasSegment(baseOffset))
             {
                 files.Leftovers.Add(name);
             }
 
-            files.AddSwapIndex(name, names, bases);
+            if (name.EndsWith(SegmentFileNames.Swap, StringComparison.Ordinal))
+            {
+                files.AddSwapIndex(name, names);
+            }
         }
 
         return files;
     }
 
-    private void AddSwapIndex(string name, IReadOnlyList<string> names, HashSet<Offset> bases)
+    private bool HasSegment(Offset baseOffset) => Segments.BinarySearch(baseOffset) >= 0;
+
+    private void AddSwapIndex(string name, IReadOnlyList<string> names)
     {
         foreach (string kind in SegmentFileNames.Owned)
         {
@@ -69,7 +73,7 @@ internal sealed class PartitionFiles
 
             // When a compaction is finished, the log file is renamed last; when it replaces the old segments, first.
             string unfinished = SegmentFileNames.Of(baseOffset, SegmentFileNames.Log + SegmentFileNames.Cleaned);
-            if (bases.Contains(baseOffset) && !names.Contains(unfinished))
+            if (HasSegment(baseOffset) && !names.Contains(unfinished))
             {
                 SwapIndexes.Add((baseOffset, kind));
             }

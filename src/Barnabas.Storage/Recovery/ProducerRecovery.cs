@@ -30,6 +30,7 @@ internal sealed class ProducerRecovery(Segment[] segments, Offset logStart, Offs
         if (producers.Count == 0 && Validated is { HasProducers: false } validated && validated.EndOffset <= latest)
         {
             from = Offset.Max(from, validated.EndOffset);
+            producers.ReversibleFrom = from;
         }
 
         ProducerReplay.Run(segments, producers, from, end);

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Barnabas.Kernel;
 
 namespace Barnabas.Storage;
@@ -18,7 +17,13 @@ internal sealed class SegmentGaps(IDisk disk)
     /// <summary>A segment without an index is only read from its start if it is not larger than this.</summary>
     private const int UnindexedBytesMax = 1024 * 1024;
 
+    /// <summary>An index is read from its end in pieces of this size; usually one is enough.</summary>
+    private const int IndexPieceBytes = 512 * OffsetIndex.EntrySize;
+
     private readonly ConcurrentQueue<(PartitionLog Log, Offset CleanedTo)> _logs = new();
+
+    // The segments of the first log that begin below this offset were checked.
+    private Offset _checkedTo;
 
     /// <param name="log">The opened log.</param>
     /// <param name="cleanedTo">
@@ -33,39 +38,41 @@ internal sealed class SegmentGaps(IDisk disk)
         }
     }
 
-    /// <summary>Checks some of the logs; the rest is left for the next call. Blocks on the device.</summary>
+    /// <summary>Checks some segments; the rest is left for the next call. Blocks on the device.</summary>
     public void CheckSome()
     {
-        int segments = 0;
-        while (segments < SegmentsPerRound && _logs.TryDequeue(out (PartitionLog Log, Offset CleanedTo) opened))
+        for (int i = 0; i < SegmentsPerRound && _logs.TryPeek(out (PartitionLog Log, Offset CleanedTo) opened); i++)
         {
-            segments += opened.Log.SegmentCount;
-            if (TryFind(opened.Log, opened.CleanedTo, out string? gap))
+            if (!CheckNext(opened.Log, opened.CleanedTo))
             {
-                opened.Log.OnLoss(gap);
+                _logs.TryDequeue(out _);
+                _checkedTo = Offset.Zero;
             }
         }
     }
 
-    private bool TryFind(PartitionLog log, Offset cleanedTo, [NotNullWhen(true)] out string? gap)
+    /// <summary>False if the log is finished.</summary>
+    private bool CheckNext(PartitionLog log, Offset cleanedTo)
     {
-        gap = null;
         Segment[] segments = log.Contents.Segments.All;
-        for (int i = 0; i + 1 < segments.Length && log.OfflineReason is null; i++)
+        int i = Math.Max(0, SegmentStore.Floor(segments, _checkedTo));
+        if (i + 1 == segments.Length || log.OfflineReason is not null)
         {
-            Offset next = segments[i + 1].BaseOffset;
-            if (next > Offset.Max(log.LogStartOffset, cleanedTo)
-                && EndOf(log, segments[i]) is { } end
-                && end < next
-                && log.Contents.Segments.All.Contains(segments[i]))
-            {
-                gap = $"Offsets {end} to {next.Value - 1} are missing: segment {segments[i].BaseOffset} ends there. "
-                    + "This is expected only if the topic was compacted earlier";
-                return true;
-            }
+            return false;
         }
 
-        return false;
+        Offset next = _checkedTo = segments[i + 1].BaseOffset;
+        if (next > Offset.Max(log.LogStartOffset, cleanedTo)
+            && EndOf(log, segments[i]) is { } end
+            && end < next
+            && log.Contents.Segments.All.Contains(segments[i]))
+        {
+            log.OnLoss($"Offsets {end} to {next.Value - 1} are missing: segment {segments[i].BaseOffset} ends there. "
+                + "This is expected only if the topic was compacted earlier");
+            return false;
+        }
+
+        return i + 2 < segments.Length;
     }
 
     /// <summary>The offset after the last batch of a sealed segment; null if it is unknown.</summary>
@@ -110,14 +117,19 @@ internal sealed class SegmentGaps(IDisk disk)
     private IEnumerable<int> Starts(string directory, Segment segment)
     {
         string path = SegmentFileNames.PathOf(directory, segment.BaseOffset, SegmentFileNames.OffsetIndex);
-        byte[] entries = disk.FileExists(path) ? AtomicFile.Read(disk, path) : [];
-        int whole = entries.Length / OffsetIndex.EntrySize * OffsetIndex.EntrySize;
-        for (int at = whole; at > 0; at -= OffsetIndex.EntrySize)
+        using IDiskFile? file = disk.FileExists(path) ? disk.Open(path, FileOpening.Read) : null;
+        long end = (file?.Length ?? 0) / OffsetIndex.EntrySize * OffsetIndex.EntrySize;
+        for (; end > 0; end -= IndexPieceBytes)
         {
-            int position = BinaryPrimitives.ReadInt32BigEndian(entries.AsSpan(at - sizeof(int)));
-            if (position > 0 && position < segment.Size)
+            byte[] entries = new byte[Math.Min(end, IndexPieceBytes)];
+            file!.Read(entries, end - entries.Length);
+            for (int at = entries.Length; at > 0; at -= OffsetIndex.EntrySize)
             {
-                yield return position;
+                int position = BinaryPrimitives.ReadInt32BigEndian(entries.AsSpan(at - sizeof(int)));
+                if (position > 0 && position < segment.Size)
+                {
+                    yield return position;
+                }
             }
         }
     }

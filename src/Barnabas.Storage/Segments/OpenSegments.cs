@@ -37,12 +37,8 @@ public sealed class OpenSegments(int max, long indexBytesMax = 256 * 1024 * 1024
     /// <summary>The memory that the indexes of sealed segments take, in bytes.</summary>
     internal long IndexBytes => Interlocked.Read(ref _indexBytes);
 
-    /// <summary>The memory that the indexes of active segments took when it was last measured, in bytes.</summary>
-    internal long ActiveIndexBytes
-    {
-        get => Interlocked.Read(ref _activeIndexBytes);
-        set => Interlocked.Exchange(ref _activeIndexBytes, value);
-    }
+    /// <summary>An estimate of the memory that the indexes of active segments take; rather too high.</summary>
+    internal long ActiveIndexBytes => Interlocked.Read(ref _activeIndexBytes);
 
     /// <summary>Half of all, so that those of sealed segments always have the other half.</summary>
     internal long ActiveIndexBytesMax => indexBytesMax / 2;
@@ -50,6 +46,8 @@ public sealed class OpenSegments(int max, long indexBytesMax = 256 * 1024 * 1024
     private long SealedIndexBytesMax => indexBytesMax - Math.Min(ActiveIndexBytes, ActiveIndexBytesMax);
 
     internal void CountIndexes(int bytes) => Interlocked.Add(ref _indexBytes, bytes);
+
+    internal void CountActiveIndexes(long bytes) => Interlocked.Add(ref _activeIndexBytes, bytes);
 
     internal void Add(LinkedListNode<Segment> segment)
     {

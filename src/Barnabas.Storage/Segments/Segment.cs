@@ -273,8 +273,12 @@ internal sealed class Segment
     /// </summary>
     public long LargestTimestamp()
     {
-        LookUpMaxTimestamp();
-        return MaxTimestamp >= 0 ? MaxTimestamp : Files.LastModifiedMs();
+        if (Interlocked.Read(ref _sealedMaxTimestamp) == UnknownTimestamp)
+        {
+            LookUpMaxTimestamp();
+        }
+
+        return MaxTimestampSnapshot() is >= 0 and long known ? known : Files.LastModifiedMs();
     }
 
     /// <summary>The largest timestamp, for readers. Only the writer may store it.</summary>
@@ -491,27 +495,30 @@ internal sealed class Segment
 
     private SegmentIndexes LoadIndexes()
     {
-        lock (_gate)
+        // One thread at a time, or a second rebuild could replace the files after the writer has added entries.
+        lock (this)
         {
-            if (_indexes is { } present)
+            if (Volatile.Read(ref _indexes) is { } present)
             {
                 return present;
             }
-        }
 
-        var loaded = new SegmentIndexes(Files);
-        // An empty segment has no index files.
-        if (Size > 0 && !loaded.TryLoad(Size))
-        {
-            SegmentSearch.RebuildIndexes(this, loaded, _indexIntervalBytes);
-            loaded.Replace(sync: false);
-        }
+            var loaded = new SegmentIndexes(Files);
+            // The files are created with their first entries, or when the segment is sealed.
+            bool hasNoEntries = Size == 0 || (!_isSealed && Size <= _indexIntervalBytes && !loaded.HasFiles);
+            if (!hasNoEntries && !loaded.TryLoad(Size))
+            {
+                SegmentSearch.RebuildIndexes(this, loaded, _indexIntervalBytes);
+                loaded.Replace(sync: false);
+            }
 
-        lock (_gate)
-        {
-            _indexes ??= loaded;
-            CountIndexes();
-            return _indexes;
+            lock (_gate)
+            {
+                _indexes ??= loaded;
+                CountIndexes();
+                _open.CountActiveIndexes(_isSealed ? 0 : loaded.MemoryBytes);
+                return _indexes;
+            }
         }
     }
 

@@ -195,6 +195,9 @@ internal sealed class SegmentIndexes(SegmentFiles files)
         && Volatile.Read(ref _offsetsWritten) == Offsets.Count
         && Volatile.Read(ref _timesWritten) == Times.Count;
 
+    /// <summary>True if one of the two files exists. Blocks.</summary>
+    public bool HasFiles => files.Exists(SegmentFileNames.OffsetIndex) || files.Exists(SegmentFileNames.TimeIndex);
+
     /// <summary>The memory that the entries take, in bytes.</summary>
     public int MemoryBytes => Offsets.MemoryBytes + Times.MemoryBytes;
 
