@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
@@ -9,6 +8,9 @@ public sealed class ControllerStep
 {
     private readonly List<MessageAndVersion> _records = [];
     private int _unbounded;
+
+    // Elections ask for the same few keys for each of thousands of partitions.
+    private Dictionary<string, string?>? _topicDefaults;
 
     internal ControllerStep(
         MetadataImage image,
@@ -176,20 +178,18 @@ public sealed class ControllerStep
     /// </summary>
     internal string? EffectiveTopicConfig(string topic, string key)
     {
-        var node = new ConfigResource(
-            ConfigResourceType.Broker,
-            Options.NodeId.ToString());
-        ReadOnlySpan<ConfigResource> levels = [ConfigResource.Topic(topic), node, ConfigResource.AllBrokers];
-        foreach (ConfigResource level in levels)
+        if (Image.ConfigsOf(ConfigResource.Topic(topic)).TryGetValue(key, out string? value)
+            || (_topicDefaults ??= []).TryGetValue(key, out value))
         {
-            ImmutableSortedDictionary<string, string> configs = Image.ConfigsOf(level);
-            if (configs.TryGetValue(key, out string? value))
-            {
-                return value;
-            }
+            return value;
         }
 
-        return Configs.StaticValue(ConfigResourceType.Topic, key);
+        var node = new ConfigResource(ConfigResourceType.Broker, Options.NodeId.ToString());
+        return _topicDefaults[key] =
+            Image.ConfigsOf(node).TryGetValue(key, out value)
+            || Image.ConfigsOf(ConfigResource.AllBrokers).TryGetValue(key, out value)
+                ? value
+                : Configs.StaticValue(ConfigResourceType.Topic, key);
     }
 
     /// <summary>Throws STALE_BROKER_EPOCH unless the broker is registered with this epoch.</summary>

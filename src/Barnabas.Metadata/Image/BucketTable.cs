@@ -1,8 +1,10 @@
+using System.Numerics;
+
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// A persistent hash table of topics: an array of small sorted buckets. A change copies only the outer array and the
-/// changed buckets.
+/// A persistent hash table of topics: pages of small sorted buckets. A change copies only the list of pages, and the
+/// changed pages and buckets.
 /// </summary>
 /// <remarks>
 /// The low bits of a hash select its bucket. Invariant: the number of buckets is a power of two, and buckets have at
@@ -11,16 +13,19 @@ namespace Barnabas.Metadata;
 internal sealed class BucketTable
 {
     private const int EntriesPerBucket = 8;
+    private const int BucketsPerPage = 128;
 
-    private readonly Entry[][] _buckets;
+    private readonly Entry[][][] _pages;
+    private readonly int _buckets;
 
-    private BucketTable(Entry[][] buckets, int count)
+    private BucketTable(Entry[][][] pages, int count)
     {
-        _buckets = buckets;
+        _pages = pages;
+        _buckets = pages.Length * pages[0].Length;
         Count = count;
     }
 
-    public static BucketTable Empty { get; } = new([[]], 0);
+    public static BucketTable Empty { get; } = new([[[]]], 0);
 
     public int Count { get; }
 
@@ -28,9 +33,9 @@ internal sealed class BucketTable
     {
         get
         {
-            foreach (Entry[] bucket in _buckets)
+            for (int index = 0; index < _buckets; index++)
             {
-                foreach (Entry entry in bucket)
+                foreach (Entry entry in At(index))
                 {
                     yield return entry.Topic;
                 }
@@ -41,7 +46,7 @@ internal sealed class BucketTable
     /// <summary>The entries with this hash, which are adjacent in their bucket.</summary>
     public ReadOnlySpan<Entry> Bucket(uint hash)
     {
-        Entry[] bucket = _buckets[hash & (uint)(_buckets.Length - 1)];
+        Entry[] bucket = At(IndexOf(hash));
         int start = 0;
         while (start < bucket.Length && bucket[start].Hash < hash)
         {
@@ -57,13 +62,39 @@ internal sealed class BucketTable
         return bucket.AsSpan(start, end - start);
     }
 
+    private int IndexOf(uint hash) => (int)(hash & (uint)(_buckets - 1));
+
+    private Entry[] At(int index) => _pages[index / BucketsPerPage][index % BucketsPerPage];
+
+    private BucketTable WithRoomFor(int count)
+    {
+        if (count <= EntriesPerBucket * _buckets)
+        {
+            return this;
+        }
+
+        // Twice the required size, so that the next additions do not resize again.
+        int length = 2 * (int)BitOperations.RoundUpToPowerOf2((uint)((count - 1) / EntriesPerBucket) + 1);
+        var buckets = new Entry[length][];
+        Array.Fill(buckets, []);
+        foreach (Entry entry in _pages.SelectMany(static page => page).SelectMany(static bucket => bucket))
+        {
+            // All entries of a new bucket come from one old bucket, in its order, so they are still sorted.
+            ref Entry[] bucket = ref buckets[entry.Hash & (uint)(length - 1)];
+            bucket = [.. bucket, entry];
+        }
+
+        return new BucketTable([.. buckets.Chunk(BucketsPerPage)], Count);
+    }
+
     /// <summary>A topic and the hash of its key.</summary>
     public readonly record struct Entry(uint Hash, TopicImage Topic);
 
     /// <summary>A table that is being changed; copies a bucket with its first change.</summary>
-    public sealed class Builder(BucketTable table)
+    /// <param name="count">The number of entries after the changes. The table grows first: buckets stay small.</param>
+    public sealed class Builder(BucketTable table, int count)
     {
-        private readonly BucketTable _table = table;
+        private readonly BucketTable _table = table.WithRoomFor(count);
         private readonly Dictionary<int, List<Entry>> _touched = [];
         private int _count = table.Count;
 
@@ -89,15 +120,19 @@ internal sealed class BucketTable
                 return _table;
             }
 
-            var buckets = (Entry[][])_table._buckets.Clone();
+            Entry[][][] pages = [.. _table._pages];
             foreach ((int index, List<Entry> bucket) in _touched)
             {
-                buckets[index] = [.. bucket];
+                int page = index / BucketsPerPage;
+                if (ReferenceEquals(pages[page], _table._pages[page]))
+                {
+                    pages[page] = [.. pages[page]];
+                }
+
+                pages[page][index % BucketsPerPage] = [.. bucket];
             }
 
-            return _count <= EntriesPerBucket * buckets.Length
-                ? new BucketTable(buckets, _count)
-                : new BucketTable(Spread(buckets), _count);
+            return new BucketTable(pages, _count);
         }
 
         // Equal hashes are ordered by name, so that the table depends only on its content and not on its history.
@@ -109,48 +144,14 @@ internal sealed class BucketTable
 
         private List<Entry> Touch(uint hash)
         {
-            int index = (int)(hash & (uint)(_table._buckets.Length - 1));
+            int index = _table.IndexOf(hash);
             if (!_touched.TryGetValue(index, out List<Entry>? bucket))
             {
-                bucket = [.. _table._buckets[index]];
+                bucket = [.. _table.At(index)];
                 _touched[index] = bucket;
             }
 
             return bucket;
-        }
-
-        private Entry[][] Spread(Entry[][] old)
-        {
-            int length = old.Length;
-            while (_count > EntriesPerBucket * length)
-            {
-                length *= 2;
-            }
-
-            // Twice the required size, so that the next additions do not resize again.
-            length *= 2;
-            var lists = new List<Entry>[length];
-            for (int index = 0; index < length; index++)
-            {
-                lists[index] = [];
-            }
-
-            foreach (Entry[] bucket in old)
-            {
-                foreach (Entry entry in bucket)
-                {
-                    lists[entry.Hash & (uint)(length - 1)].Add(entry);
-                }
-            }
-
-            var buckets = new Entry[length][];
-            for (int index = 0; index < length; index++)
-            {
-                // All entries of a new bucket come from one old bucket, in its order, so they are still sorted.
-                buckets[index] = [.. lists[index]];
-            }
-
-            return buckets;
         }
     }
 }

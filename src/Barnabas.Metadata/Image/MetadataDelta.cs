@@ -20,7 +20,7 @@ public sealed class MetadataDelta
 
     private readonly SortedDictionary<Uuid, TopicDelta> _changedTopics = [];
     private readonly SortedDictionary<Uuid, TopicImage> _deletedTopics = [];
-    private readonly SortedDictionary<string, Uuid> _createdTopics = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Uuid> _createdTopics = new(StringComparer.Ordinal);
     private readonly SortedSet<BrokerId> _changedBrokers = [];
     private readonly SortedSet<ConfigResource> _changedConfigs = [];
 
@@ -31,6 +31,9 @@ public sealed class MetadataDelta
     private readonly ImmutableSortedDictionary<
         ConfigResource, ImmutableSortedDictionary<string, string>>.Builder _configs;
     private readonly SecurityDelta _security;
+
+    // The records of a topic's partitions follow each other.
+    private TopicDelta? _lastChanged;
     private MetadataVersion? _version;
     private long _nextProducerId;
     private MigrationImage _migration;
@@ -203,7 +206,7 @@ public sealed class MetadataDelta
                 continue;
             }
 
-            var delta = new TopicDelta(known ?? new TopicImage(topic.Name, topic.Id, []), isNew);
+            var delta = new TopicDelta(known ?? new TopicImage(topic.Name, topic.Id), isNew);
             if (delta.Compare(topic) || isNew)
             {
                 _changedTopics.Add(topic.Id, delta);
@@ -227,7 +230,10 @@ public sealed class MetadataDelta
         return false;
     }
 
-    private TopicDelta ChangedTopic(Uuid id)
+    private TopicDelta ChangedTopic(Uuid id) =>
+        _lastChanged = _lastChanged is { } last && last.Id == id ? last : FindOrAddChanged(id);
+
+    private TopicDelta FindOrAddChanged(Uuid id)
     {
         if (_changedTopics.TryGetValue(id, out TopicDelta? delta))
         {
@@ -247,9 +253,8 @@ public sealed class MetadataDelta
     {
         Fault.If(TryGetTopicId(record.Name, out _), $"Topic {record.Name} already exists.");
         Fault.If(TryGetTopic(record.TopicId, out _), $"Topic id {record.TopicId} already exists.");
-        _changedTopics.Add(
-            record.TopicId,
-            new TopicDelta(new TopicImage(record.Name, record.TopicId, []), isNew: true));
+        _lastChanged = new TopicDelta(new TopicImage(record.Name, record.TopicId), isNew: true);
+        _changedTopics.Add(record.TopicId, _lastChanged);
         _createdTopics.Add(record.Name, record.TopicId);
     }
 
@@ -259,6 +264,7 @@ public sealed class MetadataDelta
             !TryGetTopic(record.TopicId, out string? name),
             $"Topic {record.TopicId} cannot be removed, because it does not exist.");
         _changedTopics.Remove(record.TopicId);
+        _lastChanged = null;
         if (_createdTopics.TryGetValue(name, out Uuid created) && created == record.TopicId)
         {
             _createdTopics.Remove(name);

@@ -54,13 +54,11 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
     {
         ImmutableArray<BrokerId> replicas = ToIds(record.Replicas);
         Fault.If(replicas.IsEmpty, "A partition record contains no replicas.");
-        ImmutableArray<BrokerId> isr = ToIds(record.Isr);
         return new PartitionImage
         {
             Replicas = replicas,
             Directories = ToDirectories(record.Directories, replicas.Length),
-            // This is the usual case; sharing the array saves memory with thousands of partitions.
-            Isr = isr.AsSpan().SequenceEqual(replicas.AsSpan()) ? replicas : isr,
+            Isr = ToIsr(record.Isr, replicas),
             Removing = ToIds(record.RemovingReplicas),
             Adding = ToIds(record.AddingReplicas),
             Elr = ToIds(record.EligibleLeaderReplicas),
@@ -84,7 +82,7 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
             Directories = change.Directories is null && replicas.Length == Directories.Length
                 ? Directories
                 : ToDirectories(change.Directories, replicas.Length),
-            Isr = change.Isr is null ? Isr : ToIds(change.Isr),
+            Isr = change.Isr is null ? Isr : ToIsr(change.Isr, replicas),
             Removing = change.RemovingReplicas is null ? Removing : ToIds(change.RemovingReplicas),
             Adding = change.AddingReplicas is null ? Adding : ToIds(change.AddingReplicas),
             Elr = change.EligibleLeaderReplicas is null ? Elr : ToIds(change.EligibleLeaderReplicas),
@@ -190,13 +188,25 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
             return [];
         }
 
-        var ids = ImmutableArray.CreateBuilder<BrokerId>(ints.Count);
-        foreach (int id in ints)
+        var ids = new BrokerId[ints.Count];
+        for (int i = 0; i < ids.Length; i++)
         {
-            ids.Add(new BrokerId(id));
+            ids[i] = new BrokerId(ints[i]);
         }
 
-        return ids.MoveToImmutable();
+        return ImmutableCollectionsMarshal.AsImmutableArray(ids);
+    }
+
+    /// <summary>Usually all replicas are in sync; sharing the array saves memory with many partitions.</summary>
+    private static ImmutableArray<BrokerId> ToIsr(List<int> isr, ImmutableArray<BrokerId> replicas)
+    {
+        bool isSame = isr.Count == replicas.Length;
+        for (int i = 0; isSame && i < isr.Count; i++)
+        {
+            isSame = isr[i] == replicas[i].Value;
+        }
+
+        return isSame ? replicas : ToIds(isr);
     }
 
     private static ImmutableArray<Uuid> ToDirectories(List<Uuid>? directories, int replicas)

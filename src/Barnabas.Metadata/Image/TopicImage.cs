@@ -17,22 +17,25 @@ public sealed class TopicImage
     // Indexed by partition. Null entries exist only between two batches of one operation of another controller.
     private readonly ImmutableArray<PartitionImage?> _partitions;
 
-    internal TopicImage(string name, Uuid id, ImmutableArray<PartitionImage?> partitions)
+    /// <summary>A topic without partitions.</summary>
+    internal TopicImage(string name, Uuid id)
+        : this(name, id, [], default)
+    {
+    }
+
+    private TopicImage(string name, Uuid id, ImmutableArray<PartitionImage?> partitions, PartitionSummary summary)
     {
         Name = name;
         Id = id;
+        Summary = summary;
         _partitions = partitions;
-        foreach (PartitionImage? partition in partitions)
-        {
-            PartitionCount += partition is null ? 0 : 1;
-        }
     }
 
     public string Name { get; }
 
     public Uuid Id { get; }
 
-    public int PartitionCount { get; }
+    public int PartitionCount => Summary.Count;
 
     /// <summary>
     /// The highest partition number plus one; equal to <see cref="PartitionCount"/> after every complete command.
@@ -44,6 +47,8 @@ public sealed class TopicImage
     /// </summary>
     public bool HasEligibleLeaders => _partitions.Any(
         static partition => partition is { Elr.IsEmpty: false } or { LastKnownElr.IsEmpty: false });
+
+    internal PartitionSummary Summary { get; }
 
     public bool TryGetPartition(int partition, [NotNullWhen(true)] out PartitionImage? image)
     {
@@ -61,11 +66,13 @@ public sealed class TopicImage
 
         var partitions = new PartitionImage?[limit];
         _partitions.CopyTo(partitions);
+        PartitionSummary summary = Summary;
         foreach ((int partition, PartitionImage image) in changed)
         {
+            summary = summary.With(partitions[partition], image);
             partitions[partition] = image;
         }
 
-        return new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions));
+        return new TopicImage(Name, Id, ImmutableCollectionsMarshal.AsImmutableArray(partitions), summary);
     }
 }

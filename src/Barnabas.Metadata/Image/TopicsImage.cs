@@ -85,10 +85,25 @@ public sealed class TopicsImage
     /// <summary>All topics, sorted by name; for listings. Sorted on first use.</summary>
     public IReadOnlyList<TopicImage> SortedByName() => _sortedByName ??= Sort();
 
+    /// <summary>A topic whose name is this one, or collides with it (<see cref="TopicName.Unify"/>).</summary>
+    internal TopicImage? FindColliding(string name)
+    {
+        foreach (BucketTable.Entry entry in _byName.Bucket(Hash(name)))
+        {
+            if (TopicName.Unify(entry.Topic.Name) == TopicName.Unify(name))
+            {
+                return entry.Topic;
+            }
+        }
+
+        return null;
+    }
+
     internal TopicsImage With(IReadOnlyCollection<Uuid> removed, IReadOnlyCollection<TopicImage> changed)
     {
-        var byName = new BucketTable.Builder(_byName);
-        var byId = new BucketTable.Builder(_byId);
+        int count = Count - removed.Count + changed.Count(topic => !TryGet(topic.Id, out _));
+        var byName = new BucketTable.Builder(_byName, count);
+        var byId = new BucketTable.Builder(_byId, count);
         int partitions = PartitionCount;
         foreach (Uuid id in removed)
         {
@@ -124,13 +139,13 @@ public sealed class TopicsImage
     }
 
     // FNV-1a instead of string.GetHashCode, whose seed per process would make the order of topics differ between
-    // runs.
+    // runs. Names that collide have the same hash.
     private static uint Hash(ReadOnlySpan<char> name)
     {
         uint hash = 2166136261;
         foreach (char c in name)
         {
-            hash = (hash ^ c) * 16777619;
+            hash = (hash ^ (c == '.' ? '_' : c)) * 16777619;
         }
 
         return hash;
@@ -141,7 +156,7 @@ public sealed class TopicsImage
         uint hash = 2166136261;
         foreach (byte b in name)
         {
-            hash = (hash ^ b) * 16777619;
+            hash = (hash ^ (b == '.' ? '_' : (uint)b)) * 16777619;
         }
 
         return hash;

@@ -35,6 +35,7 @@ internal static class BrokerChanges
             0);
         Elections.AddChanges(
             step,
+            static topic => topic.Leaderless > 0,
             static image => !image.HasLeader,
             removed: BrokerId.None,
             added: broker.Id,
@@ -78,6 +79,7 @@ internal static class BrokerChanges
     {
         Elections.AddChanges(
             step,
+            topic => topic.MayInvolve(broker.Id),
             image => image.Isr.Contains(broker.Id) || image.Elr.Contains(broker.Id),
             removed: broker.Id,
             added: BrokerId.None,
@@ -101,6 +103,7 @@ internal static class BrokerChanges
         // Partitions without an ISR keep their eligible replicas when the feature is turned off.
         Elections.AddChanges(
             step,
+            topic => topic.MayInvolve(broker),
             image => image.Isr.Contains(broker) || image.Elr.Contains(broker),
             removed: BrokerId.None,
             added: BrokerId.None,
@@ -121,6 +124,7 @@ internal static class BrokerChanges
 
         Elections.AddChanges(
             step,
+            topic => topic.MayInvolve(broker.Id),
             image => image.Isr.Contains(broker.Id) && gone.Contains(image.DirectoryOf(broker.Id)),
             removed: broker.Id,
             added: BrokerId.None,
@@ -159,6 +163,7 @@ internal static class BrokerChanges
     private static void AddLeaving(ControllerStep step, BrokerId broker) =>
         Elections.AddChanges(
             step,
+            topic => topic.MayInvolve(broker),
             image => image.Isr.Contains(broker),
             removed: broker,
             added: BrokerId.None,

@@ -119,7 +119,7 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
 
     private static bool LeadsAny(ControllerStep step, BrokerId broker)
     {
-        foreach (TopicImage topic in step.Image.Topics.All)
+        foreach (TopicImage topic in step.Image.Topics.All.Where(topic => topic.Summary.MayInvolve(broker)))
         {
             for (int partition = 0; partition < topic.PartitionLimit; partition++)
             {

@@ -204,7 +204,10 @@ internal static class ConfigChanges
     internal static void ClearElr(ControllerStep step, string? name)
     {
         step.Add(new ClearElrRecord { TopicName = name ?? "" }, 0);
-        foreach (TopicImage topic in step.Image.Topics.All.Where(topic => name is null || topic.Name == name))
+        IEnumerable<TopicImage> topics = name is null ? step.Image.Topics.All
+            : step.Image.Topics.TryGet(name, out TopicImage? named) ? [named]
+            : [];
+        foreach (TopicImage topic in topics)
         {
             for (int partition = 0; partition < topic.PartitionLimit; partition++)
             {

@@ -79,6 +79,7 @@ internal static class Elections
     /// Changes all partitions for which <paramref name="concerns"/> returns true: removes brokers from ISRs, and elects
     /// a leader where it is missing.
     /// </summary>
+    /// <param name="mayConcern">False for a topic of which no partition is concerned.</param>
     /// <param name="removed">
     /// Is removed from every ISR and is not eligible; <see cref="BrokerId.None"/> for none.
     /// </param>
@@ -86,15 +87,15 @@ internal static class Elections
     /// <param name="uncleanlyShutDown">Is removed from ISR and ELR and is not eligible.</param>
     public static void AddChanges(
         ControllerStep step,
+        Func<PartitionSummary, bool> mayConcern,
         Func<PartitionImage, bool> concerns,
         BrokerId removed,
         BrokerId added,
         BrokerId uncleanlyShutDown)
     {
-        bool IsAlive(BrokerId broker) =>
-            broker != removed && broker != uncleanlyShutDown && (broker == added || IsActive(step, broker));
-
-        foreach (TopicImage topic in step.Image.Topics.All)
+        Predicate<BrokerId> isLeaving = broker => broker == removed || broker == uncleanlyShutDown;
+        Func<BrokerId, bool> isAlive = broker => !isLeaving(broker) && (broker == added || IsActive(step, broker));
+        foreach (TopicImage topic in step.Image.Topics.All.Where(topic => mayConcern(topic.Summary)))
         {
             Election election = AllowsUnclean(step, topic.Name) ? Election.Unclean : Election.Online;
             for (int partition = 0; partition < topic.PartitionLimit; partition++)
@@ -104,9 +105,8 @@ internal static class Elections
                     continue;
                 }
 
-                PartitionChange change = Change(
-                    step, topic, partition, image, election, IsAlive, uncleanlyShutDown);
-                change.Isr = image.Isr.RemoveAll(broker => broker == removed || broker == uncleanlyShutDown);
+                PartitionChange change = Change(step, topic, partition, image, election, isAlive, uncleanlyShutDown);
+                change.Isr = image.Isr.RemoveAll(isLeaving);
                 if (change.ToRecord() is { } record)
                 {
                     step.AddUnbounded(record);
@@ -119,7 +119,11 @@ internal static class Elections
     /// Elects the preferred replica wherever there is another leader. False if there may be more to elect.
     /// </summary>
     public static bool TryAddPreferred(ControllerStep step) =>
-        TryAddElections(step, Election.Preferred, static (_, image) => !image.HasPreferredLeader);
+        TryAddElections(
+            step,
+            Election.Preferred,
+            static topic => topic.Summary.Unbalanced > 0,
+            static image => !image.HasPreferredLeader);
 
     /// <summary>
     /// Elects uncleanly for partitions without a leader if their topics allow it. False if there may be more to elect.
@@ -128,7 +132,8 @@ internal static class Elections
         TryAddElections(
             step,
             Election.Unclean,
-            (topic, image) => !image.HasLeader && AllowsUnclean(step, topic.Name));
+            topic => topic.Summary.Leaderless > 0 && AllowsUnclean(step, topic.Name),
+            static image => !image.HasLeader);
 
     /// <summary>
     /// Whether a partition of this broker has no leader, a single in-sync replica, or fewer than
@@ -136,7 +141,7 @@ internal static class Elections
     /// </summary>
     public static bool NeedReplica(ControllerStep step, BrokerId broker)
     {
-        foreach (TopicImage topic in step.Image.Topics.All)
+        foreach (TopicImage topic in step.Image.Topics.All.Where(topic => topic.Summary.MayInvolve(broker)))
         {
             for (int partition = 0; partition < topic.PartitionLimit; partition++)
             {
@@ -158,9 +163,10 @@ internal static class Elections
     private static bool TryAddElections(
         ControllerStep step,
         Election election,
-        Func<TopicImage, PartitionImage, bool> concerns)
+        Func<TopicImage, bool> mayConcern,
+        Func<PartitionImage, bool> concerns)
     {
-        foreach (TopicImage topic in step.Image.Topics.All)
+        foreach (TopicImage topic in step.Image.Topics.All.Where(mayConcern))
         {
             for (int partition = 0; partition < topic.PartitionLimit; partition++)
             {
@@ -170,7 +176,7 @@ internal static class Elections
                 }
 
                 if (topic.TryGetPartition(partition, out PartitionImage? image)
-                    && concerns(topic, image)
+                    && concerns(image)
                     && Change(step, topic, partition, image, election).ToRecord() is { } record)
                 {
                     step.Add(record);

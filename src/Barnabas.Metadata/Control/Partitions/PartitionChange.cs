@@ -17,7 +17,6 @@ internal sealed class PartitionChange
     private readonly PartitionImage _before;
     private readonly Uuid _topicId;
     private readonly int _partition;
-    private ImmutableArray<BrokerId> _lastKnownElr;
 
     public PartitionChange(PartitionImage before, Uuid topicId, int partition)
     {
@@ -30,7 +29,6 @@ internal sealed class PartitionChange
         Removing = before.Removing;
         Adding = before.Adding;
         RecoveryState = before.LeaderRecoveryState;
-        _lastKnownElr = before.LastKnownElr;
     }
 
     public required MetadataVersion Version { get; init; }
@@ -163,36 +161,26 @@ internal sealed class PartitionChange
 
         if (Isr.Length >= MinIsr)
         {
-            (Elr, _lastKnownElr) = ([], []);
+            Elr = [];
             return;
         }
 
         // Replicas that were in sync when the ISR fell below the minimum have every committed record, because
         // nothing is committed below the minimum; until an unclean shutdown.
-        var eligible = ImmutableArray.CreateBuilder<BrokerId>();
-        var lost = ImmutableArray.CreateBuilder<BrokerId>();
         // Without replicas that a reassignment has just removed (I-11).
-        var seen = new SortedSet<BrokerId>([.. Elr, .. _before.Isr]);
-        seen.IntersectWith(Replicas);
-        foreach (BrokerId candidate in seen)
+        ImmutableArray<BrokerId> before = Elr;
+        Elr = [];
+        foreach (BrokerId replica in Replicas)
         {
-            if (!Isr.Contains(candidate) && candidate != UncleanlyShutDown)
+            if ((before.Contains(replica) || _before.Isr.Contains(replica))
+                && !Isr.Contains(replica)
+                && replica != UncleanlyShutDown)
             {
-                eligible.Add(candidate);
+                Elr = Elr.Add(replica);
             }
         }
 
-        Elr = eligible.ToImmutable();
-        seen.UnionWith(_lastKnownElr);
-        foreach (BrokerId candidate in seen)
-        {
-            if (!Isr.Contains(candidate) && !Elr.Contains(candidate))
-            {
-                lost.Add(candidate);
-            }
-        }
-
-        _lastKnownElr = lost.ToImmutable();
+        Elr = Elr.Sort();
     }
 
     private void Elect(PartitionChangeRecord record)
@@ -319,7 +307,11 @@ internal sealed class PartitionChange
 
     private void SetAssignment(PartitionChangeRecord record)
     {
-        if (Version.HasDirectoryAssignment)
+        // Most changes keep the replicas and their directories.
+        bool mayDiffer = Directory is not null
+            || !Same(Replicas, _before.Replicas)
+            || _before.Directories.Length != Replicas.Length;
+        if (Version.HasDirectoryAssignment && mayDiffer)
         {
             List<Uuid> directories = WantedDirectories();
             if (!directories.SequenceEqual(_before.Directories))

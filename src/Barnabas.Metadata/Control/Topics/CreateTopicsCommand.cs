@@ -26,7 +26,8 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
         RequirePartitionLimit(step);
         var named = new SortedSet<string>(StringComparer.Ordinal);
         SortedSet<string> duplicates = Duplicates();
-        Dictionary<string, string> unified = UnifiedNames(step.Image);
+        // The topics that this request has created, by their unified names.
+        Dictionary<string, string> unified = new(StringComparer.Ordinal);
         foreach (CreateTopicsRequest.CreatableTopic topic in Request.Topics)
         {
             // A name that is in the request twice gets one result.
@@ -67,20 +68,6 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             NumPartitions = -1,
             ReplicationFactor = -1,
         };
-
-    private static Dictionary<string, string> UnifiedNames(MetadataImage image)
-    {
-        var unified = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (TopicImage topic in image.Topics.All)
-        {
-            if (TopicName.HasCollisionCharacters(topic.Name))
-            {
-                unified[TopicName.Unify(topic.Name)] = topic.Name;
-            }
-        }
-
-        return unified;
-    }
 
     private static CreateTopicsResponse.CreatableTopicResult Create(
         ControllerStep step,
@@ -145,8 +132,8 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             throw new ControllerException(ErrorCode.TopicAlreadyExists, conflict);
         }
 
-        if (TopicName.HasCollisionCharacters(name)
-            && unified.TryGetValue(TopicName.Unify(name), out string? other))
+        if ((step.Image.Topics.FindColliding(name)?.Name ?? unified.GetValueOrDefault(TopicName.Unify(name)))
+            is { } other)
         {
             throw new ControllerException(
                 ErrorCode.InvalidTopicException,
