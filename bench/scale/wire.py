@@ -34,12 +34,12 @@ def array(items: Iterable[bytes]) -> bytes:
     return struct.pack(">i", len(listed)) + b"".join(listed)
 
 
-def batch(producer: int = -1, later_ms: int = 0) -> bytes:
-    """One record of 50 bytes; with a producer id it is the first of that producer."""
+def batch(producer: int = -1, later_ms: int = 0, count: int = 1) -> bytes:
+    """Up to 64 records of 50 bytes; with a producer id they are the first of that producer."""
     now = int(time.time() * 1000) + later_ms
     first = 0 if producer >= 0 else -1
-    record = bytes([2 * 56, 0, 0, 0, 1, 2 * 50]) + b"x" * 50 + b"\0"
-    checked = struct.pack(">hiqqqhii", 0, 0, now, now, producer, first, first, 1) + record
+    records = b"".join(bytes([2 * 56, 0, 0, 2 * delta, 1, 2 * 50]) + b"x" * 50 + b"\0" for delta in range(count))
+    checked = struct.pack(">hiqqqhii", 0, count - 1, now, now, producer, first, first, count) + records
     return struct.pack(">qiibI", 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
 
 
