@@ -237,7 +237,7 @@ MUTANTS = [
            REPLICATION + "Following/ReplicaFetcher.cs",
            "            Repair(new LogRepair(followed, followed.Asked, leaderEnd, RestartAt: null));\n",
            "            if (ON)\n            {\n"
-           "                followed.Partition.Follower.Append(answer, epoch, nowMs);\n            }\n\n"
+           "                followed.Partition.Follower.Append(answer, followed.Epoch, nowMs);\n            }\n\n"
            "            Repair(new LogRepair(followed, followed.Asked, leaderEnd, RestartAt: null));\n", CLUSTER),
     Mutant("high-watermark-above-the-end", "the high watermark is not above the end of a truncated log",
            STORAGE + "Log/LogMarks.cs",

@@ -67,6 +67,15 @@ public sealed class BrokerNode
         init => _node = _node with { Java = value };
     }
 
+    /// <summary>
+    /// For simulations: responses of other nodes count as large above this size, instead of above 256 KiB.
+    /// </summary>
+    public int? PeerBufferBytes
+    {
+        get => _node.Peers.BufferBytes;
+        init => _node.Peers.BufferBytes = value;
+    }
+
     /// <summary>Null before <see cref="Open"/>; with ZooKeeper, until the node has found its cluster.</summary>
     public BrokerGauges? Gauges => _opened?.Gauges;
 

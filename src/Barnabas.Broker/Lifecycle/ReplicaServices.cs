@@ -47,7 +47,7 @@ internal sealed class ReplicaServices
             node.Traffic.Replication,
             configuration.InterBrokerListenerName,
             seams.Time,
-            seams.Scheduler.CreateBlockingMailbox("log-repairs", threads: 1));
+            FetcherMailboxes.Create(seams.Scheduler));
         Moves = new ReplicaMoves(
             Directories,
             Assignments,

@@ -81,6 +81,23 @@ internal sealed class FrameReceiver
         return true;
     }
 
+    /// <summary>
+    /// Passes on the buffer of the last frame, which the caller must return. False if it is in that of the reactor.
+    /// </summary>
+    public bool TryDetach(out BufferLease buffer)
+    {
+        if (ReferenceEquals(_bytes, _slab))
+        {
+            buffer = default;
+            return false;
+        }
+
+        (buffer, _partial) = (_partial, default);
+        (_at, _end) = (0, 0);
+        ReturnPartial();
+        return true;
+    }
+
     /// <summary>Keeps the beginning of the next frame. False as for <see cref="Receive"/>.</summary>
     public bool KeepRest()
     {

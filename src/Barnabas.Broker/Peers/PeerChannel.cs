@@ -71,6 +71,12 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         Reactor.Post(this);
     }
 
+    /// <summary>
+    /// During <see cref="PeerRequest.OnResponse"/>: takes over the buffer of a response that was too large for that of
+    /// the reactor. Its bytes stay valid until the caller returns it.
+    /// </summary>
+    public bool TryKeepLargeResponse(out BufferLease buffer) => _connection!.TryKeepLargeResponse(out buffer);
+
     /// <summary>Takes over requests that were sent from other threads.</summary>
     public override void Run()
     {

@@ -173,6 +173,9 @@ internal sealed class PeerConnection : IConnectionHandler
         }
     }
 
+    /// <summary>See <see cref="PeerChannel.TryKeepLargeResponse"/>.</summary>
+    public bool TryKeepLargeResponse(out BufferLease buffer) => _frames.TryDetach(out buffer);
+
     public void OnWritable() => Flush();
 
     public void OnClosed() => Close("the connection broke");

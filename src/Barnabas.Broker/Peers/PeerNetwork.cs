@@ -17,6 +17,9 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
 
     public PeerOptions Options => options;
 
+    /// <summary>The size of each connection's receive buffer; null to share that of the reactor.</summary>
+    public int? BufferBytes { get; set; }
+
     /// <summary>Looks up several names at once, because one that is not answered takes seconds.</summary>
     public HostResolver Resolver { get; } =
         new(seams.Scheduler.CreateBlockingMailbox("names", threads: 4), options.LookUp);
@@ -74,5 +77,5 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
     }
 
     internal FrameReceiver ReceiverFor(IConnection connection, ReactorWorkspace workspace) =>
-        new(connection, workspace.Slab, _partials);
+        new(connection, BufferBytes is { } bytes ? new byte[bytes] : workspace.Slab, _partials);
 }

@@ -64,6 +64,7 @@ internal sealed class FollowerFetchRequest(
             or ErrorCode.FetchSessionTopicIdError);
         if (!response.Failed && core.OnAnswer(error, response.SessionId))
         {
+            owner.OnResponse();
             while (response.MoveNextTopic())
             {
                 while (response.MoveNextPartition())

@@ -24,13 +24,14 @@ internal sealed class LeaderFetcher : WorkItem
     private readonly BrokerId _self;
     private readonly ReplicationSettings _settings;
     private readonly TimeProvider _time;
-    private readonly IMailbox _repairs;
+    private readonly FetcherMailboxes _mailboxes;
     private readonly ReplicaFetcher _core;
     private readonly FollowerFetchRequest _request;
     private readonly WakeTimer _wake;
     private readonly LeaderFetcher? _express;
     private readonly HashSet<Partition> _hurried = [];
     private readonly ConcurrentQueue<(Partition Partition, LeaderEpoch? Epoch)> _inbox = new();
+    private BulkAppend? _bulk;
     private bool _isAsking;
     private bool _isFlushing;
     private bool _isClosed;
@@ -42,7 +43,7 @@ internal sealed class LeaderFetcher : WorkItem
         TransferQuota quota,
         ReplicationCounters counters,
         TimeProvider time,
-        IMailbox repairs,
+        FetcherMailboxes mailboxes,
         LeaderFetcher? express)
     {
         _express = express;
@@ -50,7 +51,7 @@ internal sealed class LeaderFetcher : WorkItem
         _self = brokers.Self;
         _settings = settings;
         _time = time;
-        _repairs = repairs;
+        _mailboxes = mailboxes;
         _core = new ReplicaFetcher(settings.PauseMax, quota, brokers.Self, counters);
         _request = new FollowerFetchRequest(this, _core, brokers, settings);
         _wake = new WakeTimer(this);
@@ -85,6 +86,16 @@ internal sealed class LeaderFetcher : WorkItem
         Ask();
     }
 
+    /// <summary>The partitions of a response follow.</summary>
+    public void OnResponse()
+    {
+        // Not for the express fetcher, whose partitions the other one may fetch at any time.
+        if (_express is not null && _channel.TryKeepLargeResponse(out BufferLease response))
+        {
+            _bulk = new BulkAppend(response, _core, _channel.Reactor, _time);
+        }
+    }
+
     /// <summary>Handles one partition of a response.</summary>
     public void OnPartition(in FetchPartitionResult answer, Uuid topicId, ReadOnlySpan<byte> records)
     {
@@ -103,6 +114,14 @@ internal sealed class LeaderFetcher : WorkItem
             HighWatermark = new Offset(answer.HighWatermark),
             LogStartOffset = new Offset(answer.LogStartOffset),
         };
+        bool isPlain = (ErrorCode)answer.ErrorCode == ErrorCode.None && diverging is null && !records.IsEmpty;
+        // The express fetcher must not report the end of a log to which another thread appends (I-08).
+        if (_bulk is not null && isPlain && followed.TakesResponse && !_hurried.Contains(followed.Partition))
+        {
+            _bulk.Add(followed, taken);
+            return;
+        }
+
         _core.OnRecords(
             followed,
             (ErrorCode)answer.ErrorCode,
@@ -119,7 +138,11 @@ internal sealed class LeaderFetcher : WorkItem
     {
         _isAsking = false;
         TakeRepairs();
-        if (isRefused)
+        if (_bulk is not null)
+        {
+            _bulk.Start(_mailboxes.Appends, OnAppended);
+        }
+        else if (isRefused)
         {
             _channel.Reactor.Arm(_wake, _settings.PauseMax);
         }
@@ -145,6 +168,12 @@ internal sealed class LeaderFetcher : WorkItem
         }
     }
 
+    private void OnAppended()
+    {
+        _bulk = null;
+        Ask();
+    }
+
     private void Change(Partition partition, LeaderEpoch? epoch)
     {
         _inbox.Enqueue((partition, epoch));
@@ -153,7 +182,7 @@ internal sealed class LeaderFetcher : WorkItem
 
     private void Ask()
     {
-        if (_isAsking || _isFlushing || _isClosed || _core.Count == 0)
+        if (_isAsking || _bulk is not null || _isFlushing || _isClosed || _core.Count == 0)
         {
             return;
         }
@@ -162,7 +191,7 @@ internal sealed class LeaderFetcher : WorkItem
         if (unflushed.Count > 0)
         {
             _isFlushing = true;
-            _repairs.Post(new FlushItem(this, unflushed));
+            _mailboxes.Repairs.Post(new FlushItem(this, unflushed));
         }
         else
         {
@@ -212,7 +241,7 @@ internal sealed class LeaderFetcher : WorkItem
             }
             else
             {
-                _repairs.Post(new RepairItem(this, repair));
+                _mailboxes.Repairs.Post(new RepairItem(this, repair));
             }
         }
     }

@@ -17,7 +17,7 @@ internal sealed class ReplicaFetchers(
     ReplicationCounters counters,
     string listenerName,
     TimeProvider time,
-    IMailbox repairs)
+    FetcherMailboxes mailboxes)
 {
     private readonly SortedDictionary<(BrokerId Leader, int Number), LeaderFetcher> _fetchers = [];
     private readonly Dictionary<Partition, LeaderFetcher> _assigned = [];
@@ -88,7 +88,7 @@ internal sealed class ReplicaFetchers(
     }
 
     private LeaderFetcher Make(PeerChannel channel, LeaderFetcher? express) =>
-        new(channel, brokers, settings, quota, counters, time, repairs, express);
+        new(channel, brokers, settings, quota, counters, time, mailboxes, express);
 
     /// <summary>
     /// Looked up again for each connection, because the address of a restarted broker may have changed.

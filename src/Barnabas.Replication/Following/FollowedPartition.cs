@@ -22,6 +22,9 @@ public sealed class FollowedPartition
     /// <summary>The position in the last request, to which the leader's response refers.</summary>
     public FetchPosition Asked { get; private set; }
 
+    /// <summary>False if it was paused or removed, or follows another epoch, since the last request.</summary>
+    public bool TakesResponse => Step == FollowerStep.Fetching && Asked.CurrentLeaderEpoch == Epoch;
+
     /// <summary>The partition is in the leader's fetch session.</summary>
     internal bool IsInSession { get; set; }
 

@@ -210,8 +210,7 @@ public sealed class ReplicaFetcher(
         MonotonicTime now,
         long nowMs)
     {
-        LeaderEpoch epoch = followed.Asked.CurrentLeaderEpoch;
-        if (followed.Step != FollowerStep.Fetching || epoch != followed.Epoch)
+        if (!followed.TakesResponse)
         {
             return;
         }
@@ -230,26 +229,42 @@ public sealed class ReplicaFetcher(
             // (KAFKA-14704).
             Repair(new LogRepair(followed, followed.Asked, leaderEnd, RestartAt: null));
         }
-        else if (followed.Partition.Follower.Append(answer, epoch, nowMs).Error is var refusal && IsTaken(refusal))
-        {
-            CountBytes(followed.Partition, refusal == ErrorCode.None ? answer.Records.Length : 0);
-            followed.Pause = TimeSpan.Zero;
-            bool wasBehind = followed.Partition.Lag > 0;
-            followed.Partition.Lag = Math.Max(0, answer.HighWatermark - followed.Partition.Log.LogEndOffset);
-            if (followed.Partition.IsThrottledAsFollower)
-            {
-                // A new replica does not know yet that it is behind.
-                quota.Record(answer.Records.Length, now, isHeldBack: wasBehind || followed.Partition.Lag > 0);
-            }
-
-            if (!IsHeldBack(followed, now))
-            {
-                List(followed);
-            }
-        }
         else
         {
+            OnAppended(followed, followed.Partition.Follower.Append(answer, followed.Epoch, nowMs).Error, answer, now);
+        }
+    }
+
+    /// <summary>
+    /// The result of an append. The driver may append on another thread instead of calling <see cref="OnRecords"/>, if
+    /// it prepares no request meanwhile.
+    /// </summary>
+    public void OnAppended(FollowedPartition followed, ErrorCode error, in ReplicatedAnswer answer, MonotonicTime now)
+    {
+        if (!followed.TakesResponse)
+        {
+            return;
+        }
+
+        if (!IsTaken(error))
+        {
             PauseFor(followed, now);
+            return;
+        }
+
+        CountBytes(followed.Partition, error == ErrorCode.None ? answer.Records.Length : 0);
+        followed.Pause = TimeSpan.Zero;
+        bool wasBehind = followed.Partition.Lag > 0;
+        followed.Partition.Lag = Math.Max(0, answer.HighWatermark - followed.Partition.Log.LogEndOffset);
+        if (followed.Partition.IsThrottledAsFollower)
+        {
+            // A new replica does not know yet that it is behind.
+            quota.Record(answer.Records.Length, now, isHeldBack: wasBehind || followed.Partition.Lag > 0);
+        }
+
+        if (!IsHeldBack(followed, now))
+        {
+            List(followed);
         }
     }
 

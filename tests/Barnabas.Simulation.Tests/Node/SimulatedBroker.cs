@@ -137,7 +137,11 @@ internal sealed class SimulatedBroker
         HasLostDirectory = false;
         ToldDamage = null;
         Events.Clear();
-        _broker = new BrokerNode(Configure(), seams, Codecs, new EventLog(this));
+        _broker = new BrokerNode(Configure(), seams, Codecs, new EventLog(this))
+        {
+            // A third of the processes append nearly all replicated records on other threads.
+            PeerBufferBytes = (Id + Starts) % 3 == 0 ? 128 : null,
+        };
         _broker.Open(() => IsReady = true, reason => Failure = reason);
     }
 

@@ -1,0 +1,96 @@
+using Barnabas.Kernel;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Appends the records of a large fetch response on a blocking mailbox. A replica that catches up then neither delays
+/// the clients of its reactor nor is limited to one core. The results are reported on the reactor.
+/// </summary>
+/// <param name="response">Its buffer, which is returned at the end.</param>
+internal sealed class BulkAppend(BufferLease response, ReplicaFetcher core, IReactor reactor, TimeProvider time)
+    : WorkItem
+{
+    private readonly List<Entry> _entries = [];
+    private Action? _whenDone;
+    private bool _isAppended;
+
+    /// <param name="answer">Its records lie in the buffer of the response.</param>
+    public void Add(FollowedPartition followed, in ReplicatedAnswer answer)
+    {
+        Invariant.That(response.Span.Overlaps(answer.Records, out int start));
+        _entries.Add(new Entry(followed, start, answer));
+    }
+
+    /// <param name="whenDone">Called on the reactor.</param>
+    public void Start(IMailbox appends, Action whenDone)
+    {
+        _whenDone = whenDone;
+        appends.Post(this);
+    }
+
+    public override void Run()
+    {
+        if (_isAppended)
+        {
+            Report();
+            return;
+        }
+
+        try
+        {
+            foreach (Entry entry in _entries)
+            {
+                entry.Append(response.Span, time.UnixMilliseconds);
+            }
+        }
+        finally
+        {
+            // Also after an exception: otherwise the fetcher would never send another request.
+            _isAppended = true;
+            reactor.Post(this);
+        }
+    }
+
+    private void Report()
+    {
+        try
+        {
+            foreach (Entry entry in _entries)
+            {
+                entry.Report(core, response.Span, reactor.Now);
+            }
+        }
+        finally
+        {
+            response.Return();
+            _whenDone!();
+        }
+    }
+
+    private sealed class Entry(FollowedPartition followed, int start, in ReplicatedAnswer answer)
+    {
+        // The fetcher may change those of the followed partition meanwhile.
+        private readonly Partition _partition = followed.Partition;
+        private readonly LeaderEpoch _epoch = followed.Epoch;
+        private readonly int _length = answer.Records.Length;
+        private readonly Offset _fetchOffset = answer.FetchOffset;
+        private readonly Offset _highWatermark = answer.HighWatermark;
+        private readonly Offset _logStartOffset = answer.LogStartOffset;
+        private ErrorCode _error = ErrorCode.UnknownServerError;
+
+        public void Append(ReadOnlySpan<byte> response, long nowMs) =>
+            _error = _partition.Follower.Append(AnswerIn(response), _epoch, nowMs).Error;
+
+        public void Report(ReplicaFetcher core, ReadOnlySpan<byte> response, MonotonicTime now) =>
+            core.OnAppended(followed, _error, AnswerIn(response), now);
+
+        private ReplicatedAnswer AnswerIn(ReadOnlySpan<byte> response) => new()
+        {
+            FetchOffset = _fetchOffset,
+            Records = response.Slice(start, _length),
+            HighWatermark = _highWatermark,
+            LogStartOffset = _logStartOffset,
+        };
+    }
+}

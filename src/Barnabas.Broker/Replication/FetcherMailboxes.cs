@@ -1,0 +1,16 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>Where the fetchers of a broker do what would block a reactor.</summary>
+/// <param name="Repairs">For truncations and flushes.</param>
+/// <param name="Appends">For <see cref="BulkAppend"/>.</param>
+internal sealed record FetcherMailboxes(IMailbox Repairs, IMailbox Appends)
+{
+    /// <summary>Each fetcher has one response at a time, so this many leaders are copied from in parallel.</summary>
+    private const int AppendThreads = 4;
+
+    public static FetcherMailboxes Create(IScheduler scheduler) => new(
+        scheduler.CreateBlockingMailbox("log-repairs", threads: 1),
+        scheduler.CreateBlockingMailbox("replica-appends", AppendThreads));
+}
