@@ -66,7 +66,7 @@ internal static class ShareStateRecords
         SnapshotEpoch = snapshot.SnapshotEpoch,
         StateEpoch = snapshot.StateEpoch,
         LeaderEpoch = snapshot.LeaderEpoch,
-        HighestLeaderEpoch = Math.Max(snapshot.LeaderEpoch, before?.HighestLeaderEpoch ?? -1),
+        HighestLeaderEpoch = Math.Max(snapshot.LeaderEpoch, before?.HighestLeaderEpoch ?? 0),
         StartOffset = snapshot.StartOffset,
         DeliveryCompleteCount = snapshot.DeliveryCompleteCount,
         Batches = ShareStateBatches.Combine(

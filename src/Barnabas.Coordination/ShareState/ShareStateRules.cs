@@ -83,7 +83,7 @@ internal sealed class ShareStateRules(ICoordinatorTopics topics, int updatesPerS
         {
             SnapshotEpoch = state?.SnapshotEpoch ?? -1,
             StateEpoch = arguments.StateEpoch,
-            HighestLeaderEpoch = state?.HighestLeaderEpoch ?? -1,
+            HighestLeaderEpoch = state?.HighestLeaderEpoch ?? 0,
             StartOffset = arguments.StartOffset,
             DeliveryCompleteCount = arguments.StartOffset == -1 ? -1 : 0,
         };

@@ -7,11 +7,11 @@ internal sealed record StoredShareState
 
     public int StateEpoch { get; init; } = -1;
 
-    /// <summary>-1 until a leader has read the state.</summary>
-    public int LeaderEpoch { get; init; } = -1;
+    /// <summary>0 until a leader has read the state.</summary>
+    public int LeaderEpoch { get; init; }
 
     /// <summary>Earlier leaders are fenced. Unlike <see cref="LeaderEpoch"/>, initializing keeps it.</summary>
-    public int HighestLeaderEpoch { get; init; } = -1;
+    public int HighestLeaderEpoch { get; init; }
 
     public long StartOffset { get; init; } = -1;
 

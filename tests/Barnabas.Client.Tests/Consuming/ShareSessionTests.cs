@@ -59,6 +59,15 @@ public sealed class ShareSessionTests
         Assert.Empty(_session.End());
     }
 
+    [Fact]
+    public void Ending_a_session_does_not_return_acknowledgements_that_were_answered()
+    {
+        Acknowledge(First, Acknowledgement.Accept, 1);
+        Fetch(First);
+        _session.OnResponse();
+        Assert.Empty(_session.End());
+    }
+
     /// <summary>The acknowledgement makes the broker add the partition to the session again.</summary>
     [Fact]
     public void A_lost_partition_is_forgotten_again_after_a_late_acknowledgement()

@@ -28,6 +28,7 @@ internal sealed class ShareSession(string groupId, string memberId)
     private SortedDictionary<TopicIdPartition, SortedDictionary<long, sbyte>> _sent = [];
     private HashSet<TopicIdPartition> _known = [];
     private int _epoch;
+    private bool _isAnswered;
 
     /// <summary>True if acknowledgements are pending.</summary>
     public bool HasPending => _pending.Count > 0;
@@ -134,7 +135,7 @@ internal sealed class ShareSession(string groupId, string memberId)
     /// <summary>
     /// Call when the request was answered. <see cref="SentFor"/> returns its acknowledgements until the next request.
     /// </summary>
-    public void OnResponse() => _epoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
+    public void OnResponse() => (_epoch, _isAnswered) = (_epoch == int.MaxValue ? 1 : _epoch + 1, true);
 
     /// <summary>The records of this partition that the last request acknowledged.</summary>
     public List<Offset> SentFor(TopicIdPartition partition) => RecordsOf(_sent.GetValueOrDefault(partition));
@@ -148,7 +149,7 @@ internal sealed class ShareSession(string groupId, string memberId)
         IsLost = true;
         List<(TopicIdPartition Partition, List<Offset> Offsets)> lost =
         [
-            .. _sent.Concat(_pending).Select(static pair => (pair.Key, RecordsOf(pair.Value)))
+            .. (_isAnswered ? [] : _sent).Concat(_pending).Select(static pair => (pair.Key, RecordsOf(pair.Value)))
                 .Where(static pair => pair.Item2.Count > 0),
         ];
         _sent = [];
@@ -156,7 +157,7 @@ internal sealed class ShareSession(string groupId, string memberId)
         return lost;
     }
 
-    private void MarkSent() => (_sent, _pending) = (_pending, []);
+    private void MarkSent() => (_sent, _pending, _isAnswered) = (_pending, [], false);
 
     private void Add(TopicIdPartition partition, long offset, sbyte type)
     {
