@@ -114,6 +114,8 @@ def all_parts() -> list[Part]:
                short="--ci", load=1, minutes=60, packages=with_kafka),
         script("Cluster.interop", "interop", "tests/Cluster/run --legs rolling,streams", short="--ci", load=CORES,
                packages=with_kafka),
+        script("Share.interop", "interop", "tests/Cluster/run --legs share,share-rolling", short="--ci --legs share",
+               load=CORES, packages=with_kafka),
         *(script(f"ZooKeeper.{leg}", "interop", f"tests/ZooKeeper/run --legs {leg}", short="--ci", load=CORES,
                  packages=(*with_kafka, *ZOOKEEPER)) for leg in ("rolling", "controller", "migration")),
         script("ZooKeeper.setup", "interop", "tests/ZooKeeper/run --legs start,security,mistakes", short="--ci", load=1,
