@@ -61,5 +61,11 @@ public static class Wording
     /// <summary>The form of a verb that fits a number of subjects.</summary>
     internal static string Verb(int count, string one, string several) => count == 1 ? one : several;
 
+    /// <summary>A name as one word of a command that the user may paste into a shell.</summary>
+    internal static string Quoted(string name) =>
+        name.Length > 0 && name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '.' or '_' or '-')
+            ? name
+            : $"'{name.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
     internal static string Milliseconds(long ms) => Duration(TimeSpan.FromMilliseconds(ms));
 }

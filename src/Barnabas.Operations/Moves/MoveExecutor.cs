@@ -18,7 +18,7 @@ public sealed class MoveExecutor(ClusterClient client)
     private readonly ThrottleChanges _throttles = new();
 
     // What this run has asked the controller to copy, and has not seen end.
-    private readonly HashSet<TopicPartition> _copying = [];
+    private readonly Dictionary<TopicPartition, PlannedMove> _copying = [];
 
     /// <summary>What was cancelled and removed when <see cref="ExecuteAsync"/> has returned or thrown.</summary>
     public MoveCleanup? Cleanup { get; private set; }
@@ -35,7 +35,7 @@ public sealed class MoveExecutor(ClusterClient client)
     {
         MoveSchedule schedule = new(plan);
         long start = client.Time.GetTimestamp();
-        _copying.UnionWith(plan.Moves.Where(static move => move.IsResumed).Select(static move => move.Id));
+        plan.Moves.Where(static move => move.IsResumed).ToList().ForEach(move => _copying[move.Id] = move);
         try
         {
             while (true)
@@ -96,7 +96,7 @@ public sealed class MoveExecutor(ClusterClient client)
                 }
             }
 
-            HashSet<TopicPartition> ended = [.. _copying.Except(schedule.Running.Select(static move => move.Id))];
+            HashSet<TopicPartition> ended = [.. _copying.Keys.Except(schedule.Running.Select(static move => move.Id))];
             string? waitingFor = await StartAsync(schedule, rate, start, cancellation).ConfigureAwait(false);
             if (observed is not null)
             {
@@ -106,7 +106,7 @@ public sealed class MoveExecutor(ClusterClient client)
                 await ApplyAsync(_throttles.RemoveEntries(observed, ended.Contains), cancellation)
                     .ConfigureAwait(false);
                 _throttles.Forget(ended.Contains);
-                _copying.ExceptWith(ended);
+                ended.ToList().ForEach(id => _copying.Remove(id));
             }
 
             return waitingFor;
@@ -137,7 +137,7 @@ public sealed class MoveExecutor(ClusterClient client)
 
         List<PlannedMove> copies = moves.FindAll(static move => move.Kind == MoveKind.Replica);
         await ApplyAsync(_throttles.Add(copies, cluster, rate), cancellation).ConfigureAwait(false);
-        _copying.UnionWith(copies.Select(static move => move.Id));
+        copies.ForEach(move => _copying[move.Id] = move);
         Dictionary<TopicPartition, IReadOnlyList<int>?> targets = moves.Where(static move => !move.IsResumed)
             .ToDictionary(static move => move.Id, static move => (IReadOnlyList<int>?)move.To);
         IReadOnlyList<PartitionResult> results = await ReassignAsync(targets, cancellation).ConfigureAwait(false);
@@ -182,11 +182,16 @@ public sealed class MoveExecutor(ClusterClient client)
         HashSet<TopicPartition> running =
         [
             .. cluster.Topics.SelectMany(static topic => OwnThrottles.PartitionsIn(topic)
-                .Select(partition => new TopicPartition(topic.Name, partition))).Concat(_copying),
+                .Select(partition => new TopicPartition(topic.Name, partition))).Concat(_copying.Keys),
         ];
-        running.IntersectWith(cluster.Partitions().Where(static one => one.IsReassigning).Select(static one => one.Id));
+
+        // A move that somebody else has given another target is theirs.
+        running.IntersectWith(cluster.Partitions()
+            .Where(one => one.IsReassigning
+                && _copying.GetValueOrDefault(one.Id)?.To.SequenceEqual(MoveSchedule.TargetOf(one)) != false)
+            .Select(static one => one.Id));
         IReadOnlyList<PartitionResult> results = await ReassignAsync(
-            running.Where(id => cancelsAll || _copying.Contains(id))
+            running.Where(id => cancelsAll || _copying.ContainsKey(id))
                 .ToDictionary(static id => id, static _ => (IReadOnlyList<int>?)null),
             cancellation).ConfigureAwait(false);
         running.ExceptWith(results

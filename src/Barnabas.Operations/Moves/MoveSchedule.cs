@@ -150,7 +150,8 @@ internal sealed class MoveSchedule
     private static Dictionary<TopicPartition, PartitionStatus> Index(ClusterStatus cluster) =>
         cluster.Partitions().ToDictionary(static partition => partition.Id);
 
-    private static IEnumerable<int> TargetOf(PartitionStatus partition) =>
+    /// <summary>The replicas of a partition after its reassignment, if it has one.</summary>
+    public static IEnumerable<int> TargetOf(PartitionStatus partition) =>
         partition.Replicas.Where(static replica => !replica.IsRemoving).Select(static replica => replica.Broker);
 
     private static string? ObstacleOf(PlannedMove move, PartitionStatus? partition, ClusterStatus cluster)

@@ -43,6 +43,9 @@ internal static class StatusRequests
         ],
     };
 
+    public static DescribeConfigsRequest TopicConfig(string topic, string key) =>
+        new() { Resources = [Resource(ConfigResourceType.Topic, topic, [key])] };
+
     public static DescribeConfigsRequest BrokerConfigs(int broker) => new()
     {
         Resources =

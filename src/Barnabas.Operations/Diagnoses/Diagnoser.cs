@@ -1,0 +1,158 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Operations;
+
+/// <summary>Watches a topic, a partition or a group for a moment, and explains its state. Thread-safe.</summary>
+public sealed class Diagnoser(ClusterClient client)
+{
+    private const string OffsetsTopic = "__consumer_offsets";
+    private const int FollowerSamples = 5;
+
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>For how long a group with lag is watched. Consumers commit every 5 s by default.</summary>
+    public TimeSpan Watch { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>See <see cref="StatusScope.Timeout"/>.</summary>
+    public TimeSpan Timeout { get; init; } = new StatusScope().Timeout;
+
+    /// <exception cref="OperationException">There is no such topic.</exception>
+    public Task<Diagnosis> TopicAsync(string topic, CancellationToken cancellation = default) =>
+        DiagnoseAsync(topic, null, cancellation);
+
+    /// <exception cref="OperationException">There is no such partition.</exception>
+    public Task<Diagnosis> PartitionAsync(string topic, int partition, CancellationToken cancellation = default) =>
+        DiagnoseAsync(topic, partition, cancellation);
+
+    /// <summary>The open transactions in all partitions of a status that the user may read, the oldest first.</summary>
+    public async Task<IReadOnlyList<TransactionStatus>> OpenTransactionsAsync(
+        ClusterStatus cluster, CancellationToken cancellation = default) =>
+        (await ReadTransactionsAsync(cluster, cluster.Partitions(), cancellation).ConfigureAwait(false)).Open;
+
+    /// <summary>For classic, consumer, share and streams groups. Takes <see cref="Watch"/> if there is lag.</summary>
+    /// <exception cref="OperationException">There is no such group.</exception>
+    public async Task<Diagnosis> GroupAsync(string group, CancellationToken cancellation = default)
+    {
+        // Fails quickly if no broker answers, unlike the calls of the admin client.
+        ClusterStatus coordinators = await ReadAsync([OffsetsTopic], cancellation).ConfigureAwait(false);
+        if (GroupDiagnosis.WithoutCoordinator(group, coordinators) is { } unavailable)
+        {
+            return unavailable;
+        }
+
+        GroupSample first = await SampleAsync(group, cancellation).ConfigureAwait(false);
+        GroupSample last = first;
+        if (first.Group.Members.Count > 0 && first.Lags().Any(static one => one.Lag > GroupLag.Negligible))
+        {
+            await Task.Delay(Watch, client.Time, cancellation).ConfigureAwait(false);
+            last = await SampleAsync(group, cancellation).ConfigureAwait(false);
+        }
+
+        IReadOnlyDictionary<int, DescribeClusterResponse> reports = await NodeReports
+            .ReadAsync(client, last.Cluster, new() { EventsOfGroup = group }, cancellation).ConfigureAwait(false);
+        OpenTransactions transactions =
+            await ReadTransactionsAsync(last.Cluster, last.Partitions(), cancellation).ConfigureAwait(false);
+        return GroupDiagnosis.Of(first, last, transactions, NodeReports.Events(reports));
+    }
+
+    private async Task<Diagnosis> DiagnoseAsync(string topic, int? number, CancellationToken cancellation)
+    {
+        ClusterStatus first = await ReadAsync([topic], cancellation).ConfigureAwait(false);
+        IReadOnlyList<PartitionStatus> all = first.Topics is [var found]
+            ? found.Partitions
+            : throw new OperationException($"There is no topic {topic}, or this user may not describe it.");
+        number ??= all.Count == 1 ? all[0].Partition : null;
+        PartitionStatus? partition = number is null ? null
+            : all.FirstOrDefault(one => one.Partition == number) ?? throw new OperationException(
+                $"Topic {topic} has no partition {number}. Its partitions are 0 to {all[^1].Partition}.");
+
+        List<IReadOnlyDictionary<int, DescribeClusterResponse>> reports = [];
+        for (int sample = 0; sample < FollowerSamples; sample++)
+        {
+            DescribeClusterRequest request = new() { EventsOfTopic = topic, EventsOfPartition = number ?? -1 };
+            if (sample == 0 || partition?.Leader is not null)
+            {
+                reports.Add(await NodeReports.ReadAsync(client, first, request, cancellation).ConfigureAwait(false));
+            }
+
+            await Task.Delay(SampleInterval, client.Time, cancellation).ConfigureAwait(false);
+        }
+
+        // A broker that hangs would cost the timeout again.
+        ClusterStatus? later = first.Brokers.Any(static broker => broker.State == BrokerState.Unreachable)
+            ? null
+            : await ReadAsync([topic], cancellation).ConfigureAwait(false);
+        OpenTransactions transactions = await ReadTransactionsAsync(
+            first, partition is null ? all : [partition], cancellation).ConfigureAwait(false);
+        PartitionEvidence evidence = new(first, later, reports, transactions);
+        return partition is null
+            ? PartitionDiagnosis.OfTopic(evidence)
+            : PartitionDiagnosis.Of(partition, await WithDetailsAsync(evidence, partition, cancellation)
+                .ConfigureAwait(false));
+    }
+
+    private async Task<PartitionEvidence> WithDetailsAsync(
+        PartitionEvidence evidence, PartitionStatus partition, CancellationToken cancellation)
+    {
+        if (NodeReports.Answering(evidence.Cluster).FirstOrDefault() is not { } broker)
+        {
+            return evidence;
+        }
+
+        using Deadline deadline = new(Timeout, client.Time, cancellation);
+        DescribeTopicPartitionsRequest request = new()
+        {
+            Topics = [new() { Name = partition.Topic }],
+            Cursor = new() { TopicName = partition.Topic, PartitionIndex = partition.Partition },
+            ResponsePartitionLimit = 1,
+        };
+        Answer<DescribeTopicPartitionsResponse> described = await client.Nodes
+            .AskAsync<DescribeTopicPartitionsResponse>(broker, request, deadline).ConfigureAwait(false);
+        Answer<DescribeConfigsResponse> configs = await client.Nodes.AskAsync<DescribeConfigsResponse>(
+            broker, StatusRequests.TopicConfig(partition.Topic, "flush.messages"), deadline).ConfigureAwait(false);
+        return evidence with
+        {
+            Eligible = described.Response?.Topics is [{ Partitions: [var one, ..] }]
+                ? [.. one.EligibleLeaderReplicas ?? [], .. one.LastKnownElr ?? []]
+                : [],
+            FlushesEachWrite = configs.Response?.Results is [{ Configs: [{ Value: "1" }] }],
+        };
+    }
+
+    private async Task<GroupSample> SampleAsync(string id, CancellationToken cancellation)
+    {
+        GroupDescription? group = (await client.Admin.DescribeGroupsAsync([id], cancellation).ConfigureAwait(false))
+            .GetValueOrDefault(id);
+        if (group is null or { State: "Dead" })
+        {
+            throw new OperationException($"There is no group {id}. To list the groups, run: barnabas groups --list");
+        }
+
+        IReadOnlyList<ShareGroupOffset> shared = group.Type == GroupSample.Share
+            ? await client.Admin.ListShareGroupOffsetsAsync(id, cancellation).ConfigureAwait(false)
+            : [];
+        Dictionary<TopicPartition, long> positions = group.Type == GroupSample.Share
+            ? shared.Where(static one => one.Error == ErrorCode.None && one.StartOffset.Value >= 0)
+                .ToDictionary(static one => one.Partition, static one => one.StartOffset.Value)
+            : (await client.Admin.ListGroupOffsetsAsync(id, cancellation).ConfigureAwait(false))
+                .ToDictionary(static one => one.Partition, static one => one.Committed.Offset.Value);
+        HashSet<string> topics =
+        [
+            .. group.Members.SelectMany(static member => member.Assignment).Concat(positions.Keys)
+                .Select(static partition => partition.Topic),
+        ];
+        return new GroupSample(group, positions, await ReadAsync(topics, cancellation).ConfigureAwait(false));
+    }
+
+    private Task<ClusterStatus> ReadAsync(IReadOnlyCollection<string> topics, CancellationToken cancellation) =>
+        client.ReadStatusAsync(new() { Topics = topics, WithOffsets = true, Timeout = Timeout }, cancellation);
+
+    private async Task<OpenTransactions> ReadTransactionsAsync(
+        ClusterStatus cluster, IEnumerable<PartitionStatus> partitions, CancellationToken cancellation)
+    {
+        using Deadline deadline = new(Timeout * 2, client.Time, cancellation);
+        return await new TransactionReader(client.Nodes, cluster, deadline).ReadAsync(partitions).ConfigureAwait(false);
+    }
+}

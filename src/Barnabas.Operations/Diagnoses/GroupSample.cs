@@ -1,0 +1,25 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+
+namespace Barnabas.Operations;
+
+/// <summary>A group and its topics at one moment.</summary>
+/// <param name="Positions">The committed offsets; of a share group, its start offsets.</param>
+/// <param name="Cluster">With the topics of the group and their offsets.</param>
+internal sealed record GroupSample(
+    GroupDescription Group, IReadOnlyDictionary<TopicPartition, long> Positions, ClusterStatus Cluster)
+{
+    public const string Share = "share";
+
+    /// <summary>Those that are assigned to a member, or have a position.</summary>
+    public IEnumerable<PartitionStatus> Partitions()
+    {
+        HashSet<TopicPartition> assigned = [.. Group.Members.SelectMany(static member => member.Assignment)];
+        return Cluster.Partitions().Where(one => assigned.Contains(one.Id) || Positions.ContainsKey(one.Id));
+    }
+
+    /// <summary>Of the partitions with a position and a leader that answers.</summary>
+    public IEnumerable<(PartitionStatus Partition, long Position, long Lag)> Lags() => Cluster.Partitions()
+        .Where(one => one.HighWatermark is not null && Positions.ContainsKey(one.Id))
+        .Select(one => (one, Positions[one.Id], Math.Max(0, one.HighWatermark!.Value - Positions[one.Id])));
+}

@@ -1,0 +1,135 @@
+using Barnabas.Client;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Described = Barnabas.Protocol.DescribeTransactionsResponse.TransactionStateData;
+
+namespace Barnabas.Operations;
+
+/// <summary>Asks leaders for open transactions, and coordinators for what they know of them. Used once.</summary>
+internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, Deadline deadline)
+{
+    private readonly Dictionary<int, BrokerInfo> _brokers =
+        NodeReports.Answering(cluster).ToDictionary(static broker => broker.Id);
+
+    private string? _gap;
+
+    public async Task<OpenTransactions> ReadAsync(IEnumerable<PartitionStatus> partitions)
+    {
+        PartitionStatus[] asked = [.. partitions];
+        List<TransactionStatus> open = await ReadOpenAsync(asked).ConfigureAwait(false);
+        if (open.Count == 0)
+        {
+            return new OpenTransactions([], _gap);
+        }
+
+        List<long> producers = [.. open.Select(static one => one.ProducerId).Distinct()];
+        List<Described>?[] answers =
+            await Task.WhenAll(_brokers.Values.Select(broker => DescribeAsync(broker, producers))).ConfigureAwait(false);
+        ILookup<long, Described> known = answers.SelectMany(static all => all ?? []).ToLookup(static t => t.ProducerId);
+        bool areAllHeard = answers.All(static all => all is not null)
+            && cluster.Brokers.All(static broker => broker.State != BrokerState.Unreachable);
+
+        // A transaction that has ended since the leader was asked is unknown to its coordinator as well.
+        HashSet<(string, int)> withOpen = [.. open.Select(static one => (one.Topic, one.Partition))];
+        HashSet<(string, int, long, long)> stillOpen =
+        [
+            .. (await ReadOpenAsync(asked.Where(one => withOpen.Contains((one.Topic, one.Partition))))
+                .ConfigureAwait(false)).Select(KeyOf),
+        ];
+        return new OpenTransactions(
+            [
+                .. open.Where(one => stillOpen.Contains(KeyOf(one)))
+                    .Select(one => Complete(one, known[one.ProducerId].FirstOrDefault(), areAllHeard, cluster.Time))
+                    .OrderBy(static one => one.Started ?? one.LastWrite).ThenBy(static one => one.Partition),
+            ],
+            _gap);
+
+        static (string, int, long, long) KeyOf(TransactionStatus one) =>
+            (one.Topic, one.Partition, one.ProducerId, one.FirstOffset);
+    }
+
+    /// <param name="known">Null if no coordinator lists the producer; ACLs may hide it, so only its age tells.</param>
+    internal static TransactionStatus Complete(
+        TransactionStatus open, Described? known, bool areAllHeard, DateTimeOffset now)
+    {
+        if (known is null)
+        {
+            return open with { IsHanging = areAllHeard && now - open.LastWrite > OpenTransactions.TimeoutMax };
+        }
+
+        bool isKnownHere =
+            known.Topics.Exists(topic => topic.Topic == open.Topic && topic.Partitions.Contains(open.Partition));
+        return open with
+        {
+            TransactionalId = known.TransactionalId,
+            State = known.TransactionState,
+            Started = isKnownHere ? TimeOf(known.TransactionStartTimeMs) : null,
+            TimeoutMs = known.TransactionTimeoutMs,
+            IsHanging = !isKnownHere,
+        };
+    }
+
+    /// <summary>Producers choose their timestamps, so these can be anything.</summary>
+    private static DateTimeOffset? TimeOf(long ms) =>
+        ms >= 0 && ms <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
+            : null;
+
+    private async Task<List<TransactionStatus>> ReadOpenAsync(IEnumerable<PartitionStatus> partitions)
+    {
+        Answer<DescribeProducersResponse>[] answers = await Task.WhenAll(partitions
+            .Where(partition => _brokers.ContainsKey(partition.Leader ?? -1))
+            .GroupBy(static partition => partition.Leader!.Value)
+            .Select(led => nodes.AskAsync<DescribeProducersResponse>(_brokers[led.Key], RequestFor(led), deadline)))
+            .ConfigureAwait(false);
+        List<TransactionStatus> open = [];
+        foreach ((DescribeProducersResponse? response, KafkaException? failure) in answers)
+        {
+            _gap ??= failure?.Message;
+            foreach (DescribeProducersResponse.TopicResponse topic in response?.Topics ?? [])
+            {
+                foreach (DescribeProducersResponse.PartitionResponse partition in topic.Partitions)
+                {
+                    _gap ??= partition.ErrorCode == 0 ? null : $"topic {topic.Name}: {(ErrorCode)partition.ErrorCode}";
+                    open.AddRange(partition.ActiveProducers.Where(static one => one.CurrentTxnStartOffset >= 0)
+                        .Select(one => new TransactionStatus(
+                            topic.Name,
+                            partition.PartitionIndex,
+                            one.ProducerId,
+                            one.ProducerEpoch,
+                            one.CurrentTxnStartOffset,
+                            TimeOf(one.LastTimestamp))));
+                }
+            }
+        }
+
+        return open;
+
+        static DescribeProducersRequest RequestFor(IEnumerable<PartitionStatus> led) => new()
+        {
+            Topics =
+            [
+                .. led.GroupBy(static one => one.Topic, static one => one.Partition).Select(static topic =>
+                    new DescribeProducersRequest.TopicRequest { Name = topic.Key, PartitionIndexes = [.. topic] }),
+            ],
+        };
+    }
+
+    /// <returns>Null if the broker did not tell.</returns>
+    private async Task<List<Described>?> DescribeAsync(BrokerInfo coordinator, List<long> producers)
+    {
+        Answer<ListTransactionsResponse> listed = await nodes.AskAsync<ListTransactionsResponse>(
+            coordinator, new ListTransactionsRequest { ProducerIdFilters = producers }, deadline).ConfigureAwait(false);
+        if (listed.Response is not { ErrorCode: 0, TransactionStates: var transactions })
+        {
+            return null;
+        }
+
+        DescribeTransactionsRequest request =
+            new() { TransactionalIds = [.. transactions.Select(static one => one.TransactionalId)] };
+        return transactions.Count == 0
+            ? []
+            : (await nodes.AskAsync<DescribeTransactionsResponse>(coordinator, request, deadline).ConfigureAwait(false))
+                .Response?.TransactionStates.FindAll(static one => one.ErrorCode == 0);
+    }
+}
