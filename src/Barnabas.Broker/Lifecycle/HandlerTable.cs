@@ -86,13 +86,31 @@ internal static class HandlerTable
     {
         ClusterView cluster = shared.Cluster;
         table.Add(new MetadataHandler(cluster, autoCreation));
-        table.Add(new DescribeClusterHandler(cluster));
         table.Add(new DescribeTopicPartitionsHandler(cluster, node.Configuration.Fetch.DescribedPartitionsMax));
         table.Add(new ListConfigResourcesHandler(cluster));
         table.Add(new DescribeClientQuotasHandler(cluster));
         AddAdministration(table, node, shared, source.Controller, new BrokerConfigCheck(node.Self, shared.Configs));
         AddSecurity(table, node, cluster, source.Controller);
         table.Add(new ApiVersionsHandler(cluster, table, () => source.KRaftVersion));
+    }
+
+    /// <param name="problems">See <see cref="BrokerNode.Problems"/>; they depend on the mode of the node.</param>
+    public static void AddDescribeCluster(
+        RequestDispatcher table,
+        NodeServices node,
+        ClusterView cluster,
+        NodeRuntime runtime,
+        Func<IReadOnlyList<string>> problems)
+    {
+        ReplicaServices replicas = runtime.Replicas;
+        NodeReport report = new(
+            runtime.Source.Controller,
+            replicas.Directories,
+            replicas.Topics,
+            node.RecentEvents,
+            problems,
+            node.Seams.Time);
+        table.Add(new DescribeClusterHandler(cluster, report));
     }
 
     public static void AddGroups(

@@ -32,9 +32,6 @@ internal sealed record NodeServices(
 
     public RecentEvents RecentEvents { get; } = new(Seams.Time);
 
-    /// <summary>See <see cref="BrokerNode.Problems"/>.</summary>
-    public Func<IReadOnlyList<string>> Problems { get; init; } = static () => [];
-
     /// <summary>See <see cref="BrokerNode.Telemetry"/>.</summary>
     public ITelemetryReceiver? Telemetry { get; init; }
 

@@ -63,6 +63,10 @@ internal sealed class ZooKeeperBroker
 
     public BrokerGauges Gauges { get; }
 
+    /// <summary>See <see cref="BrokerNode.Problems"/>.</summary>
+    public IReadOnlyList<string> Problems =>
+        Gauges.ZooKeeperController?.Problem is { } problem ? [.. _source.Problems.All, problem] : _source.Problems.All;
+
     /// <summary>A session has begun.</summary>
     public void OnSession() => _source.Start(() =>
     {
@@ -137,6 +141,7 @@ internal sealed class ZooKeeperBroker
         _shared.Authorizer?.OnLoaded();
         BrokerServer broker = new(_node, _shared, _source, _replicas.Services);
         RequestDispatcher table = broker.Handlers;
+        HandlerTable.AddDescribeCluster(table, _node, _shared.Cluster, Runtime, () => Problems);
         table.Add(new LeaderAndIsrHandler(_requests, _replicas.Ordered));
         table.Add(new StopReplicaHandler(_requests, _replicas.Ordered, _topics));
         table.Add(new UpdateMetadataHandler(_requests, _topics));

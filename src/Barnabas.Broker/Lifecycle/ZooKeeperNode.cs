@@ -59,8 +59,7 @@ internal sealed class ZooKeeperNode : IClusterNode
 
     public BrokerGauges? Gauges => _broker?.Gauges;
 
-    public IReadOnlyList<string> Problems =>
-        Gauges?.ZooKeeperController?.Problem is { } problem ? [.. _problems.All, problem] : _problems.All;
+    public IReadOnlyList<string> Problems => _broker?.Problems ?? _problems.All;
 
     /// <summary>
     /// Opens the directories if they say whose they are. Blocks. Throws <see cref="LogDirectoryException"/> if they

@@ -15,7 +15,7 @@ internal static class PartitionDiagnosis
         ClusterStatus cluster = evidence.Cluster;
         TopicStatus topic = cluster.Topics[0];
         IEnumerable<string> leaders = topic.Partitions.Where(static one => one.Leader is not null)
-            .CountBy(static one => one.Leader).OrderBy(static led => led.Key)
+            .CountBy(static one => one.Leader!.Value).OrderBy(static led => led.Key)
             .Select(static led => $"broker {led.Key} ({led.Value})");
         return Make(
             $"topic {topic.Name}",

@@ -23,8 +23,8 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
         }
 
         List<long> producers = [.. open.Select(static one => one.ProducerId).Distinct()];
-        List<Described>?[] answers =
-            await Task.WhenAll(_brokers.Values.Select(broker => DescribeAsync(broker, producers))).ConfigureAwait(false);
+        List<Described>?[] answers = await Task
+            .WhenAll(_brokers.Values.Select(broker => DescribeAsync(broker, producers))).ConfigureAwait(false);
         ILookup<long, Described> known = answers.SelectMany(static all => all ?? []).ToLookup(static t => t.ProducerId);
         bool areAllHeard = answers.All(static all => all is not null)
             && cluster.Brokers.All(static broker => broker.State != BrokerState.Unreachable);

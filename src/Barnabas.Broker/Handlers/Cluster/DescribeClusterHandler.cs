@@ -5,14 +5,17 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// DescribeCluster (60): the cluster's id and brokers. Version 1 distinguishes brokers from controllers (KIP-919),
-/// version 2 shows fenced brokers (KIP-1073).
+/// version 2 shows fenced brokers (KIP-1073). Our own tools also ask for a <see cref="NodeReport"/>.
 /// </summary>
-internal sealed class DescribeClusterHandler(ClusterView cluster) : MessageHandler<DescribeClusterRequest>
+internal sealed class DescribeClusterHandler(ClusterView cluster, NodeReport report)
+    : MessageHandler<DescribeClusterRequest>
 {
     public override ApiKey Api => ApiKey.DescribeCluster;
 
     protected override AccessRule<DescribeClusterRequest> Requires =>
         InHandler(Permission.Cluster(AccessOperation.Describe));
+
+    protected override bool IsLong(short version, DescribeClusterRequest message) => message.RecentEventsMax > 0;
 
     protected override void Handle(Request request, DescribeClusterRequest message)
     {
@@ -52,6 +55,13 @@ internal sealed class DescribeClusterHandler(ClusterView cluster) : MessageHandl
         if (message.IncludeClusterAuthorizedOperations)
         {
             response.ClusterAuthorizedOperations = AuthorizedOperations.OnCluster(request);
+        }
+
+        if (NodeReport.IsAskedFor(message)
+            && request.Sees(Permission.Cluster(AccessOperation.Describe), Permission.ClusterName))
+        {
+            response.MetadataOffset = image.Offset;
+            report.AddTo(response, request, message);
         }
 
         request.Reply(response);
