@@ -4,7 +4,7 @@ using Barnabas.Records;
 
 namespace Barnabas.Coordination.Tests;
 
-/// <summary>Share and streams groups that Apache Kafka has left in <c>__consumer_offsets</c>.</summary>
+/// <summary>Share and streams groups in <c>__consumer_offsets</c> while their features are disabled.</summary>
 public sealed class ReservedGroupIdsTests
 {
     private const string Id = "app";

@@ -59,14 +59,6 @@ public static class StreamsKeys
         Key<int>("group.streams.max.standby.replicas", Int, "2", Medium, Fixed,
             "The most standby copies that a group may set.",
             AtLeast(0)),
-        Key<int>("group.streams.num.warmup.replicas", Int, "2", Medium, Fixed,
-            "How many copies may warm up at once.",
-            AtLeast(0),
-            isInternal: true),
-        Key<int>("group.streams.max.warmup.replicas", Int, "20", Medium, Fixed,
-            "The most warming copies that a group may set.",
-            AtLeast(0),
-            isInternal: true),
         Key<long>("group.streams.acceptable.recovery.lag", Long, "10000", Medium, Fixed,
             "How far behind a copy may be and still count as caught up.",
             AtLeast(0),
@@ -87,6 +79,14 @@ public static class StreamsKeys
     /// <summary>The keys that are known and checked, and have no effect.</summary>
     internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
     [
+        Row("group.streams.max.warmup.replicas", Int, "20", Medium, Fixed,
+            "The most warming copies that a group may set.",
+            AtLeast(0),
+            isInternal: true),
+        Row("group.streams.num.warmup.replicas", Int, "2", Medium, Fixed,
+            "How many copies may warm up at once.",
+            AtLeast(0),
+            isInternal: true),
         Row("group.streams.topology.description.plugin.class", Class, null, Medium, Fixed,
             "A Java class that receives topology descriptions. Barnabas loads no Java plug-ins."),
     ];

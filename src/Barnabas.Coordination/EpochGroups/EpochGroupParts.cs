@@ -33,7 +33,6 @@ internal abstract class EpochGroupParts<TGroup> : IGroupParts
             // There is no such group, or one of another kind without members.
             group = NewGroup(subject.GroupId);
             _groups.Put(group);
-            _groups.Reserved.Release(group.Id);
         }
 
         _groups.Change(group, () => Apply(group, record));

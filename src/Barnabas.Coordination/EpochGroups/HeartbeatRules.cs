@@ -37,7 +37,7 @@ internal static class HeartbeatRules
             return null;
         }
 
-        if (joins && !groups.IsReserved(groupId) && (known is null || known.YieldsTo(group.Kind)))
+        if (joins && (known is null || (known.YieldsTo(group.Kind) && !groups.IsReserved(known))))
         {
             known?.AddTombstones(records);
             return null;

@@ -15,7 +15,6 @@ internal sealed class ClassicGroupParts(GroupDirectory groups, Rebalances rebala
                 groupId, value.CurrentStateTimestamp == -1 ? null : value.CurrentStateTimestamp);
             group.Load(value);
             groups.Put(group);
-            groups.Reserved.Release(groupId);
         }
         else if (groups.TryFind(groupId, out ClassicGroup? removed))
         {

@@ -13,21 +13,13 @@ internal sealed class GroupDirectory(SnapshotRegistry registry, GroupCounters co
 {
     private readonly TimelineDictionary<string, Group> _groups = new(registry, StringComparer.Ordinal);
 
-    /// <summary>Ids that cannot be used. The directory has such a group only if it has offsets.</summary>
-    public ReservedGroupIds Reserved { get; } = new();
-
     public int Count => _groups.Count;
 
     /// <summary>
     /// True if the cluster does not offer groups of its kind at the moment. Then nothing is written under its id: it
     /// keeps its members and offsets for when the feature is enabled, here or in Apache Kafka.
     /// </summary>
-    public bool IsReserved(Group group) =>
-        (group.Kind is GroupKind.Share or GroupKind.Streams && !offers(group.Kind)) || Reserved.Contains(group.Id);
-
-    /// <inheritdoc cref="IsReserved(Group)"/>
-    public bool IsReserved(ReadOnlySpan<char> groupId) =>
-        TryFind(groupId, out Group? group) ? IsReserved(group) : Reserved.Contains(groupId);
+    public bool IsReserved(Group group) => group.Kind is GroupKind.Share or GroupKind.Streams && !offers(group.Kind);
 
     public Group? Find(string groupId, long epoch = SnapshotRegistry.Latest) =>
         _groups.TryGetValue(groupId, out Group? group, epoch) ? group : null;

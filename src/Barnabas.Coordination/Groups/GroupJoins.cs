@@ -32,8 +32,8 @@ internal sealed class GroupJoins(
         }
 
         Group? found = groups.Find(request.GroupId);
-        if (groups.IsReserved(request.GroupId)
-            || (found is { Kind: not GroupKind.Classic } && !found.YieldsTo(GroupKind.Classic)))
+        if (found is { Kind: not GroupKind.Classic }
+            && (!found.YieldsTo(GroupKind.Classic) || groups.IsReserved(found)))
         {
             return join.Refuse("", ErrorCode.InconsistentGroupProtocol);
         }

@@ -36,12 +36,8 @@ internal sealed class GroupKinds
         : ShareGroupRecords.Serves(recordType) ? GroupKind.Share
         : null;
 
-    public IGroupParts Of(GroupKind kind) => _parts[(int)kind] ??= kind switch
-    {
-        GroupKind.Streams => new StreamsGroupParts(_context),
-        GroupKind.Share => new ShareGroupParts(_context),
-        _ => throw new InvariantBrokenException($"there are no {kind} groups in {_context.Shard.Partition}"),
-    };
+    public IGroupParts Of(GroupKind kind) => _parts[(int)kind] ??=
+        kind == GroupKind.Share ? new ShareGroupParts(_context) : new StreamsGroupParts(_context);
 
     public void OnUnloaded(ErrorCode error)
     {

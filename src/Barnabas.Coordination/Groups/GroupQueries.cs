@@ -80,18 +80,12 @@ internal sealed class GroupQueries(
     /// <summary>Deletes a group without members, with its offsets and those of open transactions.</summary>
     public ErrorCode Delete(string groupId, List<CoordinatorRecord> records)
     {
-        if (groups.IsReserved(groupId))
-        {
-            // Its members may still be running.
-            return ErrorCode.NonEmptyGroup;
-        }
-
         if (!groups.TryFind(groupId, out Group? group))
         {
             return ErrorCode.GroupIdNotFound;
         }
 
-        if (!group.IsEmpty)
+        if (!group.IsEmpty || groups.IsReserved(group))
         {
             return ErrorCode.NonEmptyGroup;
         }

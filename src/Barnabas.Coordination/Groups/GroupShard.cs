@@ -108,8 +108,6 @@ internal sealed class GroupShard : ICoordinatorShard
         }
     }
 
-    public void ReplayUnserved(IRecordMessage key, bool isTombstone) => _groups.Reserved.Replay(key, isTombstone);
-
     public void ReplayTransactional(Offset offset, long producerId, CoordinatorRecord record)
     {
         if (record.Key is not OffsetCommitKey key)
@@ -152,15 +150,10 @@ internal sealed class GroupShard : ICoordinatorShard
         foreach (Group group in _groups.Sorted())
         {
             Kinds.Of(group.Kind).Resume(group, now);
-            if (_groups.IsReserved(group) && group.Kind != GroupKind.Classic)
+            if (_groups.IsReserved(group))
             {
                 _events.GroupIdReserved(group.Id, group.TypeName);
             }
-        }
-
-        foreach ((string groupId, string type) in _groups.Reserved.All)
-        {
-            _events.GroupIdReserved(groupId, type);
         }
 
         ArmExpiry(now);

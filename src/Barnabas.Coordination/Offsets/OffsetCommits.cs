@@ -166,7 +166,7 @@ internal sealed class OffsetCommits(
 
     private CommitCheck Validate(MemberClaim claim, short apiVersion, CoordinatorTime now, out Group? group)
     {
-        if (groups.TryFind(claim.GroupId, out group) ? groups.IsReserved(group) : groups.IsReserved(claim.GroupId))
+        if (groups.TryFind(claim.GroupId, out group) && groups.IsReserved(group))
         {
             return new CommitCheck(ErrorCode.GroupIdNotFound);
         }

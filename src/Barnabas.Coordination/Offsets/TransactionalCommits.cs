@@ -136,12 +136,12 @@ internal sealed class TransactionalCommits(
 
     private CommitCheck Validate(TxnOffsetCommitRequest request, short apiVersion)
     {
-        if (groups.IsReserved(request.GroupId))
+        if (groups.TryFind(request.GroupId, out Group? group) && groups.IsReserved(group))
         {
             return new CommitCheck(ErrorCode.GroupIdNotFound);
         }
 
-        return groups.Find(request.GroupId)?.CheckTransactionalCommit(request)
+        return group?.CheckTransactionalCommit(request)
             ?? new CommitCheck(request.GenerationIdOrMemberEpoch < 0 ? ErrorCode.None
                 : apiVersion >= FirstVersionWithTopicIds ? ErrorCode.GroupIdNotFound
                 : ErrorCode.IllegalGeneration);

@@ -80,14 +80,8 @@ internal sealed class CoordinatorReplay(CompressionCodecs codecs, CoordinatorCou
         RecordDecoding decoding = shard.Codec.TryReadKey(record.Key.Span, out IRecordMessage? key);
         if (decoding == RecordDecoding.UnknownType || (key is not null && !shard.Serves(key.RecordType)))
         {
-            // Written by a newer broker, or for an unsupported type of group: it stays in the log for brokers that
-            // support it.
+            // Written by a newer broker: it stays in the log for brokers that support it.
             _unserved++;
-            if (key is not null)
-            {
-                shard.ReplayUnserved(key, record.Value.IsNull);
-            }
-
             return null;
         }
 

@@ -26,11 +26,6 @@ internal interface ICoordinatorShard
     /// </summary>
     bool TryReplayInPlace(in RecordReader records) => false;
 
-    /// <summary>Notes a record of a known type that the shard does not serve. Its value is not decoded.</summary>
-    void ReplayUnserved(IRecordMessage key, bool isTombstone)
-    {
-    }
-
     /// <summary>Stores a record of a transaction, which becomes effective when the transaction is committed.</summary>
     void ReplayTransactional(Offset offset, long producerId, CoordinatorRecord record);
 
