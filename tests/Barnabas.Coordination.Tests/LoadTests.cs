@@ -366,10 +366,8 @@ public sealed class LoadTests
     public void Records_of_kinds_that_are_not_served_are_passed_over()
     {
         var log = new MemoryLog(GroupWorld.Partitions);
-        byte[] share = CoordinatorRecordCodec.KeyToBytes(new ShareGroupMetadataKey { GroupId = "s" });
         byte[] future = [0x7F, 0x00, 1, 2, 3];
-        log.Write(0, Batch(
-            new RecordBatchTemplate(), (share, null), (future, [9])).Span);
+        log.Write(0, Batch(new RecordBatchTemplate(), (future, null), (future, [9])).Span);
         log.Commit(0);
         var world = new GroupWorld(log: log);
         Assert.Equal(2, world.Coordinator.RuntimeCounters.RecordsUnserved);

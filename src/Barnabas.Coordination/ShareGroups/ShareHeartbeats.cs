@@ -59,10 +59,9 @@ internal sealed class ShareHeartbeats(
 
         // Most heartbeats change nothing, and must not cost more in a group with many partitions.
         bool isSettled = group.IsComplete && !context.Epochs.IsStale(group) && after.HasSameTopics(before);
-        (int epoch, AssignedPartitions target) = isSettled
-            ? (group.AssignmentEpoch, group.Target(after.Id))
-            : Update(group, before, after, records, now, out change, out isSettled);
-        ShareMember next = Reconcile(group, before, after, epoch, target, records);
+        ShareMember next = !isSettled ? Update(group, before, after, records, now, out change, out isSettled)
+            : after.Epoch == group.AssignmentEpoch ? after
+            : Reconcile(group, after, group.AssignmentEpoch, group.Target(after.Id), records);
         sessions.Renew(group, next, now);
         response.MemberEpoch = next.Epoch;
         response.HeartbeatIntervalMs =
@@ -133,9 +132,9 @@ internal sealed class ShareHeartbeats(
             : null;
     }
 
-    /// <summary>Returns the epoch of the target assignment, and the target of the member.</summary>
+    /// <summary>Returns the next state of the member.</summary>
     /// <param name="isSettled">False if partitions are still to be initialized or assigned.</param>
-    private (int Epoch, AssignedPartitions Target) Update(
+    private ShareMember Update(
         ShareGroup group,
         ShareMember before,
         ShareMember after,
@@ -168,33 +167,28 @@ internal sealed class ShareHeartbeats(
         isSettled = missing.Length == 0 && result.Epoch == epoch;
         // These records may not be written, and if they are, their replay resets this anyway.
         group.IsComplete = isSettled && records.Count == 0;
+        ShareMember next = Reconcile(group, after, result.Epoch, result.Target, records);
         change = initializes ? changes.Initialize(group, epoch, missing, records) : null;
-        return result;
+        return next;
     }
 
-    /// <summary>Topics that the member has unsubscribed are taken away before there is a new target.</summary>
+    /// <summary>Topics that were unsubscribed or deleted are taken away before there is a new target.</summary>
     private ShareMember Reconcile(
-        ShareGroup group,
-        ShareMember before,
-        ShareMember after,
-        int epoch,
-        AssignedPartitions target,
-        List<CoordinatorRecord> records)
+        ShareGroup group, ShareMember member, int epoch, AssignedPartitions target, List<CoordinatorRecord> records)
     {
-        if (after.Epoch == epoch && after.HasSameTopics(before))
-        {
-            return after;
-        }
-
         HashSet<Uuid> subscribed =
-            [.. new AssignorTopics(context.Topics).Of(after.Topics).Select(static topic => topic.Id)];
-        ShareMember next = after with
+            [.. new AssignorTopics(context.Topics).Of(member.Topics).Select(static topic => topic.Id)];
+        ShareMember next = member with
         {
             Epoch = epoch,
-            PreviousEpoch = after.Epoch == epoch ? after.PreviousEpoch : after.Epoch,
+            PreviousEpoch = member.Epoch == epoch ? member.PreviousEpoch : member.Epoch,
             Assigned = target.Where(partition => subscribed.Contains(partition.Id.TopicId)),
         };
-        records.Add(ShareGroupRecords.Assignment(group.Id, next));
+        if (member.Epoch != epoch || !next.Assigned.HasSamePartitions(member.Assigned))
+        {
+            records.Add(ShareGroupRecords.Assignment(group.Id, next));
+        }
+
         return next;
     }
 

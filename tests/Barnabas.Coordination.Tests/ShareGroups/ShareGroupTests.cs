@@ -104,7 +104,7 @@ public sealed class ShareGroupTests
     }
 
     [Fact]
-    public void An_unsubscribed_topic_is_taken_away_before_the_next_assignment()
+    public void An_unsubscribed_or_deleted_topic_is_taken_away_before_the_next_assignment()
     {
         GroupWorld world = new();
         TestShareMember a = new TestShareMember(world, "a").Settle("orders", "payments");
@@ -113,6 +113,11 @@ public sealed class ShareGroupTests
         (int epoch, int count) = (a.Epoch, a.Assigned.Count);
         a.Beat("payments");
         Assert.Equal((epoch, 24, 12), (a.Epoch, count, a.Assigned.Count));
+
+        world.Topics.Ids.Remove("payments");
+        world.Coordinator.OnTopicsChanged();
+        a.Beat();
+        Assert.Equal((epoch, 0), (a.Epoch, a.Assigned.Count));
     }
 
     [Fact]
