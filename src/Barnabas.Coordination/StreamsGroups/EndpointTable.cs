@@ -77,12 +77,9 @@ internal sealed class EndpointTable
 
     // An input with fewer partitions than the others has none for the last tasks.
     private static IEnumerable<TopicPartition> Partitions(AssignedTasks tasks, TaskRole role, TopologyPlan plan) =>
-        tasks.BySubtopology(
-            role, (subtopology, numbers) => plan.InputsOf(subtopology).Select(topic => new TopicPartition
-        {
-            Topic = topic,
-            Partitions = [.. numbers.TakeWhile(number => number < plan.PartitionsOf(topic))],
-        }))
-        .SelectMany(static topics => topics)
-        .Where(static topic => topic.Partitions.Count > 0);
+        from ofSubtopology in tasks.BySubtopology(role, static (id, numbers) => (Id: id, Numbers: numbers))
+        from topic in plan.InputsOf(ofSubtopology.Id)
+        let partitions = ofSubtopology.Numbers.TakeWhile(number => number < plan.PartitionsOf(topic)).ToList()
+        where partitions.Count > 0
+        select new TopicPartition { Topic = topic, Partitions = partitions };
 }

@@ -31,10 +31,9 @@ internal sealed record StreamsResponses(
             }),
         ];
 
-        // A member that reports other tasks than it should have may have missed the response that contained them.
-        if (request.MemberEpoch == EpochMember.JoinEpoch
+        if (request.MemberEpoch != Member.Epoch
             || !Member.Assigned.HasSameTasks(Change.Before.Assigned)
-            || Change.Owned?.HasSameTasks(Member.Assigned) == false)
+            || MayHaveMissedTasks())
         {
             response.ActiveTasks = Listed(TaskRole.Active);
             response.StandbyTasks = Listed(TaskRole.Standby);
@@ -48,6 +47,11 @@ internal sealed record StreamsResponses(
             response.PartitionsByUserEndpoint = endpoints.Rows(response.EndpointInformationEpoch, Change, Member, Plan);
         }
     }
+
+    // Apache Kafka sends each assignment once, so a member whose response is lost runs the wrong tasks until the next
+    // rebalance. If one is pending, tasks that the member lacks come with its new epoch.
+    private bool MayHaveMissedTasks() => Change.Owned is { } owned
+        && (!owned.Items.All(Member.Assigned.Contains) || (owned.Count < Member.Assigned.Count && !Progress.IsDeferred));
 
     // Missing source topics do not shorten the interval: nobody is about to create them, and Java's client gives up
     // after a number of intervals.
