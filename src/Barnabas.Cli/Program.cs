@@ -42,6 +42,7 @@ internal static class Program
             GroupsCommand.Create(),
             ConsumerGroupsCommand.Create(),
             ShareGroupsCommand.Create(),
+            StreamsGroupsCommand.Create(),
             StreamsApplicationResetCommand.Create(),
             TransactionsCommand.Create(),
             LogDirsCommand.Create(),

@@ -74,7 +74,7 @@ internal sealed class EmbeddedBrokerEvents(int node, ClusterLog log) : IBrokerEv
     public void GroupMoved(string groupId, int generation, ClassicGroupState from, ClassicGroupState to, string why) =>
         Inform($"Group {groupId}, generation {generation}: {from} to {to}, {why}");
 
-    public void ConsumerGroupRebalances(string groupId, int epoch, string why) =>
+    public void GroupRebalances(GroupKind kind, string groupId, int epoch, string why) =>
         Inform($"Group {groupId} rebalances in epoch {epoch}: {why}");
 
     public void LogCompacted(CompactionReport report)

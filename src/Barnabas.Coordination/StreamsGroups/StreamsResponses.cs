@@ -51,7 +51,8 @@ internal sealed record StreamsResponses(
     // Apache Kafka sends each assignment once, so a member whose response is lost runs the wrong tasks until the next
     // rebalance. If one is pending, tasks that the member lacks come with its new epoch.
     private bool MayHaveMissedTasks() => Change.Owned is { } owned
-        && (!owned.Items.All(Member.Assigned.Contains) || (owned.Count < Member.Assigned.Count && !Progress.IsDeferred));
+        && (!owned.Items.All(Member.Assigned.Contains)
+            || (owned.Count < Member.Assigned.Count && !Progress.IsDeferred));
 
     // Missing source topics do not shorten the interval: nobody is about to create them, and Java's client gives up
     // after a number of intervals.

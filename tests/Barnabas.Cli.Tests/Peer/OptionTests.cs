@@ -23,7 +23,7 @@ public sealed partial class OptionTests
         "verifiable-producer", "verifiable-consumer", "reassign-partitions", "leader-election", "delete-records",
         "transactions_list", "transactions_describe", "transactions_describe-producers", "transactions_abort",
         "transactions_find-hanging", "client-metrics", "metadata-shell", "replica-verification",
-        "streams-application-reset", "acls",
+        "streams-application-reset", "streams-groups", "acls",
         "share-groups", "console-share-consumer", "share-consumer-perf-test", "verifiable-share-consumer",
     ];
 

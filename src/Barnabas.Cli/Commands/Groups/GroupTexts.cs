@@ -18,8 +18,6 @@ internal static class GroupTexts
         _ => false,
     };
 
-    public static bool IsShareGroup(GroupListing group) => TypeOf(group) == "Share";
-
     public static string ToJson(IEnumerable<GroupListing> groups) => JsonText.Of(json =>
     {
         json.WriteStartArray();

@@ -33,6 +33,15 @@ public sealed record GroupDescription(
     /// <summary>The subtopologies of a streams group; empty for other groups.</summary>
     public IReadOnlyList<StreamsSubtopologyDescription> Subtopologies { get; init; } = [];
 
+    /// <summary>The epoch of the topology of a streams group; -1 for other groups.</summary>
+    public int TopologyEpoch { get; init; } = -1;
+
+    /// <summary>
+    /// Why a streams group cannot have tasks, such as a missing topic; null if it can. Only coordinators of Barnabas
+    /// tell it.
+    /// </summary>
+    public string? NotReadyReason { get; init; }
+
     /// <summary>The broker that coordinates the group.</summary>
     public BrokerInfo? Coordinator { get; init; }
 

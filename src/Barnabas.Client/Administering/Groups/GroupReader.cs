@@ -88,7 +88,7 @@ internal static class GroupReader
             });
     }
 
-    private static DateTimeOffset? TimeOf(long unixMilliseconds) =>
+    public static DateTimeOffset? TimeOf(long unixMilliseconds) =>
         unixMilliseconds < 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(unixMilliseconds);
 
     private static List<TopicPartition> Read(ConsumerGroupDescribeResponse.Assignment assignment) =>

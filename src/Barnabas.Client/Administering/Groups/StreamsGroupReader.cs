@@ -14,6 +14,11 @@ internal static class StreamsGroupReader
     {
         Type = "streams",
         Epoch = group.GroupEpoch,
+        TargetAssignmentEpoch = group.AssignmentEpoch,
+        TopologyEpoch = group.Topology?.Epoch ?? -1,
+        NotReadyReason = group.NotReadyReason,
+        LastRebalanceReason = group.LastRebalanceReason,
+        LastRebalanceTime = GroupReader.TimeOf(group.LastRebalanceMs),
         AuthorizedOperations = AuthorizedOperations.Read(group.AuthorizedOperations),
         Subtopologies =
         [
