@@ -246,14 +246,16 @@ public sealed class ManyLogsTests
     [Fact]
     public void A_small_log_reserves_nothing()
     {
-        var test = new TestLog();
+        var test = new TestLog(config: LogConfig.Default with { SegmentBytes = 64 * 100_000 });
         PartitionLog log = test.Open();
         log.Append(TestLog.Batch());
         long before = test.Simulated.UsedBytes;
         log.Append(TestLog.Batch());
         Assert.Equal(before, test.Simulated.UsedBytes);
-        log.Append(TestLog.Batch(valueBytes: 4_000));
-        Assert.True(test.Simulated.UsedBytes > before + 60_000);
+        log.Append(TestLog.Batch(valueBytes: 99_000));
+        Assert.InRange(test.Simulated.UsedBytes - before, 90_000, 110_000);
+        log.Append(TestLog.Batch(valueBytes: 1_000));
+        Assert.True(test.Simulated.UsedBytes > before + 190_000);
     }
 
     private static bool RunAndRecover(int seed, int crashAt)

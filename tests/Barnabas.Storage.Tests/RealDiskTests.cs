@@ -42,9 +42,10 @@ public sealed class RealDiskTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void Blocks_that_were_reserved_ahead_do_not_change_the_length_that_Kafka_sees()
     {
-        var test = new TestLog(disk: new LinuxDisk(), root: _root);
+        LogConfig config = LogConfig.Default with { SegmentBytes = 1 << 20 };
+        var test = new TestLog(config: config, disk: new LinuxDisk(), root: _root);
         PartitionLog log = test.Open();
-        byte[] batch = TestLog.Batch(valueBytes: 1000);
+        byte[] batch = TestLog.Batch(valueBytes: 20_000);
         log.Append(batch.ToArray());
         Assert.Equal(batch.Length, new FileInfo(log.Contents.Segments.Active.Path).Length);
     }
