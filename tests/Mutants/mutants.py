@@ -19,6 +19,7 @@ NODE = "A_node_survives_random_faults"
 CLUSTER = "A_cluster_survives_random_faults"
 DARK = "A_cluster_survives_power_failures"
 ENSEMBLE = "A_cluster_on_ZooKeeper_survives_random_faults"
+SHARE = "A_share_group_survives_random_faults"
 # No simulation gets there: only the tests of the project are tried.
 NONE = ""
 
@@ -405,6 +406,30 @@ MUTANTS = [
            STORAGE + "Directories/LogDirectories.cs",
            "DurableDirectory.Create(disk, path);",
            "if (ON) { disk.CreateDirectory(path); } DurableDirectory.Create(disk, path);", ENSEMBLE),
+
+    Mutant("share-confirmed-early", "an acceptance is confirmed only when it is stored",
+           COORDINATION + "SharePartitions/SharePartition.cs",
+           "(ErrorCode.None, null, awaitsWrite);", "(ErrorCode.None, null, awaitsWrite && !ON);", SHARE),
+    Mutant("share-lock-ends-early", "no record is held by two members at once",
+           COORDINATION + "SharePartitions/SharePartition.cs",
+           "range.IsHeld && range.Member == member", "range.IsHeld && (ON || range.Member == member)", SHARE),
+    Mutant("share-start-passes-held", "a record that was not acknowledged is delivered by the next leader",
+           COORDINATION + "SharePartitions/SharePartition.cs",
+           "if (isComplete && range.First == start)",
+           "if ((isComplete || (ON && range.IsHeld)) && range.First == start)", SHARE),
+    Mutant("share-batches-not-loaded", "a record that was accepted out of order is not delivered by the next leader",
+           COORDINATION + "SharePartitions/SharePartition.cs",
+           "foreach (ShareStateBatch batch in stored)", "foreach (ShareStateBatch batch in ON ? [] : stored)", SHARE),
+    Mutant("share-aborted-delivered", "a share group with read_committed gets no aborted records",
+           BROKER + "ShareDelivery/Partitions/ShareLogReader.cs",
+           "if (!batch.IsTransactional || batch.IsControl)", "if (ON || !batch.IsTransactional || batch.IsControl)", SHARE),
+    Mutant("share-dead-letter-dropped", "a dead letter is written again until its topic has it",
+           BROKER + "ShareDelivery/DeadLetters/DeadLetterWriter.cs",
+           "if (error.IsRetriable() &&", "if (!ON && error.IsRetriable() &&", SHARE),
+    Mutant("share-failed-write-confirmed", "an acknowledgement that a fenced leader could not store is not confirmed",
+           BROKER + "ShareDelivery/Partitions/LeaderSharePartition.cs",
+           "ShareConfirmations.Tell(abandoned, Error, null);",
+           "ShareConfirmations.Tell(abandoned, ON ? ErrorCode.None : Error, null);", SHARE),
 
     Mutant("count-trusted", "no array has more elements than its request has bytes for",
            PROTOCOL + "Codec/KafkaReader.Lists.cs",

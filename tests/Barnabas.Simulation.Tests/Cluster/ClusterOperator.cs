@@ -63,6 +63,10 @@ internal sealed class ClusterOperator(
         });
     }
 
+    /// <summary>Creates a topic with one partition; from outside the operator's reactor.</summary>
+    public void CreateInTurn(string topic, (string Name, string Value) config) =>
+        reactor.Post(new Turn(() => Create([(topic, 1)], static () => { }, config)));
+
     /// <summary>Requests a change; false if there is nothing of this kind to change.</summary>
     public bool Change(ClusterFaultKinds kind) => kind switch
     {

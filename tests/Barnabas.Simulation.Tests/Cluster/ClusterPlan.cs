@@ -60,6 +60,9 @@ internal sealed record ClusterPlan
     /// <summary>How many batches an idempotent producer may have in flight.</summary>
     public int BatchesInFlight { get; init; } = 1;
 
+    /// <summary>Members of a share group; see <see cref="ShareUsers.Plan"/>.</summary>
+    public int ShareMembers { get; init; }
+
     /// <summary>The size of the ensemble in ZooKeeper mode; 0 in KRaft mode.</summary>
     public int ZooKeepers { get; init; }
 
@@ -78,6 +81,7 @@ internal sealed record ClusterPlan
         Release = Release,
         ZooKeepers = ZooKeepers,
         Properties = $"log.flush.interval.messages={(FlushesFirst ? 1 : long.MaxValue)}"
+            + (ShareMembers > 0 ? $"\n{ShareUsers.Properties}" : "")
             + (ZooKeepers > 0 ? $"\ninter.broker.protocol.version={Protocol}" : ""),
     };
 
@@ -167,5 +171,6 @@ internal sealed record ClusterPlan
         + $"{(HasRivals ? " with rivals" : "")}, {Groups} groups, {Members}+{ClassicMembers} members, "
         + $"{(TableRetentionMs is { } kept ? $"a table that keeps deletions for {kept} ms" : "no table")}"
         + $"{(TableExpires ? " and expires" : "")}, {(Release is null ? "" : $"release {Release}, ")}"
+        + $"{(ShareMembers > 0 ? $"{ShareMembers} share members, " : "")}"
         + $"{BatchesInFlight} in flight, {Faults} times {Kinds}";
 }

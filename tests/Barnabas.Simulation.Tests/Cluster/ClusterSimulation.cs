@@ -12,6 +12,7 @@ internal sealed class ClusterSimulation
     private readonly SimulatedWorld _world;
     private readonly SimulatedCluster _cluster;
     private readonly ClusterUsers _users;
+    private readonly ShareUsers? _shares;
     private readonly ClusterFaults _faults;
     private readonly ClusterOperator _operator;
 
@@ -26,6 +27,7 @@ internal sealed class ClusterSimulation
         _cluster = new SimulatedCluster(_world, Plan, Findings);
         _users = new ClusterUsers(_world, _cluster, Plan, Findings);
         _operator = _users.NewOperator();
+        _shares = Plan.ShareMembers > 0 ? new ShareUsers(_world, _cluster, Plan, Findings) : null;
         Action<string>? listener = ClusterTrace.Start(_world, _cluster, trace);
         _faults = new ClusterFaults(_world, _cluster, Plan, _operator)
         {
@@ -68,7 +70,9 @@ internal sealed class ClusterSimulation
     {
         _cluster.Revive();
         new MetadataWatch(_world, _cluster, Findings).Look();
-        if (!_cluster.Settle(_cluster.IsWhole, "start") || !_users.CreateTopics(_operator))
+        if (!_cluster.Settle(_cluster.IsWhole, "start")
+            || !_users.CreateTopics(_operator)
+            || _shares?.Begin(_operator) == false)
         {
             return;
         }
@@ -81,7 +85,8 @@ internal sealed class ClusterSimulation
         }
 
         _faults.Heal();
-        if (_cluster.Settle(_cluster.IsWhole, "recover") && _users.Finish(_operator))
+        if (_cluster.Settle(_cluster.IsWhole, "recover") && _users.Finish(_operator)
+            && _shares?.Finish(_users) != false)
         {
             _users.Audit();
             CompareReplicas();

@@ -95,6 +95,8 @@ internal sealed class ClusterUsers
     /// <summary>The number of committed offsets.</summary>
     public long Commits => _keepers.Sum(static keeper => keeper.Acknowledged);
 
+    public TableKeeper? Table => _table;
+
     public ClusterOperator NewOperator() =>
         new(_machine.Network.Reactors[0], _cluster, NewClient("operator"), _settings, _plan, _world.Random.Split());
 

@@ -57,7 +57,14 @@ internal sealed class TableKeeper
     /// </summary>
     public bool AbandonsKeys { get; init; }
 
+    /// <summary>The offsets of the last values of all keys, which compaction never removes.</summary>
+    public IEnumerable<long> LiveOffsets =>
+        _table.Values.Where(static row => row.Value != CommittedRecords.Deleted).Select(static row => row.Offset);
+
     private long FirstKey => AbandonsKeys ? _made / Keys : 0;
+
+    public bool HasCommitted(long offset, long value) =>
+        _committed.TryGetValue(offset, out (long Key, long Value) written) && written.Value == value;
 
     public void Begin() => _session.Begin(Change);
 

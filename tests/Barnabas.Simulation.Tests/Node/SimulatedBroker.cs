@@ -250,6 +250,10 @@ internal sealed class SimulatedBroker
 
         public void MetadataLogFull(string reason) => Add($"metadata log full: {reason}");
 
+        public void ShareDeliveryChanged(string what) => Add(what);
+
+        public void ShareDeliveryProblem(string what) => Add(what);
+
         public void MetadataLogHasRoom() => Add("metadata log has room");
 
         /// <summary>An exception in the controller ends the node and the run.</summary>

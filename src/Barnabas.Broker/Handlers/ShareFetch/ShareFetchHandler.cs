@@ -143,6 +143,7 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
                 session.MemberId, message.MaxRecords, message.BatchSize, message.ShareAcquireMode == RecordLimit),
             Math.Min(message.MinBytes, bytesMax),
             bytesMax,
+            request.ReceivedAt,
             request.ReceivedAt + wait);
     }
 }

@@ -82,7 +82,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
 
     /// <summary>Tries the partitions of which nothing was acquired yet.</summary>
     /// <param name="turn">Decides which comes first, so that each gets its turn.</param>
-    public void Acquire(ShareDeliveryConfig config, in ShareFetchTerms terms, int turn, bool mayWait, MonotonicTime now)
+    public void Acquire(ShareDeliveryConfig config, in ShareFetchTerms terms, int turn, bool mayWait)
     {
         Span<ShareFetchItem> all = All;
         for (int i = 0; i < all.Length && _records < terms.Acquire.RecordsMax; i++)
@@ -98,7 +98,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
                 config,
                 terms.Acquire with { RecordsMax = (int)(terms.Acquire.RecordsMax - _records) },
                 new ShareReadLimits((int)Math.Max(0, terms.BytesMax - Bytes), AtLeastOneBatch: Bytes == 0, mayWait),
-                now,
+                terms.AskedAt,
                 _acquired);
             (item.Error, item.Region, item.IsCold) = (read.Error, read.Region, read.IsCold);
             item.RangeCount = _acquired.Count - item.FirstRange;

@@ -133,8 +133,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
             return;
         }
 
-        MonotonicTime now = _mailbox.Now;
-        _isOverdue |= now >= terms.Deadline;
+        _isOverdue |= _mailbox.Now >= terms.Deadline;
         _config = _isWaiting ? _services.Delivery.Context.Configs.Of(_session.GroupId) : _config;
         if (!_isOverdue && !mayWait && terms.BytesMin > 1 && !_items.IsUrgent && !WaitAndCount(terms))
         {
@@ -142,7 +141,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
             return;
         }
 
-        _items.Acquire(_config, in terms, _epoch, mayWait, now);
+        _items.Acquire(_config, in terms, _epoch, mayWait);
         if (!mayWait && _items.IsCold)
         {
             _stage = Stage.Warming;

@@ -4,7 +4,7 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
-/// <summary>What ShareFetch and ShareAcknowledge have in common: decoding, and the checks of group and member.</summary>
+/// <summary>What ShareFetch and ShareAcknowledge have in common: decoding, and the first checks.</summary>
 /// <param name="services">Created by the first valid request.</param>
 internal abstract class ShareRequestHandler<TRequest>(GroupSupport support, Lazy<ShareServices> services)
     : RequestHandler

@@ -9,17 +9,14 @@ namespace Barnabas.Broker;
 /// stores its changes and wakes those who wait. From any thread: requests use it on their reactors, under its lock.
 /// </summary>
 /// <remarks>
-/// States: loading → open → closed. It is closed when the leadership ends, when the coordinator fences it, and when no
-/// session uses it and it is idle. A closed one delivers and confirms nothing (I-107), and is replaced by the next
+/// States: loading → open → closed. It is closed when the leadership ends, when the coordinator fences it, and when
+/// no session uses it and it is idle. A closed one delivers and confirms nothing (I-107), and is replaced by the next
 /// fetch. Nothing is called under the lock but the core and the log; <see cref="Plan"/> decides what follows.
 /// </remarks>
 internal sealed class LeaderSharePartition : PartitionWaiter
 {
     /// <summary>The pause after a failed load, write or dead letter.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>For how long a successful write shows that no later leader has loaded the state (I-108).</summary>
-    private static readonly TimeSpan ProofDuration = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private readonly SharePartitionContext _context;
@@ -40,8 +37,12 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     private int _users = 1;
     private bool _isLoading;
     private bool _isSendingDeadLetters;
+
+    // A write that succeeds proves that no later leader had loaded the state when it began.
     private bool _needsProof;
-    private MonotonicTime _provenUntil;
+    private MonotonicTime _writeBeganAt;
+    private MonotonicTime _provenAt;
+
     private MonotonicTime _retryAt;
     private MonotonicTime _dueAt = MonotonicTime.Never;
 
@@ -127,13 +128,15 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     });
 
     /// <summary>Acquires records for a member, and adds their offsets to <paramref name="acquired"/>.</summary>
+    /// <param name="askedAt">When the fetch has arrived.</param>
     public ShareRead Acquire(
         ShareDeliveryConfig config,
         in AcquireTerms terms,
         ShareReadLimits limits,
-        MonotonicTime now,
+        MonotonicTime askedAt,
         List<AcquiredRange> acquired)
     {
+        MonotonicTime now = _context.Time.Monotonic;
         ShareRead read = default;
         Steps steps;
         lock (_lock)
@@ -142,7 +145,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             if (Open(config) is { CanAcquire: true } core
                 && Partition.ReadLimit(config.Isolation) is var limit
                 && limit.Value > core.NextFetchOffset
-                && MayDeliver(now))
+                && MayDeliver(askedAt, now))
             {
                 long from = core.NextFetchOffset;
                 ShareAcquisition taking = core.BeginAcquisition(in terms, now, acquired);
@@ -249,11 +252,12 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         return Error == ErrorCode.None ? _core : null;
     }
 
-    /// <summary>A broker that may have been replaced without knowing it asks the coordinator first.</summary>
-    private bool MayDeliver(MonotonicTime now)
+    /// <summary>A broker that may have been replaced without knowing it asks the coordinator first (I-108).</summary>
+    private bool MayDeliver(MonotonicTime askedAt, MonotonicTime now)
     {
-        _needsProof = now >= _provenUntil && !Partition.IsConfirmed(now);
-        return !_needsProof;
+        bool may = askedAt <= _provenAt || Partition.IsConfirmed(now);
+        _needsProof |= !may;
+        return may;
     }
 
     private void RunAt(MonotonicTime time)
@@ -342,7 +346,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             OnStateResult(result);
             if (result.Error == ErrorCode.None)
             {
-                (_needsProof, _provenUntil) = (false, now + ProofDuration);
+                (_needsProof, _provenAt) = (false, _writeBeganAt);
             }
 
             error = Error != ErrorCode.None || result.Error == ErrorCode.None ? Error
@@ -417,6 +421,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         if (!core.IsWriting && (core.NeedsWrite || _needsProof) && (_retryAt <= now || _confirmations.HasNext))
         {
             _confirmations.BeginWrite();
+            _writeBeganAt = _context.Time.Monotonic;
             steps.Write = core.BeginWrite(_stateEpoch, _epoch.Value);
         }
 
