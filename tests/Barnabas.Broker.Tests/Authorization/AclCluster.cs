@@ -88,6 +88,11 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
             transaction.state.log.min.isr=1
             group.consumer.session.timeout.ms=900000
             group.consumer.max.session.timeout.ms=900000
+            share.coordinator.state.topic.replication.factor=1
+            share.coordinator.state.topic.min.isr=1
+            group.share.session.timeout.ms=900000
+            group.share.max.session.timeout.ms=900000
+            group.share.assignment.interval.ms=0
             group.streams.session.timeout.ms=900000
             group.streams.max.session.timeout.ms=900000
             group.streams.initial.rebalance.delay.ms=0
@@ -169,8 +174,8 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
 
     /// <summary>
     /// Gives the users their ACLs, and makes the topics <c>t</c> and <c>victim</c>, the group <c>g</c> with an offset,
-    /// the consumer group <c>cg</c> and the streams group <c>sg</c> with a member each, an open transaction, and a
-    /// delegation token of Alice.
+    /// the consumer group <c>cg</c> and the streams group <c>sg</c> with a member each, two share groups, an open
+    /// transaction, and a delegation token of Alice.
     /// </summary>
     public void Fill()
     {
@@ -188,6 +193,7 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
             .Assignment?.TopicPartitions.Count > 0);
         Await(() => Admin.Ask<StreamsGroupHeartbeatResponse>(StreamsGroupCases.Joining("sg", "member"), 0)
             .ActiveTasks?.Count > 0);
+        ShareGroupCases.Fill(Admin);
         TransactionalClient producer = new(Admin, "tx", isOld: true);
         producer.Init(timeoutMs: 900_000);
         Assert.Equal(ErrorCode.None, producer.Add("t", 0));

@@ -101,6 +101,7 @@ public sealed partial class EveryApiTests : IDisposable
     internal static List<(ApiCase Case, short[] Versions)> Cases(AclCluster cluster, bool isReal) =>
     [
         .. new ClientCases(cluster, isReal).All.Concat(new AdminCases(cluster, isReal).All)
+            .Concat(ShareGroupCases.All(isReal))
             .Concat(ShareStateCases.All)
             .Concat(new ShareDeliveryCases(cluster).All)
             .Concat(StreamsGroupCases.All(isReal))

@@ -31,6 +31,7 @@ public sealed class SteadyGroupTests : IDisposable
                 _node.Topics,
                 new LogAppender(new FlushBeforeAcknowledge(_node.Reactor, _node.Reactor), TimeProvider.System)),
             new CoordinatorTopics(Cluster()),
+            new ShareStatePersister(new(static ShareStateRouter () => throw new InvalidOperationException("unused"))),
             new TestEvents(),
             new ReactorTime(_node.Reactor),
             _node.Entropy,

@@ -16,7 +16,8 @@ public sealed class KafkaPair : IDisposable
 {
     /// <summary>What both are configured with behind the usual lines. The records of the stories are old.</summary>
     public const string Properties =
-        "log.retention.ms=9000000000000\nmessage.max.bytes=2000000\nlog.segment.bytes=10485760";
+        "log.retention.ms=9000000000000\nmessage.max.bytes=2000000\nlog.segment.bytes=10485760\n"
+        + "share.coordinator.state.topic.replication.factor=1\nshare.coordinator.state.topic.min.isr=1";
 
     private const string Absent = "(absent)";
 

@@ -63,6 +63,11 @@ public sealed class PeerAuthorizationTests
         // Also without an authorizer: here a wrong producer id is reported before an unknown topic.
         ApiKey.TxnOffsetCommit =>
             here == kafka.Replace("UnknownTopicOrPartition", "InvalidProducerIdMapping", StringComparison.Ordinal),
+        // Kafka tells the id of a topic that it denies.
+        ApiKey.AlterShareGroupOffsets => here == kafka.Replace(
+            " id Partitions[TopicAuthorizationFailed",
+            " Partitions[TopicAuthorizationFailed",
+            StringComparison.Ordinal),
         _ => false,
     };
 
