@@ -8,6 +8,7 @@ internal static class Program
     {
         RootCommand root = Root();
         ParseResult parsed = root.Parse(KafkaCommandLine.Translate(KafkaCommandLine.Program(), args, root));
+        MoveCommand.AllowCleanup(parsed);
         return UsageErrors.Tell(parsed) ?? parsed.Invoke();
     }
 
@@ -47,6 +48,9 @@ internal static class Program
             TransactionsCommand.Create(),
             LogDirsCommand.Create(),
             ClusterCommand.Create(),
+            WhyCommand.Create(),
+            DebugCommand.Create(),
+            ProfileCommand.Create(),
             FeaturesCommand.Create(),
             BrokerApiVersionsCommand.Create(),
             ProducerPerfTestCommand.Create(),
@@ -62,6 +66,7 @@ internal static class Program
         };
         root.Options.Remove(root.Options.OfType<System.CommandLine.VersionOption>().Single());
         root.Options.Add(VersionOption.Create());
+        ProfileOption.AddTo(root);
         return root;
     }
 }

@@ -5,7 +5,11 @@ namespace Barnabas.Cli.Tests;
 /// <summary>The command line of this checkout as a process of its own.</summary>
 internal static class OwnTool
 {
-    public static Process Start(params ReadOnlySpan<string> arguments)
+    public static Process Start(params ReadOnlySpan<string> arguments) => StartWith([], arguments);
+
+    public static ToolResult Run(string input, params ReadOnlySpan<string> arguments) => RunWith([], input, arguments);
+
+    private static Process StartWith(Dictionary<string, string> environment, ReadOnlySpan<string> arguments)
     {
         ProcessStartInfo start = new("dotnet")
         {
@@ -15,6 +19,11 @@ internal static class OwnTool
         };
         // A process that is killed would leave the sockets of the runtime's diagnostics in the temporary folder.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
+        foreach ((string name, string value) in environment)
+        {
+            start.Environment[name] = value;
+        }
+
         start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "barnabas.dll"));
         foreach (string argument in arguments)
         {
@@ -24,9 +33,10 @@ internal static class OwnTool
         return Process.Start(start)!;
     }
 
-    public static ToolResult Run(string input, params ReadOnlySpan<string> arguments)
+    public static ToolResult RunWith(
+        Dictionary<string, string> environment, string input, ReadOnlySpan<string> arguments)
     {
-        using Process process = Start(arguments);
+        using Process process = StartWith(environment, arguments);
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         Task<string> error = process.StandardError.ReadToEndAsync();
         process.StandardInput.Write(input);

@@ -7,7 +7,7 @@ using Barnabas.Security;
 namespace Barnabas.Cli;
 
 /// <summary>
-/// The client properties of a command: from a file, from single properties, and from the command's own options, in
+/// The client properties of a command: from a profile, a file, single properties, and the command's own options, in
 /// increasing precedence.
 /// </summary>
 internal sealed class ClientProperties(Messages messages)
@@ -67,14 +67,29 @@ internal sealed class ClientProperties(Messages messages)
     public void SetIfAbsent(string key, string value) => _values.TryAdd(key, value);
 
     /// <summary>
-    /// Sets the brokers or the controllers to connect to first; an option wins over what a file says.
+    /// Sets the brokers or the controllers to connect to first; an option wins over what a file says. Adds the
+    /// properties of the profile, if one applies.
     /// </summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="brokers">The option with brokers.</param>
     /// <param name="controllers">The option with controllers; null for a command that needs brokers.</param>
-    /// <exception cref="CommandFailure">Both options are given.</exception>
+    /// <exception cref="CommandFailure">Both options are given, or the profile cannot be read.</exception>
     public void SetBootstrap(ParseResult parsed, Option<string> brokers, Option<string?>? controllers = null)
     {
+        bool hasAddress = parsed.IsGiven(brokers) || (controllers is not null && parsed.IsGiven(controllers))
+            || _values.ContainsKey(Bootstrap) || UsesControllers;
+        (string Name, FileInfo File)? profile = ProfileOption.Choose(parsed, hasAddress);
+        if (profile?.File is { } file)
+        {
+            foreach ((string key, PropertyEntry entry) in InputFile.ReadEntries(file, messages))
+            {
+                if (!(hasAddress && key is Bootstrap or BootstrapControllers) && _values.TryAdd(key, entry.Value))
+                {
+                    _files[key] = file;
+                }
+            }
+        }
+
         if (controllers is not null && parsed.GetValue(controllers) is { } addresses)
         {
             parsed.Refuse(brokers, controllers);
@@ -85,6 +100,12 @@ internal sealed class ClientProperties(Messages messages)
         {
             Remove(BootstrapControllers);
             SetOption(Bootstrap, parsed, brokers);
+        }
+
+        if (profile?.Name is { } name && ProfileOption.IsDestructive(parsed))
+        {
+            messages.WarningOnce(
+                $"Using the profile {name}: {_values[UsesControllers ? BootstrapControllers : Bootstrap]}");
         }
     }
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Barnabas.Client;
+using Barnabas.Operations;
 
 namespace Barnabas.Cli;
 
@@ -45,13 +46,22 @@ internal sealed class ClusterOptions(params string[] configAliases)
 
     public KafkaAdmin NewAdmin(ParseResult parsed, Messages messages) => Properties(parsed, messages).NewAdmin();
 
+    public ClusterClient NewClient(ParseResult parsed, Messages messages) =>
+        new(Properties(parsed, messages).ForAdmin());
+
     public KafkaRequests NewRequests(ParseResult parsed, Messages messages) =>
         Properties(parsed, messages).NewRequests();
 
-    public ClientProperties Properties(ParseResult parsed, Messages messages)
+    /// <param name="brokers">Brokers that the command line names in another way than by an option.</param>
+    public ClientProperties Properties(ParseResult parsed, Messages messages, string? brokers = null)
     {
         ClientProperties properties = new(messages);
         properties.AddFile(parsed.GetValue(_config));
+        if (brokers is not null)
+        {
+            properties.Set("bootstrap.servers", brokers);
+        }
+
         properties.SetBootstrap(parsed, Bootstrap, Controllers);
         if (Timeout is { } option && parsed.GetValue(option) is { } timeout)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Client;
+using Barnabas.Operations;
 
 namespace Barnabas.Cli;
 
@@ -30,7 +31,7 @@ internal static class CommandRunner
             }
             catch (Exception error) when (
                 error is CommandFailure or KafkaException or ClientOptionException or IOException
-                or UnauthorizedAccessException or ArgumentException)
+                or UnauthorizedAccessException or ArgumentException or OperationException)
             {
                 // The client throws ArgumentException for a name or a number that the user has given.
                 messages.Error(error.Message, (error as KafkaException)?.ErrorCode, (error as CommandFailure)?.Details);

@@ -5,15 +5,16 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Cli;
 
-/// <summary><c>barnabas cluster</c>, like <c>kafka-cluster</c>.</summary>
+/// <summary><c>barnabas cluster</c>, like <c>kafka-cluster</c>, with commands of our own.</summary>
 internal static class ClusterCommand
 {
     public static Command Create()
     {
         ClusterOptions cluster = new("--config", "-c") { Controllers = SharedOptions.BootstrapController("-C") };
         cluster.Bootstrap.Aliases.Add("-b");
-        Command command = new("cluster", "Show the cluster id, the endpoints and APIs of brokers, or unregister a node")
+        Command command = new("cluster", "Check, drain and balance a cluster, show its endpoints, or unregister a node")
         {
+            HealthCommand.Create(cluster), MoveCommand.Drain(cluster), MoveCommand.Balance(cluster),
             Id(cluster), Endpoints(cluster), Versions(cluster), Unregister(cluster), UnregisterController(cluster),
         };
         cluster.AddTo(command, toSubcommands: true);

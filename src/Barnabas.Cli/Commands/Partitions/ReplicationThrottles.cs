@@ -1,5 +1,6 @@
 using Barnabas.Client;
 using Barnabas.Kernel;
+using static Barnabas.Operations.ThrottleKeys;
 
 namespace Barnabas.Cli;
 
@@ -9,11 +10,7 @@ namespace Barnabas.Cli;
 /// </summary>
 internal static class ReplicationThrottles
 {
-    private const string LeaderRate = "leader.replication.throttled.rate";
-    private const string FollowerRate = "follower.replication.throttled.rate";
     private const string AlterLogDirsRate = "replica.alter.log.dirs.io.max.bytes.per.second";
-    private const string LeaderReplicas = "leader.replication.throttled.replicas";
-    private const string FollowerReplicas = "follower.replication.throttled.replicas";
     private const string NotThrottled = "it gets no throttle. If it returns, repeat --execute with --additional";
 
     /// <summary>Throttles moves between brokers.</summary>

@@ -104,7 +104,7 @@ internal sealed class EndToEndLatencyCommand
 
     private ClientProperties Properties(ParseResult parsed, string[] positional, Messages messages)
     {
-        ClientProperties properties = _cluster.Properties(parsed, messages);
+        ClientProperties properties = _cluster.Properties(parsed, messages, positional.FirstOrDefault());
         if (positional.Length > 0)
         {
             properties.AddFile(positional.Length > 5 ? new FileInfo(positional[5]) : null);

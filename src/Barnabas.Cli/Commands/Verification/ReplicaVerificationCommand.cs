@@ -17,7 +17,6 @@ internal static class ReplicaVerificationCommand
         {
             Description = "The brokers to connect to first: host1:port1,host2:port2",
             HelpName = "host:port",
-            Required = true,
         };
         Option<int> fetchSize = Number("--fetch-size", "bytes", "How much is read of a replica at a time", 1048576);
         Option<int> maxWait = Number("--max-wait-ms", "ms", "How long a broker waits for records", 1000);
@@ -35,7 +34,12 @@ internal static class ReplicaVerificationCommand
         command.Streams(async (parsed, messages, cancellation) =>
         {
             ClientProperties properties = new(messages);
-            properties.Set("bootstrap.servers", parsed.GetValue(brokers)!);
+            if (!parsed.IsGiven(brokers) && ProfileOption.Choose(parsed, hasAddress: false) is null)
+            {
+                throw new CommandFailure($"Option '{brokers.Name}' is required.");
+            }
+
+            properties.SetBootstrap(parsed, brokers);
             await using KafkaAdmin admin = properties.NewAdmin();
             await using KafkaRequests requests = properties.NewRequests();
             Regex wanted = new($"^(?:{parsed.GetValue(topics)})$", RegexOptions.NonBacktracking);

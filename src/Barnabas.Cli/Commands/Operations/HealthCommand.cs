@@ -1,0 +1,114 @@
+using System.CommandLine;
+using Barnabas.Operations;
+using static Barnabas.Operations.Wording;
+
+namespace Barnabas.Cli;
+
+/// <summary><c>barnabas cluster health</c>.</summary>
+internal static class HealthCommand
+{
+    /// <summary>With more brokers, the table would push the findings off the screen.</summary>
+    private const int BrokerRowsMax = 6;
+
+    public static Command Create(ClusterOptions cluster)
+    {
+        Option<int?> node = SharedOptions.Value<int?>(
+            "--safe-to-stop", "id", "Only check that stopping this node keeps all partitions writable, and the quorum");
+        Option<bool> verbose = SharedOptions.Flag("--verbose", "Show all brokers and findings, not one screen of them");
+        StatusTimeout timeout = new();
+        Command command = new(
+            "health", "Check nodes, quorum, disks and partitions. Exit code 2 means warnings, 3 critical findings")
+        {
+            node, verbose, timeout.Option,
+        };
+        command.Runs(
+            async (parsed, messages, cancellation) =>
+            {
+                await using ClusterClient client = cluster.NewClient(parsed, messages);
+                ClusterStatus status = await client
+                    .ReadStatusAsync(new() { Timeout = timeout.Read(parsed) }, cancellation).ConfigureAwait(false);
+                return parsed.GetValue(node) is { } id
+                    ? Print(StopCheck.Check(status, id), Console.Out, cluster.IsJson(parsed), parsed.GetValue(verbose))
+                    : Print(ClusterHealth.Check(status), Console.Out, cluster.IsJson(parsed), parsed.GetValue(verbose));
+            },
+            cluster.Output);
+        return command;
+    }
+
+    /// <returns>The exit code.</returns>
+    internal static int Print(HealthReport report, TextWriter output, bool isJson, bool isVerbose)
+    {
+        if (isJson)
+        {
+            output.WriteJson(report, OperationsJson.Default.HealthReport);
+            return ReportText.ExitCodeOf(report.Findings);
+        }
+
+        PartitionCounts counts = report.Partitions;
+        string verdict = report.Severity switch
+        {
+            Severity.Critical => "is in a critical state",
+            Severity.Warning => "needs attention",
+            _ => "is healthy",
+        };
+        output.WriteEscapedLine($"Cluster {report.ClusterId} {verdict}.");
+        output.WriteLine($"Controller: {ControllerOf(report)}");
+        int up = report.Brokers.Count(static broker => broker.State == BrokerState.Up);
+        output.WriteLine($"Brokers:    {up} of {report.Brokers.Count} up");
+        output.WriteLine(
+            $"Partitions: {counts.Total:N0} in {Count(counts.Topics, "topic")}; {counts.Offline:N0} offline, "
+            + $"{counts.BelowMinimum:N0} below minimum, {counts.UnderReplicated:N0} under-replicated");
+        if (isVerbose || report.Brokers.Count <= BrokerRowsMax)
+        {
+            output.WriteLine();
+            output.Write(TableOf(report.Brokers));
+        }
+
+        output.WriteFindings(report.Findings, isVerbose);
+        return ReportText.ExitCodeOf(report.Findings);
+    }
+
+    private static int Print(StopVerdict verdict, TextWriter output, bool isJson, bool isVerbose)
+    {
+        if (isJson)
+        {
+            output.WriteJson(verdict, OperationsJson.Default.StopVerdict);
+        }
+        else
+        {
+            output.WriteLine($"It is {(verdict.IsSafe ? "safe" : "not safe")} to stop node {verdict.Node}.");
+            output.WriteFindings(verdict.Findings, isVerbose);
+        }
+
+        return ReportText.ExitCodeOf(verdict.Findings);
+    }
+
+    private static string ControllerOf(HealthReport report) => report switch
+    {
+        { Quorum: { } quorum } => $"node {quorum.Leader}; {quorum.Voters.Count(static voter => voter.IsHealthy)} of "
+            + $"{Count(quorum.Voters.Count, "voter")} in sync",
+        { Controller: { } broker } => $"broker {broker}, with ZooKeeper",
+        _ => report.Findings.Any(static finding => finding.Code == "no-controller") ? "none" : "unknown",
+    };
+
+    private static Table TableOf(IReadOnlyList<BrokerSummary> brokers)
+    {
+        Table table = new(
+            ("BROKER", 7), ("ADDRESS", 16), ("RACK", 5), ("STATE", 6), ("LEADERS", 8), ("REPLICAS", 9), ("SIZE", 9),
+            ("DISK", 0));
+        foreach (BrokerSummary broker in brokers)
+        {
+            table.Add(
+                $"{broker.Id}",
+                broker.Address ?? "-",
+                broker.Rack ?? "-",
+                broker.State.ToString().ToLowerInvariant(),
+                $"{broker.Leaders}",
+                $"{broker.Replicas}",
+                broker.Bytes is { } bytes ? Bytes(bytes) : "-",
+                broker.DiskUsedPercent is { } used ? $"{used}%" : "-");
+        }
+
+        return table;
+    }
+}

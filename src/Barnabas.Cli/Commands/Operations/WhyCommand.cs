@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Globalization;
+using Barnabas.Operations;
+
+namespace Barnabas.Cli;
+
+/// <summary><c>barnabas why</c>.</summary>
+internal static class WhyCommand
+{
+    private const int EventRowsMax = 10;
+
+    public static Command Create()
+    {
+        ClusterOptions cluster = new();
+        Option<string?> topic = SharedOptions.Value<string?>(
+            "--topic", "name", "A topic that is offline, under-replicated or slow, or blocks read_committed consumers");
+        Option<int?> partition = SharedOptions.Value<int?>("--partition", "number", "One partition of it, in detail");
+        Option<string?> group = SharedOptions.Value<string?>(
+            "--group", "id", "A group of any kind that rebalances, lags or is stuck; with lag it is watched for 6 s");
+        Option<bool> verbose = SharedOptions.Flag("--verbose", "Show all findings and events");
+        StatusTimeout timeout = new();
+        Command command = new(
+            "why", "Explain the state of a topic, partition or group. Exit code 2 means warnings, 3 critical findings")
+        {
+            topic, partition, group, verbose, timeout.Option,
+        };
+        cluster.AddTo(command);
+        command.Runs(
+            async (parsed, messages, cancellation) =>
+            {
+                await using ClusterClient client = cluster.NewClient(parsed, messages);
+                Diagnoser diagnoser = new(client) { Timeout = timeout.Read(parsed) };
+                Diagnosis diagnosis = await (
+                    (parsed.GetValue(topic), parsed.GetValue(partition), parsed.GetValue(group)) switch
+                    {
+                        ({ } name, null, null) => diagnoser.TopicAsync(name, cancellation),
+                        ({ } name, { } number, null) => diagnoser.PartitionAsync(name, number, cancellation),
+                        (null, null, { } id) => GroupAsync(diagnoser, id, cancellation),
+                        _ => throw new CommandFailure(
+                            "Give either --topic, with or without --partition, or --group. For the whole cluster, run: "
+                            + "barnabas cluster health"),
+                    }).ConfigureAwait(false);
+                if (cluster.IsJson(parsed))
+                {
+                    Console.Out.WriteJson(diagnosis, OperationsJson.Default.Diagnosis);
+                }
+                else
+                {
+                    Print(diagnosis, Console.Out, parsed.GetValue(verbose));
+                }
+
+                return ReportText.ExitCodeOf(diagnosis.Findings);
+            },
+            cluster.Output);
+        return command;
+    }
+
+    private static Task<Diagnosis> GroupAsync(Diagnoser diagnoser, string id, CancellationToken cancellation)
+    {
+        NameLimit.Require("--group", id);
+        return diagnoser.GroupAsync(id, cancellation);
+    }
+
+    private static void Print(Diagnosis diagnosis, TextWriter output, bool isVerbose)
+    {
+        bool isWell = ReportText.ExitCodeOf(diagnosis.Findings) == 0;
+        output.WriteEscapedLine(
+            isWell ? $"Nothing is wrong with {diagnosis.Subject}." : $"Something is wrong with {diagnosis.Subject}.");
+        foreach (string fact in diagnosis.Facts)
+        {
+            output.WriteEscapedLine($"  {fact}");
+        }
+
+        output.WriteFindings(diagnosis.Findings, isVerbose);
+        if (diagnosis.Events.Count == 0)
+        {
+            return;
+        }
+
+        bool isCut = !isVerbose && diagnosis.Events.Count > EventRowsMax;
+        output.WriteLine(isCut ? "\nThe most recent events (--verbose shows more):" : "\nRecent events:");
+        foreach (NodeEvent happened in isCut ? diagnosis.Events.TakeLast(EventRowsMax) : diagnosis.Events)
+        {
+            string time = happened.Time.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+            bool isOwn = happened.Subject.Length == 0
+                || diagnosis.Subject.EndsWith($" {happened.Subject}", StringComparison.Ordinal);
+            output.WriteEscapedLine($"  {time} {happened.Text}{(isOwn ? "" : $" ({happened.Subject})")}");
+        }
+    }
+}
