@@ -37,14 +37,15 @@ class Queue:
         self.cluster, self.first_fault = cluster, float("inf")
         self.tool("topics", "--create", "--topic", TOPIC, "--partitions", str(PARTITIONS))
         self.tool("configs", "--alter", "--group", GROUP, "--add-config", "share.auto.offset.reset=earliest")
-        self.config = pathlib.Path(cluster.folder, "consumer.properties")
-        self.config.write_text("fetch.max.wait.ms=100\n")
         self.producer = self.start("producer", [
             "/usr/bin/python3", LOAD, "produce", "p", cluster.address, TOPIC, str(PARTITIONS), str(rate), "1"])
         self.members = {}
         self.join("java", kafka("org.apache.kafka.tools.VerifiableShareConsumer"), "sync")
-        for mode in ("sync", "async", "auto"):
+        for mode in ("async", "auto"):
             self.join_ours(mode)
+        # It renews its locks for a while, so that it holds records when a fault comes.
+        self.join("slow", [*barnabas(), "verifiable-share-consumer", "--ack-pattern", "renew," * 15 + "accept"], "sync",
+                  "share.acquire.mode=record_limit\nmax.poll.records=2\n")
         self.wait("each member gets records", lambda: all(
             "offsets_acknowledged" in pathlib.Path(cluster.log_path(name)).read_text() for name in self.members))
 
@@ -56,10 +57,12 @@ class Queue:
         with open(path, "wb") as out, open(path + ".err", "wb") as err:
             return spawn(command, stdout=out, stderr=err, env=environment("kafka"))
 
-    def join(self, name, command, mode):
+    def join(self, name, command, mode, properties=""):
+        config = pathlib.Path(self.cluster.folder, f"{name}.properties")
+        config.write_text("fetch.max.wait.ms=100\n" + properties)
         self.members[name] = self.start(name, [
             *command, "--bootstrap-server", self.cluster.address, "--topic", TOPIC, "--group-id", GROUP, "--verbose",
-            "--acknowledgement-mode", mode, "--command-config", str(self.config)])
+            "--acknowledgement-mode", mode, "--command-config", str(config)])
 
     def join_ours(self, mode):
         self.join(f"member-{len(self.members)}", [*barnabas(), "verifiable-share-consumer"], mode)
@@ -70,7 +73,7 @@ class Queue:
     def replace_member(self, choice):
         """Kills one of ours; another takes its place."""
         self.begin_fault()
-        victim = self.members[choice.choice(sorted(self.living().keys() - {"java"}))]
+        victim = self.members[choice.choice(sorted(self.living().keys() - {"java", "slow"}))]
         victim.kill()
         victim.wait()
         self.join_ours(choice.choice(["sync", "async", "auto"]))
