@@ -166,10 +166,12 @@ def rolling(cluster, options):
     for topic in ("words", "words-counts", "words-minutes"):
         cluster.create_topic(topic)
     log, state = cluster.log_path("application"), os.path.join(cluster.folder, "state")
+    # Kafka Streams needs the client of its own release, which is not that of the brokers.
+    libraries = {key: value for key, value in environment("kafka").items() if key != "KAFKA_VERSION"}
     with open(log, "wb") as out:
         application = spawn(
             [*kafka(streams.SOURCE), cluster.address, "counter", "words", state, "streams"],
-            stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment("kafka"))
+            stdin=subprocess.PIPE, stdout=out, stderr=out, env=libraries)
     writer = streams.Writer(cluster.address, options.rate)
     writer.start()
     streams.await_counts(cluster, {}, application, log)
