@@ -4,8 +4,9 @@ namespace Barnabas.Coordination;
 /// <remarks>
 /// All methods may be called from any thread and do not block. The callback runs exactly once, never inside the call,
 /// on a thread that serves other requests too: it must not block or throw. Operations on one share partition are
-/// applied in the order of the calls, but one that is retried may be applied twice. Coordinators that move, load or
-/// cannot be reached are retried for a limited time; after such an error it may or may not have been applied.
+/// applied in the order of the calls, except when the coordinator moves: then one may be applied twice, or after later
+/// ones. Coordinators that move, load or cannot be reached are retried for a limited time; after such an error the
+/// operation may or may not have been applied.
 /// </remarks>
 public interface IShareStatePersister
 {

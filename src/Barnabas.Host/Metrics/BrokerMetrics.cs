@@ -19,6 +19,7 @@ internal static class BrokerMetrics
         AddTransactions(registry, broker);
         AddLoads(registry, "group", () => broker.Groups?.RuntimeCounters);
         AddLoads(registry, "transaction", () => broker.Transactions?.RuntimeCounters);
+        AddLoads(registry, "share", () => broker.ShareCoordinator?.RuntimeCounters);
     }
 
     private static void AddTopics(MetricRegistry registry, BrokerNode broker)

@@ -15,8 +15,6 @@ internal static class ShareCoordinatorMetrics
         registry.Add(Bean + "write-total", MetricKind.Count, "writes", () => [Sample.Of(Counters()?.Writes ?? 0)]);
         registry.Add(Bean + "write-latency-avg", "ms", () => Counters()?.AverageWrite.TotalMilliseconds ?? 0);
         registry.Add(Bean + "write-latency-max", "ms", () => Counters()?.LongestWrite.TotalMilliseconds ?? 0);
-        registry.Add(Bean + "partition-load-time-max", "ms", () => Loads()?.LongestLoad.TotalMilliseconds ?? 0);
-        registry.Add(Bean + "partition-load-time-avg", "ms", () => Loads()?.AverageLoad.TotalMilliseconds ?? 0);
         registry.Add(
             Bean + "last-pruned-offset",
             MetricKind.Value,
@@ -27,7 +25,5 @@ internal static class ShareCoordinatorMetrics
                 ("partition", pruned.Partition.ToString(CultureInfo.InvariantCulture)))));
 
         ShareCoordinatorCounters? Counters() => broker.ShareCoordinator?.Counters;
-
-        CoordinatorCounters? Loads() => broker.ShareCoordinator?.RuntimeCounters;
     }
 }
