@@ -23,7 +23,21 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
     private MonotonicTime _reportedAt;
 
     /// <summary>To be called when it is subscribed.</summary>
-    public void Start(MetadataImage image) => Apply(image, MetadataDelta.Between(MetadataImage.Empty, image));
+    public void Start(MetadataImage image)
+    {
+        foreach (TopicImage topic in image.Topics.All)
+        {
+            for (int number = 0; number < topic.PartitionLimit; number++)
+            {
+                if (topic.TryGetPartition(number, out PartitionImage? partition) && !partition.HasLeader)
+                {
+                    _leaderless.Add(new TopicIdPartition(topic.Id, number));
+                }
+            }
+        }
+
+        Apply(image, new MetadataDelta(image));
+    }
 
     public void Apply(MetadataImage image, MetadataDelta delta)
     {

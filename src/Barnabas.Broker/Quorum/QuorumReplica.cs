@@ -374,13 +374,14 @@ internal sealed class QuorumReplica
             return new QuorumInput.PayloadTaken();
         }
 
-        var content = new MetadataSink();
+        var replay = new SnapshotReplay(snapshot);
+        MetadataSink content = replay.Sink;
         MetadataImage image = MetadataImage.Empty;
         try
         {
             _download.Finish(content, () =>
             {
-                image = MetadataSnapshots.Replay(snapshot, content).Image;
+                image = replay.Finish().Image;
                 StopIf(ContradictionOf(image));
             });
         }

@@ -58,9 +58,9 @@ internal sealed class LoadedMetadata
         (MetadataImage image, MetadataDelta delta) = (MetadataImage.Empty, new MetadataDelta(MetadataImage.Empty));
         if (log.LatestSnapshot is { } latest)
         {
-            var snapshot = new MetadataSink();
-            SnapshotReader.Read(disk, log.PathOf(latest), snapshot);
-            if (snapshot.Voters is { } known)
+            var snapshot = new SnapshotReplay(latest);
+            SnapshotReader.Read(disk, log.PathOf(latest), snapshot.Sink);
+            if (snapshot.Sink.Voters is { } known)
             {
                 voters.Add(latest.EndOffset - 1, known);
             }
@@ -68,7 +68,7 @@ internal sealed class LoadedMetadata
             // The bootstrap snapshot is not a state: its records are written to the log by the first controller.
             if (latest.EndOffset > 0)
             {
-                (image, delta) = MetadataSnapshots.Replay(latest, snapshot);
+                (image, delta) = snapshot.Finish();
             }
         }
 

@@ -54,7 +54,9 @@ internal static class MetadataLocation
     {
         try
         {
-            return disk.DirectoryExists(path) && disk.List(path).Contains(MetaProperties.Name);
+            // A listing takes long with many partitions, but only it tells a missing file from a missing permission.
+            return disk.FileExists($"{path}/{MetaProperties.Name}")
+                || (disk.DirectoryExists(path) && disk.List(path).Contains(MetaProperties.Name));
         }
         catch (DiskException)
         {

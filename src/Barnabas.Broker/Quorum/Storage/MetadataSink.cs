@@ -11,6 +11,9 @@ internal sealed class MetadataSink : IRecordSink
 {
     public List<(long Offset, MessageAndVersion Record)> Records { get; } = [];
 
+    /// <summary>If set, it gets the records instead of <see cref="Records"/>.</summary>
+    public Action<IRecordMessage>? Consumer { get; init; }
+
     /// <summary>Null if there was no such record.</summary>
     public short? KRaftVersion { get; private set; }
 
@@ -34,6 +37,13 @@ internal sealed class MetadataSink : IRecordSink
             throw new MetadataFaultException($"The metadata record at offset {offset} cannot be read: {decoding}.");
         }
 
-        Records.Add((offset, record));
+        if (Consumer is { } consume)
+        {
+            consume(record.Message);
+        }
+        else
+        {
+            Records.Add((offset, record));
+        }
     }
 }

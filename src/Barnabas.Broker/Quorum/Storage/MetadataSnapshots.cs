@@ -25,19 +25,6 @@ internal sealed class MetadataSnapshots(
     private MonotonicTime _notBefore;
     private bool _isWriting;
 
-    /// <summary>The image of a snapshot, and its difference to the empty image.</summary>
-    public static (MetadataImage Image, MetadataDelta Delta) Replay(SnapshotId id, MetadataSink content)
-    {
-        var delta = new MetadataDelta(MetadataImage.Empty);
-        foreach ((long _, MessageAndVersion record) in content.Records)
-        {
-            // The registrations in a snapshot are at least as old as the snapshot itself.
-            delta.Replay(record.Message, id.EndOffset - 1);
-        }
-
-        return (delta.Apply(id.EndOffset - 1, id.Epoch, content.LastContainedTimestampMs), delta);
-    }
-
     public void BeginIfDue(MonotonicTime now)
     {
         long nowMs = seams.Time.UnixMilliseconds;
