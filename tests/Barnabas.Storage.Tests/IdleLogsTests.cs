@@ -30,7 +30,8 @@ public sealed class IdleLogsTests
     {
         int written = 0;
         _logs[7].Append(TestLog.Batch());
-        _disk.OnWrite = (_, bytes) => written += bytes;
+        _test.Open(new TopicPartition("new", 0));
+        _disk.OnWrite = (path, bytes) => written += path.StartsWith(Positions, StringComparison.Ordinal) ? bytes : 0;
         _housekeeping.Tick(3);
         Assert.InRange(written, 1, 60);
 
@@ -159,6 +160,14 @@ public sealed class IdleLogsTests
                 PartitionLog log = _logs[random.Next(3) switch { 0 => 0, 1 => Logs - 1, _ => random.Next(Logs) }];
                 log.Append(TestLog.Batch(records: random.Next(1, 200)));
                 log.UpdateHighWatermark(new Offset(random.Next(500)));
+            }
+
+            if (round % 4 == 1)
+            {
+                int number = random.Next(Logs);
+                _test.Directory.Delete([_logs[number].Partition], TestLog.Now);
+                _logs[number] = _test.Open(new TopicPartition("later", round));
+                _logs.Add(_test.Open(new TopicPartition("more", round)));
             }
 
             _test.Directory.CheckpointHighWatermarks();

@@ -23,9 +23,6 @@ internal sealed class DirectoryCheckpoints(
     private readonly Lock _validating = new();
     private readonly HighWatermarkText _highWatermarks = new();
     private readonly ValidatedPositionsFile _positionsFile = new(disk, found.Path, session);
-
-    // The open logs when all positions were written. Null if the file has a position that was dropped since.
-    private IReadOnlyList<PartitionLog>? _logsInPositionsFile;
     private bool _hasStaleEntries;
     private bool _hasStaleCleanerEntries;
     private bool _isMarked = !found.KafkaRanHere;
@@ -94,7 +91,7 @@ internal sealed class DirectoryCheckpoints(
                     > found.RecoveryPoints.GetValueOrDefault(partition))
                 {
                     found.Validated.Logs.Remove(partition);
-                    _logsInPositionsFile = null;
+                    _positionsFile.RequireReplacement();
                 }
             }
         }
@@ -105,7 +102,10 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_positions)
         {
-            found.Validated.Logs.Remove(partition);
+            if (found.Validated.Logs.Remove(partition))
+            {
+                _positionsFile.RequireReplacement();
+            }
         }
 
         lock (_offsets)
@@ -131,6 +131,11 @@ internal sealed class DirectoryCheckpoints(
             foreach (TopicPartition partition in partitions)
             {
                 hadPositions |= found.Validated.Logs.Remove(partition);
+            }
+
+            if (hadPositions)
+            {
+                _positionsFile.RequireReplacement();
             }
         }
 
@@ -462,14 +467,11 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_positions)
         {
-            IReadOnlyList<PartitionLog> logs = openLogs();
             // A log that was deleted meanwhile must not get back into the file.
             if (changed is null
-                || !ReferenceEquals(logs, _logsInPositionsFile)
                 || !_positionsFile.TryAppend(PositionsOf(changed.Where(static log => log.OfflineReason is null))))
             {
-                _positionsFile.Replace(found.Validated.Logs.Concat(PositionsOf(logs)));
-                _logsInPositionsFile = logs;
+                _positionsFile.Replace(found.Validated.Logs.Concat(PositionsOf(openLogs())));
             }
         }
     }

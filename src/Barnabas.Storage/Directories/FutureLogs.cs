@@ -66,7 +66,11 @@ internal sealed class FutureLogs(
             OpenedLog opened = Reopen(identity, before, end, nowMs);
             // So that the next flush also makes the new name durable.
             opened = opened with { RecoveryPoint = synced, IsNameDurable = false };
-            var log = new PartitionLog(identity, services, opened, before, host) { LastValidated = end };
+            // Housekeeping writes the new position, because it differs from the one that it wrote for the copy.
+            var log = new PartitionLog(identity, services, opened, before, host)
+            {
+                LastValidated = future.LastValidated,
+            };
             logs.Promote(log);
             return log;
         }

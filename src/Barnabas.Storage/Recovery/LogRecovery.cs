@@ -408,7 +408,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         }
 
         segment.Publish((int)scan.ValidBytes);
-        segment.Adopt(indexes, scan.MaxTimestamp, scan.OffsetOfMaxTimestamp);
+        segment.Adopt(indexes, scan.MaxTimestamp, scan.OffsetOfMaxTimestamp, scan.LastBatch);
         // As after appends, the active segment gets its index files with their first entries.
         if (!isLast || indexes.Offsets.Count + indexes.Times.Count > 0 || indexes.HasFiles)
         {

@@ -29,6 +29,9 @@ internal sealed class SegmentScan(
 
     public Offset OffsetOfMaxTimestamp { get; private set; }
 
+    /// <summary>The position and checksum of the last valid batch; null if none was scanned.</summary>
+    public (int Position, uint Crc)? LastBatch { get; private set; }
+
     /// <summary>Why the scan ended before the end of the file; null if it did not.</summary>
     public string? Damage { get; private set; }
 
@@ -132,5 +135,6 @@ internal sealed class SegmentScan(
 
         HasMarkers |= batch.IsControl && batch.HasProducerId;
         EndOffset = batch.NextOffset;
+        LastBatch = (position, batch.Crc);
     }
 }

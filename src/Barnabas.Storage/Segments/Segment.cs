@@ -480,9 +480,10 @@ internal sealed class Segment
         }
     }
 
-    /// <summary>Sets the indexes that recovery has built.</summary>
-    public void Adopt(SegmentIndexes indexes, long maxTimestamp, Offset offsetOfMaxTimestamp)
+    /// <summary>Sets the indexes that recovery has built, and what else it has found.</summary>
+    public void Adopt(SegmentIndexes indexes, long maxTimestamp, Offset offsetOfMaxTimestamp, (int, uint)? lastBatch)
     {
+        (_lastBatchPosition, _lastBatchCrc) = lastBatch ?? (-1, 0);
         Volatile.Write(ref _indexes, indexes);
         MaxTimestamp = maxTimestamp;
         OffsetOfMaxTimestamp = offsetOfMaxTimestamp;
