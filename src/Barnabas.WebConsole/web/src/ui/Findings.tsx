@@ -17,8 +17,10 @@ export function Findings({ of }: { of: Finding[] }) {
             <span class="for-screen-readers">{severity}: </span>
             <strong>
               <Text>{subject}</Text>
-            </strong>{" "}
-            <Text>{cause}</Text>
+            </strong>
+            <div>
+              <Text>{cause}</Text>
+            </div>
             {nextStep && (
               <p>
                 Next step: <Text>{nextStep}</Text>

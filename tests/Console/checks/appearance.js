@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { wide } from "../browser.js";
+
+/** Each page with its address, and a text that shows that its data is there. */
+const pages = {
+  overview: ["", "zone-c"],
+  nodes: ["nodes", "node-3/data"],
+  node: ["nodes/2?q=pay", "payments"],
+  partitions: ["partitions", "payments"],
+  reassignments: ["reassignments", "No partition is moving"],
+  topics: ["topics", "billing"],
+  records: ["topics/orders?partition=0", "espresso beans"],
+  search: ["topics/orders?key=order-42", "1 found"],
+  record: ["topics/orders?key=order-42&record=0-3", "web-shop"],
+  "no-records": ["topics/unused", "No records yet"],
+  "topic-partitions": ["topics/orders/partitions", "High watermark"],
+  "topic-groups": ["topics/orders/groups", "billing"],
+  configuration: ["topics/orders/configuration?q=retention", "259200000"],
+  groups: ["groups", "shipping"],
+  group: ["groups/billing", "Committed"],
+  members: ["groups/shipping/members", "shipping-1"],
+  transactions: ["transactions", "checkout-1"],
+  acls: ["acls", "Not available on this cluster"],
+  users: ["users", "SCRAM-SHA-512"],
+  quotas: ["quotas", "1 MiB/s"],
+  missing: ["topics/missing", "Not found"],
+};
+
+export default {
+  async "every page is accessible in both themes, and fits a narrow window"({ tab, page, screenshots }) {
+    for (const [name, [path, text]] of Object.entries(pages)) {
+      await page.setViewportSize(wide);
+      await tab.go(path);
+      await tab.see(text);
+      await tab.assertAccessible(name, screenshots);
+
+      await page.setViewportSize({ width: 375, height: 760 });
+      await tab.screenshot(screenshots, `${name}-narrow`);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 375, `${name} overflows`);
+    }
+  },
+
+  async "the first load is at most 300 kB, under a strict policy"({ tab, page }) {
+    const response = await tab.go("");
+    await tab.see("zone-c");
+    const policy = response.headers()["content-security-policy"];
+    assert.match(policy, /default-src 'none'/);
+    assert.doesNotMatch(policy, /unsafe/);
+
+    const loaded = await page.evaluate(() =>
+      performance.getEntries().flatMap(({ name, transferSize }) => (transferSize ? [{ name, transferSize }] : [])),
+    );
+    assert.ok(loaded.some(({ name }) => name.endsWith("/app.js")));
+    const bytes = loaded.reduce((sum, { transferSize }) => sum + transferSize, 0);
+    assert.ok(bytes <= 300_000, `${bytes} bytes`);
+  },
+
+  async "a chosen theme wins over that of the system, also after a reload"({ tab, page }) {
+    const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+    await tab.go("users");
+    const light = await background();
+    await tab.press("Dark");
+    await page.reload();
+    await tab.see("SCRAM credentials");
+    assert.notEqual(await background(), light);
+  },
+};

@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { eventually } from "../processes.js";
+import { orderCount } from "../sample.js";
+
+function lagIs(page, records) {
+  return eventually(async () =>
+    assert.equal(await page.locator('dt:text("Lag in records") + dd').textContent(), `${records}`),
+  );
+}
+
+export default {
+  async "a reset is previewed, and changes nothing until it is confirmed"({ tab, page, cluster, screenshots }) {
+    const committed = async () => {
+      const table = await cluster.tool("consumer-groups", "--describe", "--group", "replay");
+      return [...table.matchAll(/^replay +orders +\d+ +(\d+)/gm)].map((match) => Number(match[1]));
+    };
+    await cluster.commit("replay", "orders", "--to-offset", "10");
+    await tab.go("groups/replay");
+    await lagIs(page, orderCount - 6 * 10);
+
+    await tab.press("Reset offsets");
+    await tab.fill({ "Reset to": "shift", "Shift by": "-4" });
+    await tab.press("Preview");
+    await tab.see("Lag after");
+    assert.deepEqual(await tab.dialog.locator("td:nth-child(3)").allTextContents(), Array(6).fill("6"));
+    assert.deepEqual(await committed(), Array(6).fill(10));
+    await tab.assertAccessible("reset", screenshots);
+
+    await tab.confirm("replay", "Reset offsets");
+    assert.deepEqual(await committed(), Array(6).fill(6));
+    await lagIs(page, orderCount - 6 * 6);
+  },
+
+  async "a group with a member says why it rebalanced, and refuses a reset"({ tab }) {
+    await tab.go("groups/shipping/members");
+    await tab.row("orders 0–5").waitFor();
+    await tab.see("Last rebalance");
+    await tab.press("Reset offsets");
+    await tab.fill({ Topic: "orders" });
+    await tab.press("Preview");
+    await tab.see("Lag after");
+    await tab.see(/member/, tab.dialog);
+    assert.equal(await tab.dialog.getByRole("button", { name: "Reset offsets" }).count(), 0);
+  },
+};
