@@ -13,7 +13,7 @@ export const reachable = signal(true);
 /** Counts the changes made from this page, so that what it shows is read again. */
 export const changes = signal(0);
 
-const readTimeoutMs = 30_000;
+const readTimeoutMs = 20_000;
 
 export function apiUrl(path: string, params: Params = {}): string {
   const query = new URLSearchParams();

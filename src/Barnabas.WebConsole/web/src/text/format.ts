@@ -41,14 +41,15 @@ export function duration(seconds: number | null): string {
     return unknown;
   }
   const whole = Math.max(0, Math.round(seconds));
-  if (whole < 60) {
-    return `${whole} s`;
-  }
-  if (whole < 3600) {
-    return `${Math.floor(whole / 60)} min ${whole % 60} s`;
-  }
-  const hours = Math.floor(whole / 3600);
-  return hours < 48 ? `${hours} h ${Math.floor(whole / 60) % 60} min` : `${Math.floor(hours / 24)} d ${hours % 24} h`;
+  const parts = [
+    [Math.floor(whole / 86_400), "d"],
+    [Math.floor(whole / 3600) % 24, "h"],
+    [Math.floor(whole / 60) % 60, "min"],
+    [whole % 60, "s"],
+  ] as const;
+  const first = parts.findIndex(([amount]) => amount > 0);
+  const largest = parts.slice(first, first + 2).filter(([amount]) => amount > 0);
+  return whole === 0 ? "0 s" : largest.flat().join(" ");
 }
 
 export function ago(time: number | null): string {

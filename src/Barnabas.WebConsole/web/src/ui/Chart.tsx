@@ -17,7 +17,7 @@ interface Props {
 
 // Each can be told from the others, on light and on dark.
 const colors = ["#3b82d6", "#e09a1f", "#1fa98c", "#b266d9", "#e0607e", "#7d9a2d", "#38a9c9", "#a9795a"];
-const height = 150;
+const height = 128;
 const spanMinSeconds = 60;
 
 /** Lines over time. The legend shows the latest values, or those under the pointer. */
@@ -69,7 +69,7 @@ function options(
   onPoint: (index: number | null) => void,
 ): uPlot.Options {
   const axis = {
-    stroke: () => getComputedStyle(element).color,
+    stroke: "#748598",
     font: `11px ${getComputedStyle(element).fontFamily}`,
     ticks: { show: false },
   };
@@ -93,8 +93,19 @@ function options(
       {},
       ...Array.from({ length: lineCount }, (_, index) => {
         const stroke = colors[index % colors.length];
-        return { stroke, fill: `${stroke}12`, width: 1.75, points: { show: false } };
+        return {
+          stroke,
+          fill: `${stroke}12`,
+          width: 1.75,
+          points: { show: false, size: 4, fill: stroke, filter: isolated },
+        };
       }),
     ],
   };
+}
+
+/** The points of a line that have no neighbour, and so would not be drawn. */
+function isolated(plot: uPlot, line: number): number[] {
+  const values = Array.from(plot.data[line] ?? [], (value) => value !== null);
+  return [...values.keys()].filter((index) => values[index] && !values[index - 1] && !values[index + 1]);
 }

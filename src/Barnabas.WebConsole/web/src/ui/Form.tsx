@@ -22,7 +22,7 @@ export function Form({ onSubmit, footer, children }: Props) {
       await onSubmit(new FormValues(form));
     } catch (error) {
       const { code, message } = asFailure(error);
-      setProblem(code === "unreachable" ? `${message} Check whether the change was made before you retry.` : message);
+      setProblem(code === "unreachable" ? `${message} The request may or may not have been carried out.` : message);
     } finally {
       setBusy(false);
     }

@@ -47,12 +47,15 @@ export function listParams() {
 }
 
 export function ListView<T>({ query, empty, children, ...table }: ViewProps<T> & { query: Query<Page<T>> }) {
+  const refused = query.failure?.code === "forbidden" || query.failure?.code === "unsupported";
   return (
     <Card>
-      <div class="toolbar">
-        <Filter label={table.label} />
-        {children}
-      </div>
+      {!refused && (
+        <div class="toolbar">
+          <Filter label={table.label} />
+          {children}
+        </div>
+      )}
       <Loaded query={query}>
         {(page) => (
           <div aria-busy={query.loading}>

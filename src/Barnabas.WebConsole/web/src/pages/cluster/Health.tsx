@@ -14,6 +14,18 @@ const headlines = {
 
 const firstFindings = 4;
 
+/** In place of the last answer, which may have been "healthy". */
+export function UnknownHealth() {
+  return (
+    <section class="card health neutral">
+      <header>
+        <Icon name="info" />
+        <h2>The health of the cluster is not known</h2>
+      </header>
+    </section>
+  );
+}
+
 export function Health({ cluster: { status, findings, reassignments } }: { cluster: Cluster }) {
   const [all, setAll] = useState(false);
   return (

@@ -8,7 +8,7 @@ import { Warnings } from "../../ui/Notice";
 import { PageHeader } from "../../ui/PageHeader";
 import { Stat, Stats } from "../../ui/Stats";
 import { Text } from "../../ui/Text";
-import { Health } from "./Health";
+import { Health, UnknownHealth } from "./Health";
 import { NodeTable } from "./NodeTable";
 import { Traffic } from "./Traffic";
 
@@ -20,7 +20,7 @@ export function OverviewPage() {
       <Loaded query={query}>
         {(cluster) => (
           <>
-            <Health cluster={cluster} />
+            {query.failure ? <UnknownHealth /> : <Health cluster={cluster} />}
             <Warnings of={cluster.warnings} />
             <Totals cluster={cluster} />
             <Traffic />

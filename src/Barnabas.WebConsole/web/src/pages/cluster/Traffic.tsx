@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Sample } from "../../api/cluster";
 import { asFailure, type Failure } from "../../api/failure";
-import { apiUrl, get } from "../../api/http";
+import { apiUrl, get, session } from "../../api/http";
 import { pause } from "../../api/pause";
 import { byteRate, milliseconds, rate } from "../../text/format";
 import { Chart, type Line } from "../../ui/Chart";
@@ -28,15 +28,21 @@ export function Traffic() {
   const requests = [
     { label: "Produce", values: samples.map((sample) => sample.produceP99Ms) },
     { label: "Fetch", values: samples.map((sample) => sample.fetchP99Ms) },
-  ].filter(({ values }) => values.some((value) => value !== null));
+  ];
+  const servedBy = session.value?.servedBy ?? null;
 
   return (
     <div class="charts">
       <Chart title="Records written" times={times} lines={perNode("recordsPerSecond")} format={rate} />
       <Chart title="Bytes written" times={times} lines={perNode("bytesPerSecond")} format={byteRate} />
-      <Chart title="Round trip" times={times} lines={perNode("roundTripMs")} format={milliseconds} />
-      {requests.length > 0 && (
-        <Chart title="Latency on this node, p99" times={times} lines={requests} format={milliseconds} />
+      <Chart title="Round trip from the console" times={times} lines={perNode("roundTripMs")} format={milliseconds} />
+      {servedBy !== null && (
+        <Chart
+          title={`Latency of node ${servedBy}, 99th percentile`}
+          times={times}
+          lines={requests}
+          format={milliseconds}
+        />
       )}
     </div>
   );

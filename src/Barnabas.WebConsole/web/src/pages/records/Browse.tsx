@@ -50,6 +50,8 @@ export function Browse({ topic, partitions }: { topic: string; partitions: numbe
             <Warnings of={warnings} />
             {records.length > 0 ? (
               <RecordTable records={records} />
+            ) : warnings.length > 0 ? (
+              <Empty icon="warning" title="No records could be read" />
             ) : (
               <Empty title={atNewest ? "No records yet" : "No records at this position"}>
                 {atNewest && "Produce one, or follow the topic to see records as they arrive."}

@@ -5,6 +5,7 @@ import { Button } from "../../ui/Button";
 import { Card } from "../../ui/Card";
 import { openDialog } from "../../ui/Dialog";
 import { ChoiceFilter, FlagFilter } from "../../ui/filters";
+import { Icon } from "../../ui/Icon";
 import { Browse } from "./Browse";
 import { Export } from "./Export";
 import { Follow } from "./Follow";
@@ -17,25 +18,32 @@ import { formats, isFiltered } from "./selection";
 export function Records({ topic: { name, partitions } }: { topic: TopicRow }) {
   const { follow, record } = route.value.params;
   const [searches, setSearches] = useState(0);
+  const [unfolded, setUnfolded] = useState(false);
   const decodings = (part: string) => [
     ["", `${part}: detect`] as const,
     ...formats.map(([value, label]) => [value, `${part}: ${label}`] as const),
   ];
   return (
     <Card>
-      <SearchForm onSearch={() => setSearches(searches + 1)} />
-      <div class="toolbar">
-        <PartitionChoice count={partitions} />
-        <ChoiceFilter param="keyFormat" label="Format of keys" choices={decodings("Key")} />
-        <ChoiceFilter param="valueFormat" label="Format of values" choices={decodings("Value")} />
-        <FlagFilter param="committed" label="Only committed" />
-        <span class="spacer" />
-        <Button icon={follow ? "stop" : "play"} onClick={() => setParams({ follow: follow ? undefined : "true" })}>
-          {follow ? "Stop following" : "Follow live"}
-        </Button>
-        <Button icon="download" onClick={() => openDialog(<Export topic={name} />)}>
-          Export
-        </Button>
+      <button type="button" class="button quiet unfold" aria-expanded={unfolded} onClick={() => setUnfolded(!unfolded)}>
+        <Icon name="search" />
+        Search, follow and export
+      </button>
+      <div class="record-controls">
+        <SearchForm onSearch={() => setSearches(searches + 1)} />
+        <div class="toolbar">
+          <PartitionChoice count={partitions} />
+          <ChoiceFilter param="keyFormat" label="Format of keys" choices={decodings("Key")} />
+          <ChoiceFilter param="valueFormat" label="Format of values" choices={decodings("Value")} />
+          <FlagFilter param="committed" label="Only committed" />
+          <span class="spacer" />
+          <Button icon={follow ? "stop" : "play"} onClick={() => setParams({ follow: follow ? undefined : "true" })}>
+            {follow ? "Stop following" : "Follow live"}
+          </Button>
+          <Button icon="download" onClick={() => openDialog(<Export topic={name} />)}>
+            Export
+          </Button>
+        </div>
       </div>
       {follow ? (
         <Follow topic={name} />
@@ -55,15 +63,16 @@ function PartitionChoice({ count }: { count: number }) {
   const choose = (value: string) =>
     setParams({ partition: value, cursor: undefined, offset: undefined, from: from === "offset" ? undefined : from });
   return (
-    <input
-      class="partition"
-      type="number"
-      aria-label="Partition"
-      placeholder="All partitions"
-      min={0}
-      max={count - 1}
-      value={partition}
-      onInput={(event) => choose(event.currentTarget.value)}
-    />
+    <label class="partition">
+      Partition
+      <input
+        type="number"
+        placeholder="All"
+        min={0}
+        max={count - 1}
+        value={partition}
+        onInput={(event) => choose(event.currentTarget.value)}
+      />
+    </label>
   );
 }

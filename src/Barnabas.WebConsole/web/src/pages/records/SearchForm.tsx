@@ -27,9 +27,9 @@ export function SearchForm({ onSearch }: { onSearch: () => void }) {
           search(new FormValues(event.currentTarget));
         }}
       >
-        <Input name="key" label="Key" placeholder="The whole key" initial={key} />
-        <Input name="text" label="Text" placeholder="Anywhere in the record" initial={text} />
-        <Input name="header" label="Header" placeholder="name or name=value" initial={header} />
+        <Input name="key" label="Key" placeholder="Exact key" initial={key} />
+        <Input name="text" label="Text" placeholder="Any part" initial={text} />
+        <Input name="header" label="Header" placeholder="name=value" initial={header} />
         <Input name="since" label="Since" type="datetime-local" initial={asInput(since)} />
         <Input name="until" label="Until" type="datetime-local" initial={asInput(until)} />
         <div class="actions">
