@@ -15,6 +15,12 @@ export interface Finding {
   nextStep: string;
 }
 
+export interface Diagnosis {
+  findings: Finding[];
+  facts: string[];
+  events: { time: number; subject: string; text: string }[];
+}
+
 export interface Session {
   loginRequired: boolean;
   authenticated: boolean;

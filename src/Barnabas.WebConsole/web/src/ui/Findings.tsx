@@ -1,10 +1,5 @@
 import type { Finding } from "../api/common";
-import type { Params } from "../api/http";
-import { useQuery } from "../api/useQuery";
-import { Dialog } from "./Dialog";
-import { Empty } from "./Empty";
 import { Icon } from "./Icon";
-import { Loaded } from "./Loaded";
 import { Text } from "./Text";
 
 export function Findings({ of }: { of: Finding[] }) {
@@ -30,19 +25,5 @@ export function Findings({ of }: { of: Finding[] }) {
         </li>
       ))}
     </ul>
-  );
-}
-
-/** The diagnosis of a partition or a group, as `barnabas why` gives it. */
-export function Why({ title, about }: { title: string; about: Params }) {
-  const query = useQuery<{ findings: Finding[] }>("why", about, 0);
-  return (
-    <Dialog title={title} shape="wide">
-      <Loaded query={query}>
-        {({ findings }) =>
-          findings.length > 0 ? <Findings of={findings} /> : <Empty icon="ok" title="No problem found" />
-        }
-      </Loaded>
-    </Dialog>
   );
 }

@@ -2,7 +2,13 @@ import type { ComponentChildren } from "preact";
 import { Icon } from "./Icon";
 import { Text } from "./Text";
 
-export function Notice({ tone, children }: { tone: "info" | "warning" | "critical"; children: ComponentChildren }) {
+export function Notice({
+  tone,
+  children,
+}: {
+  tone: "ok" | "info" | "warning" | "critical";
+  children: ComponentChildren;
+}) {
   return (
     <div class={`notice ${tone}`} role={tone === "critical" ? "alert" : "status"}>
       <Icon name={tone} />

@@ -5,7 +5,6 @@ import { ago, count, duration, rate, unknown, words } from "../../text/format";
 import { Button } from "../../ui/Button";
 import { Confirm } from "../../ui/Confirm";
 import { openDialog } from "../../ui/Dialog";
-import { Why } from "../../ui/Findings";
 import { listParams } from "../../ui/List";
 import { Loaded } from "../../ui/Loaded";
 import { Notice } from "../../ui/Notice";
@@ -14,6 +13,7 @@ import { Stat, Stats } from "../../ui/Stats";
 import { Tabs } from "../../ui/Tabs";
 import { Text } from "../../ui/Text";
 import { Configuration } from "../configuration/Configuration";
+import { Why } from "../diagnosis/Why";
 import { GroupState } from "./groupColumns";
 import { Members } from "./Members";
 import { Offsets } from "./Offsets";
@@ -28,9 +28,7 @@ export function GroupPage({ id }: { id: string }) {
       <PageHeader title={id || "Group without a name"} parent="Groups" about={loaded && <About group={loaded} />}>
         {loaded && (
           <>
-            <Button onClick={() => openDialog(<Why title={`Diagnosis of ${id}`} about={{ group: id }} />)}>
-              Diagnose
-            </Button>
+            <Button onClick={() => openDialog(<Why name={id} about={{ group: id }} />)}>Diagnose</Button>
             <Button onClick={() => openDialog(<ResetOffsets group={loaded} />)}>Reset offsets</Button>
             <Button onClick={() => openDialog(<DeleteGroup id={id} />)}>Delete</Button>
           </>

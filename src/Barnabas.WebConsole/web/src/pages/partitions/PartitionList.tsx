@@ -5,11 +5,11 @@ import { Badge, type Tone } from "../../ui/Badge";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Empty } from "../../ui/Empty";
-import { Why } from "../../ui/Findings";
 import { FlagFilter } from "../../ui/filters";
 import { List } from "../../ui/List";
 import { TopicLink } from "../../ui/links";
 import type { Column } from "../../ui/Table";
+import { Why } from "../diagnosis/Why";
 import { MoveDialog } from "../moves/MoveDialog";
 import { Leader, ReplicaLegend, Replicas } from "./Replicas";
 
@@ -56,7 +56,7 @@ export function PartitionList({ topic, broker }: { topic?: string; broker?: numb
 function Actions({ of }: { of: Partition }) {
   const { topic, partition } = of;
   const name = `${topic}-${partition}`;
-  const why = <Why title={`Diagnosis of ${name}`} about={{ topic, partition }} />;
+  const why = <Why name={name} about={{ topic, partition }} />;
   return (
     <>
       <Button kind="quiet" label={`Diagnose ${name}`} onClick={() => openDialog(why)}>
