@@ -52,7 +52,9 @@ class Node {
       "min.insync.replicas": 2,
       "offsets.topic.num.partitions": 3,
       "transaction.state.log.num.partitions": 3,
+      "share.coordinator.state.topic.num.partitions": 3,
       "group.initial.rebalance.delay.ms": 0,
+      "group.streams.initial.rebalance.delay.ms": 0,
     };
     mkdirSync(this.folder);
     writeFileSync(
@@ -93,6 +95,10 @@ export class Cluster {
 
   tool(name, ...args) {
     return run(barnabas, [name, "--bootstrap-server", this.bootstrap, ...args]);
+  }
+
+  startTool(name, ...args) {
+    return start(barnabas, [name, "--bootstrap-server", this.bootstrap, ...args], join(this.folder, `${name}.log`));
   }
 
   async createTopic(name, ...args) {

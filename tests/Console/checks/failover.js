@@ -17,7 +17,8 @@ export default {
     await tab.assertAccessible("failover", screenshots);
     await tab.press("Diagnose orders-0");
     await tab.see(/broker 3/i, tab.dialog);
-    await tab.screenshot(screenshots, "diagnosis");
+    await tab.see("Current state");
+    await tab.assertAccessible("diagnosis", screenshots);
 
     await tab.go("nodes/2");
     await tab.press("Safe to stop?");

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { eventually } from "../processes.js";
+import { eventually, kill } from "../processes.js";
 import { orderCount } from "../sample.js";
+import { joinStreamsGroup } from "../streams.js";
 
 function lagIs(page, records) {
   return eventually(async () =>
@@ -41,5 +42,50 @@ export default {
     await tab.see("Lag after");
     await tab.see(/member/, tab.dialog);
     assert.equal(await tab.dialog.getByRole("button", { name: "Reset offsets" }).count(), 0);
+  },
+
+  async "consumer, share and streams groups are shown with their members"({ tab, page, cluster, screenshots }) {
+    await cluster.createTopic("jobs", "--partitions", "2");
+    const readers = [
+      cluster.startTool(
+        "console-consumer",
+        "--topic",
+        "jobs",
+        "--group",
+        "indexer",
+        "--command-property",
+        "group.protocol=consumer",
+      ),
+      cluster.startTool("console-share-consumer", "--topic", "jobs", "--group", "workers"),
+    ];
+    await tab.go("groups/counts/members");
+    await eventually(async () => {
+      await joinStreamsGroup(cluster, "counts", "jobs");
+      assert.equal(await tab.row("0_0, 0_1, 1_0, 1_1").count(), 1);
+    });
+    await tab.screenshot(screenshots, "streams-members");
+    await page.getByRole("link", { name: "Topology" }).click();
+    await tab.row("counts-changelog").waitFor();
+    await tab.assertAccessible("topology", screenshots);
+
+    for (const [id, type] of [
+      ["indexer", "Consumer"],
+      ["workers", "Share"],
+    ]) {
+      await tab.go(`groups/${id}/members`);
+      await tab.row("jobs 0–1").waitFor();
+      await tab.see(`${type} group`);
+    }
+    await page.getByRole("link", { name: "Offsets" }).click();
+    await tab.see("Start offset");
+    await tab.screenshot(screenshots, "share-group");
+
+    await tab.go("groups");
+    await tab.row("indexer").waitFor();
+    await page.getByLabel("Type", { exact: true }).selectOption("share");
+    await eventually(async () =>
+      assert.deepEqual(await page.locator("tbody td:first-child").allTextContents(), ["workers"]),
+    );
+    await Promise.all(readers.map(kill));
   },
 };

@@ -54,6 +54,37 @@ export default {
     await cluster.tool("topics", "--delete", "--topic", "lopsided");
   },
 
+  async "a slow move shows its progress, and can be cancelled"({ tab, cluster, screenshots }) {
+    const configure = (type, name, ...change) =>
+      cluster.tool("configs", "--alter", "--entity-type", type, "--entity-name", name, ...change);
+    await configure("brokers", "2", "--add-config", "follower.replication.throttled.rate=1000");
+    await cluster.createTopic(
+      "slow",
+      "--replica-assignment",
+      "1",
+      "--config",
+      "follower.replication.throttled.replicas=0:2",
+    );
+    await cluster.produce("slow", Array(2000).fill(`k|${"x".repeat(4000)}`), "-X", "acks=1");
+    await tab.go("topics/slow/partitions");
+    await tab.press("Move slow-0");
+    await tab.fill({ Brokers: "2" });
+    await tab.submit("Move");
+
+    await tab.go("reassignments");
+    await tab
+      .row("1 → 2")
+      .filter({ hasText: /of 7\.\d MiB/ })
+      .waitFor();
+    await tab.assertAccessible("moving", screenshots);
+    await tab.press("Cancel slow-0");
+    await tab.submit("Stop this move");
+    await tab.see("No partition is moving");
+    await eventually(async () => assert.deepEqual(await brokersOf(cluster, "slow"), ["1"]));
+    await configure("brokers", "2", "--delete-config", "follower.replication.throttled.rate");
+    await cluster.tool("topics", "--delete", "--topic", "slow");
+  },
+
   async "set and remove a quota"({ tab, cluster, screenshots }) {
     const described = () => cluster.tool("configs", "--describe", "--entity-type", "users", "--entity-name", "batch");
     await tab.go("quotas");

@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import { useEffect } from "preact/hooks";
 import { Icon } from "./Icon";
 import { Text } from "./Text";
 
@@ -17,6 +18,13 @@ export function toast(message: string): void {
 }
 
 export function Toasts() {
+  // The next user who logs in is not told what the last one did.
+  useEffect(
+    () => () => {
+      latest.value = null;
+    },
+    [],
+  );
   return (
     <div class="toasts" role="status">
       {latest.value && (

@@ -33,6 +33,7 @@ export function Follow({ topic }: { topic: string }) {
         </span>
         <Button onClick={() => setPaused(held ? undefined : { url, records })}>{held ? "Resume" : "Pause"}</Button>
       </div>
+      {failure?.code === "unavailable" && <Notice tone="warning">{failure.message}</Notice>}
       {interrupted && (
         <Notice tone="warning">The stream was interrupted. Records written meanwhile are not shown here.</Notice>
       )}
