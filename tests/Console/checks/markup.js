@@ -35,6 +35,18 @@ export default {
     await tab.screenshot(screenshots, "markup-record");
   },
 
+  async "a huge record is cut, and does not stall the page"({ tab, cluster }) {
+    await cluster.createTopic("huge", "--partitions", "1");
+    await cluster.produce("huge", [`k|${"a\u200b".repeat(200_000)}`, `k|${JSON.stringify(Array(200_000).fill(1))}`]);
+    for (const offset of [0, 1]) {
+      await tab.go(`topics/huge?record=0-${offset}`);
+      await tab.see(`Offset ${offset} of huge-0`);
+      await tab.see("This is only the beginning");
+      assert.ok((await tab.dialog.locator("pre *").count()) < 1000);
+    }
+    await cluster.tool("topics", "--delete", "--topic", "huge");
+  },
+
   async "a group id stays text, and the group can be opened and deleted"({ tab, page, cluster, screenshots }) {
     const prefix = `../${markup}?a=%41#`;
     await cluster.commit(prefix + reversed, "unused", "--to-earliest");

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import uPlot from "uplot";
+import { byteRate } from "../text/format";
 import { Card } from "./Card";
 
 export interface Line {
@@ -17,6 +18,7 @@ interface Props {
 
 // Each can be told from the others, on light and on dark.
 const colors = ["#3b82d6", "#e09a1f", "#1fa98c", "#b266d9", "#e0607e", "#7d9a2d", "#38a9c9", "#a9795a"];
+const powersOfTwo = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const height = 128;
 const spanMinSeconds = 60;
 
@@ -86,8 +88,14 @@ function options(
       y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.15 : 4] },
     },
     axes: [
-      { ...axis, size: 26, space: 80, grid: { show: false }, values: (_, splits) => splits.map(clock) },
-      { ...axis, size: 72, grid: { stroke: "#8394a52e", width: 1 }, values: (_, splits) => splits.map(format) },
+      { ...axis, size: 28, gap: 9, space: 80, grid: { show: false }, values: (_, splits) => splits.map(clock) },
+      {
+        ...axis,
+        size: 72,
+        ...(format === byteRate && { incrs: powersOfTwo }),
+        grid: { stroke: "#8394a52e", width: 1 },
+        values: (_, splits) => splits.map(format),
+      },
     ],
     series: [
       {},

@@ -9,11 +9,12 @@ import { Text } from "../../ui/Text";
 import { toast } from "../../ui/Toasts";
 
 const jsonFormats = ["json", "avro", "protobuf", "internal"];
-// Each token and each invisible character is an element, so longer contents would stall the page.
-const shownMax = 100_000;
+// The browser needs seconds to lay out more than this.
+const shownMax = 64 * 1024;
+const colouredMax = 16 * 1024;
 
 export function PayloadView({ title, of, rawUrl }: { title: string; of: Payload | null; rawUrl: string }) {
-  const [indented, setIndented] = useState(true);
+  const [formatted, setFormatted] = useState(true);
   if (!of) {
     return (
       <section class="payload">
@@ -32,8 +33,8 @@ export function PayloadView({ title, of, rawUrl }: { title: string; of: Payload 
         {of.schemaId !== null && <Badge>schema {of.schemaId}</Badge>}
         <span class="muted spacer">{bytes(of.size)}</span>
         {isJson && (
-          <Button kind="quiet" onClick={() => setIndented(!indented)}>
-            {indented ? "Unformatted" : "Formatted"}
+          <Button kind="quiet" onClick={() => setFormatted(!formatted)}>
+            {formatted ? "Unformatted" : "Formatted"}
           </Button>
         )}
         {/* Browsers offer the clipboard only on HTTPS and on loopback. */}
@@ -45,7 +46,7 @@ export function PayloadView({ title, of, rawUrl }: { title: string; of: Payload 
         <Download url={rawUrl}>Raw bytes</Download>
       </header>
       {of.error && <Notice tone="warning">{of.error}</Notice>}
-      <Contents text={of.text.slice(0, shownMax)} asJson={isJson && indented} />
+      <Contents text={of.text.slice(0, shownMax)} asJson={isJson && formatted} />
       {(of.truncated || of.text.length > shownMax) && (
         <Notice tone="info">This is only the beginning. The raw bytes are complete.</Notice>
       )}
@@ -54,24 +55,21 @@ export function PayloadView({ title, of, rawUrl }: { title: string; of: Payload 
 }
 
 function Contents({ text, asJson }: { text: string; asJson: boolean }) {
-  return useMemo(
-    () => (
-      <pre>
-        {asJson ? (
-          indentJson(text).map((token) =>
-            token.kind === "layout" ? (
-              token.text
-            ) : (
-              <span class={`json-${token.kind}`}>
-                <Text>{token.text}</Text>
-              </span>
-            ),
-          )
-        ) : (
-          <Text block>{text}</Text>
-        )}
-      </pre>
+  return useMemo(() => <pre>{asJson ? indented(text) : <Text block>{text}</Text>}</pre>, [text, asJson]);
+}
+
+function indented(json: string) {
+  const tokens = indentJson(json);
+  if (json.length > colouredMax) {
+    return <Text block>{tokens.map(({ text }) => text).join("")}</Text>;
+  }
+  return tokens.map(({ kind, text }) =>
+    kind === "layout" ? (
+      text
+    ) : (
+      <span class={`json-${kind}`}>
+        <Text>{text}</Text>
+      </span>
     ),
-    [text, asJson],
   );
 }

@@ -10,6 +10,9 @@ import { Table } from "../../ui/Table";
 import { PayloadView } from "./PayloadView";
 import { Preview } from "./RecordTable";
 
+const headersMax = 200;
+const headerLengthMax = 4096;
+
 /** One record in full. `position` is PARTITION-OFFSET, from the address. */
 export function RecordDrawer({ topic, position }: { topic: string; position: string }) {
   const [partition, offset] = position.split("-");
@@ -39,17 +42,19 @@ function Details({ record, where }: { record: KafkaRecord; where: Params }) {
       <PayloadView title="Value" of={record.value} rawUrl={apiUrl("record/raw", { ...where, part: "value" })} />
       {record.headers.length > 0 && (
         <section class="payload">
-          <h3>Headers</h3>
+          <h3>
+            Headers{record.headers.length > headersMax && `: the first ${headersMax} of ${record.headers.length}`}
+          </h3>
           <Table
             label="Headers"
-            rows={[...record.headers.entries()]}
+            rows={[...record.headers.slice(0, headersMax).entries()]}
             rowKey={([index]) => index}
             columns={[
               { title: "Name", kind: "code", cell: ([, header]) => header.name },
               {
                 title: "Value",
                 kind: "code",
-                cell: ([, { value }]) => <Preview of={value} whole />,
+                cell: ([, { value }]) => <Preview of={value} length={headerLengthMax} />,
               },
             ]}
           />

@@ -4,8 +4,6 @@ import { bytes, timestamp } from "../../text/format";
 import { type Column, Table } from "../../ui/Table";
 import { Text } from "../../ui/Text";
 
-const previewLength = 240;
-
 const position = (record: KafkaRecord) => `${record.partition}-${record.offset}`;
 
 const columns: Column<KafkaRecord>[] = [
@@ -42,14 +40,14 @@ export function RecordTable({ records }: { records: KafkaRecord[] }) {
   );
 }
 
-export function Preview({ of, whole }: { of: Payload | null; whole?: boolean }) {
+export function Preview({ of, length = 200 }: { of: Payload | null; length?: number }) {
   if (!of || of.size === 0) {
     return <em class="muted">{of ? "empty" : "null"}</em>;
   }
   return (
     <code>
       {of.format !== "text" && of.format !== "json" && <span class="format">{of.format}</span>}
-      <Text>{!whole && of.text.length > previewLength ? `${of.text.slice(0, previewLength)}…` : of.text}</Text>
+      <Text>{of.text.length > length ? `${of.text.slice(0, length)}…` : of.text}</Text>
     </code>
   );
 }
