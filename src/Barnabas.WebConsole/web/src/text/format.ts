@@ -85,3 +85,7 @@ export function ranges(numbers: number[]): string {
   }
   return runs.map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(", ");
 }
+
+export function sentence(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1) + (/[.?!]$/.test(text) ? "" : ".");
+}

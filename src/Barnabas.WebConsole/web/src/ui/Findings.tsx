@@ -1,4 +1,5 @@
 import type { Finding } from "../api/common";
+import { sentence } from "../text/format";
 import { Icon } from "./Icon";
 import { Text } from "./Text";
 
@@ -14,7 +15,7 @@ export function Findings({ of }: { of: Finding[] }) {
               <Text>{subject}</Text>
             </strong>
             <div>
-              <Text>{cause}</Text>
+              <Text>{cause && sentence(cause)}</Text>
             </div>
             {nextStep && (
               <p>

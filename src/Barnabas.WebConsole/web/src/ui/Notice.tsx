@@ -1,4 +1,5 @@
 import type { ComponentChildren } from "preact";
+import { sentence } from "../text/format";
 import { Icon } from "./Icon";
 import { Text } from "./Text";
 
@@ -20,8 +21,4 @@ export function Notice({
 /** Why an answer is incomplete. */
 export function Warnings({ of }: { of: string[] }) {
   return of.length > 0 ? <Notice tone="warning">{of.map(sentence).join(" ")}</Notice> : null;
-}
-
-function sentence(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1) + (text.endsWith(".") ? "" : ".");
 }

@@ -1,6 +1,6 @@
-import type { Topic } from "../../api/topics";
+import type { Topic, TopicRow } from "../../api/topics";
 import { useQuery } from "../../api/useQuery";
-import { bytes, count, plural } from "../../text/format";
+import { bytes, plural } from "../../text/format";
 import { Badge } from "../../ui/Badge";
 import { Button } from "../../ui/Button";
 import { Card } from "../../ui/Card";
@@ -25,8 +25,7 @@ export function TopicPage({ id: name }: { id: string }) {
     <>
       <TopicState of={topic} />
       {topic.internal && <Badge>Internal</Badge>}
-      {plural(topic.partitions, "partition")} · {plural(topic.replicationFactor, "replica")} · {count(topic.records)}{" "}
-      records · {bytes(topic.bytes)}
+      {facts(topic)}
     </>
   );
   return (
@@ -57,6 +56,11 @@ export function TopicPage({ id: name }: { id: string }) {
       </Loaded>
     </>
   );
+}
+
+function facts({ partitions, replicationFactor, records, bytes: size }: TopicRow): string {
+  const known = [records !== null && plural(records, "record"), size !== null && bytes(size)].filter(Boolean);
+  return [plural(partitions, "partition"), plural(replicationFactor, "replica"), ...known].join(" · ");
 }
 
 function Readers({ of }: { of: Topic }) {
