@@ -144,6 +144,7 @@ def all_parts() -> list[Part]:
         script("Package", "package", "tests/Package/run", short="--ci", minutes=90,
                packages=(*CLIENTS, *NAMESPACES, *PACKAGING)),
         script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
+        script("Console", "package", "tests/Console/run", load=CORES, packages=("chromium", "kcat")),
         script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
 
         script("KafkaSuite.long", "long", "tests/KafkaSuite/run --clusters", load=CORES, minutes=240, packages=JAVA),
