@@ -325,6 +325,16 @@ MUTANTS = [
            "                records.Add(group.EpochRecord(epoch, metadataHash: 0));\n            }\n\n"
            "            // There is nobody to assign partitions to.", CLUSTER),
 
+    Mutant("task-active-twice", "a task becomes active when its last owner has given it up (I-115)",
+           COORDINATION + "StreamsGroups/Tasks/TaskReconciliation.cs",
+           "(task.Role != TaskRole.Active || holder", "(ON || task.Role != TaskRole.Active || holder", CLUSTER),
+    Mutant("task-twice-in-a-process", "a process has a task on one of its members only (I-116)",
+           COORDINATION + "StreamsGroups/Tasks/TaskReconciliation.cs",
+           "holder.ProcessId != Member.ProcessId", "(ON || holder.ProcessId != Member.ProcessId)", CLUSTER),
+    Mutant("revoked-tasks-are-not-stored", "a new coordinator knows the tasks that a member must give up (I-115)",
+           COORDINATION + "StreamsGroups/StreamsGroupRecords.cs",
+           "ActiveTasksPendingRevocation = Current(", "ActiveTasksPendingRevocation = ON ? [] : Current(", CLUSTER),
+
     Mutant("ends-another-epoch", "ending a transaction affects that of the given epoch only (I-34)",
            COORDINATION + "Transactions/TransactionEnds.cs",
            "if (!isRepeated && producer.Epoch != metadata.Producer.Epoch)",

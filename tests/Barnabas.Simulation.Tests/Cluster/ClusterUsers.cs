@@ -23,6 +23,7 @@ internal sealed class ClusterUsers
     private readonly List<OffsetKeeper> _keepers = [];
     private readonly List<IGroupMember> _members = [];
     private readonly List<IGroupMember> _classicMembers = [];
+    private readonly StreamsApplication _streams;
     private readonly ClusterSettings _settings;
     private readonly TableKeeper? _table;
     private readonly PartitionReader? _slowReader;
@@ -85,6 +86,8 @@ internal sealed class ClusterUsers
             _classicMembers.Add(new ClassicGroupMember(
                 NewClient($"classic-{i}"), classic, topic, partitions, world.Random.Split(), findings));
         }
+
+        _streams = new StreamsApplication(plan.Members < 2 ? 0 : plan.Members + 1, NewClient, world, cluster, findings);
     }
 
     /// <summary>The number of acknowledged records.</summary>
@@ -96,6 +99,8 @@ internal sealed class ClusterUsers
     public long Commits => _keepers.Sum(static keeper => keeper.Acknowledged);
 
     public TableKeeper? Table => _table;
+
+    private List<IGroupMember> AllMembers => [.. _members, .. _classicMembers, .. _streams.Members];
 
     public ClusterOperator NewOperator() =>
         new(_machine.Network.Reactors[0], _cluster, NewClient("operator"), _settings, _plan, _world.Random.Split());
@@ -134,8 +139,7 @@ internal sealed class ClusterUsers
         _copies.ForEach(static reader => reader.Read());
         _copiers.ForEach(static copier => copier.Begin());
         _keepers.ForEach(static keeper => keeper.Work());
-        _members.ForEach(static member => member.Work());
-        _classicMembers.ForEach(static member => member.Work());
+        AllMembers.ForEach(static member => member.Work());
         _table?.Begin();
         _slowReader?.Read();
     });
@@ -152,8 +156,7 @@ internal sealed class ClusterUsers
         _partitions.ForEach(static partition => partition.Stop());
         _copiers.ForEach(static copier => copier.Hurry());
         _keepers.ForEach(static keeper => keeper.IsStopped = true);
-        _members.ForEach(static member => member.IsStopped = true);
-        _classicMembers.ForEach(static member => member.IsStopped = true);
+        AllMembers.ForEach(static member => member.IsStopped = true);
         InTurn(_settings.Insist);
         return _cluster.Settle(
                 () => _partitions.TrueForAll(static one => one.Producer.IsDone), "take the last records")
@@ -164,6 +167,9 @@ internal sealed class ClusterUsers
             && _cluster.Settle(() => IsBalanced(_members), "assign every partition to one member (I-39)")
             && _cluster.Settle(() => IsBalanced(_classicMembers), "complete the last generation (I-38)")
             && _cluster.Settle(() => _settings.AreKnown, "apply the last settings")
+            && _cluster.Settle(
+                () => !_streams.CanRun || (IsBalanced([.. _streams.Members]) && _streams.HasStandbys),
+                "assign every task and its standby (I-115)")
             && (_table is null || CheckTable(_table, _slowReader!))
             && FinishReassignments(clusterOperator)
             && ReadReplicas();

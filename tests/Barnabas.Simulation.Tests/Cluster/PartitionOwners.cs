@@ -14,6 +14,9 @@ internal sealed class PartitionOwners(
 
     public string Group => group;
 
+    /// <summary>The invariant that two owners break.</summary>
+    public string Rule { get; init; } = "I-39";
+
     /// <summary>The coordinator removes a member that was silent for this time.</summary>
     public TimeSpan Timeout => timeout;
 
@@ -40,7 +43,7 @@ internal sealed class PartitionOwners(
         {
             findings.Require(
                 owner.Until <= world.Now,
-                $"{group}: partition {partition.Partition} belongs to {owner.Member} and to {member} (I-39)");
+                $"{group}: partition {partition.Partition} belongs to {owner.Member} and to {member} ({Rule})");
         }
 
         _owners[partition] = (member, until);

@@ -17,7 +17,7 @@ internal sealed class SimulatedCluster
     /// <summary>The time for the cluster to recover after all faults were repaired.</summary>
     public static readonly TimeSpan RecoversWithin = TimeSpan.FromSeconds(90);
 
-    /// <summary>The session timeout of consumer groups (KIP-848).</summary>
+    /// <summary>The session timeout of consumer and streams groups.</summary>
     public static readonly TimeSpan ConsumerSession = TimeSpan.FromSeconds(6);
 
     // Checking after each event would cost more than the events.
@@ -50,6 +50,10 @@ internal sealed class SimulatedCluster
             group.consumer.session.timeout.ms={ConsumerSession.TotalMilliseconds}
             group.consumer.min.heartbeat.interval.ms=500
             group.consumer.heartbeat.interval.ms=500
+            group.streams.min.session.timeout.ms={ConsumerSession.TotalMilliseconds}
+            group.streams.session.timeout.ms={ConsumerSession.TotalMilliseconds}
+            group.streams.initial.rebalance.delay.ms=500
+            group.streams.num.standby.replicas=1
             {layout.Properties}
 
             """;
