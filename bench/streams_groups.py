@@ -4,11 +4,12 @@
     streams_groups.py                    # Barnabas (out/barnabas, or BARNABAS) and Apache Kafka, five rounds each
     streams_groups.py --rounds 1         # the short form
 
-Each server is one node with the default settings of groups. The members are played by this script: like Java's, they send a
-heartbeat after the interval that they were told, and at once when their tasks have changed. A group has settled when every member
-has its share and every task is on one member. `start`: all members join an empty group within a second, which includes
-group.streams.initial.rebalance.delay.ms (3 s). `shrink`: half of them leave within a second. `grow`: as many join again.
-Prints a line of JSON for each server with the medians in seconds, and one with their ratios. Needs kcat.
+Each server is one node with the default settings of groups. The members are played by this script: like Java's, they
+send a heartbeat after the interval that they were told, and at once when their tasks have changed. A group has settled
+when every member has its share and every task is on one member. `start`: all members join an empty group within a
+second, which includes group.streams.initial.rebalance.delay.ms (3 s). `shrink`: half of them leave within a second.
+`grow`: as many join again. Prints a line of JSON for each server with the medians in seconds, and one with their
+ratios. Needs kcat.
 """
 import argparse
 import json
@@ -26,7 +27,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "tests", "MainJob"))
 
-from node import Node  # noqa: E402
+from node import Node  # type: ignore[import]  # noqa: E402
 
 MEMBERS, SUBTOPOLOGIES, PARTITIONS = 50, 10, 100
 TOPIC = "input"
@@ -135,9 +136,9 @@ class Member(threading.Thread):
 
 
 def is_settled(members: list[Member]) -> bool:
-    shares = [[(name, partition) for name, partitions in member.tasks.items() for partition in partitions] for member in members]
-    total = SUBTOPOLOGIES * PARTITIONS
-    return all(len(share) == total // len(members) for share in shares) and len({task for share in shares for task in share}) == total
+    shares = [[(name, one) for name, partitions in member.tasks.items() for one in partitions] for member in members]
+    total, distinct = SUBTOPOLOGIES * PARTITIONS, {task for share in shares for task in share}
+    return len(distinct) == total and all(len(share) == total // len(members) for share in shares)
 
 
 def change(members: list[Member], joining: list[Member], leaving: list[Member]) -> float:
@@ -218,7 +219,8 @@ def main() -> None:
     for server in ("barnabas", "kafka"):
         results[server] = measure(server, rounds)
         print(json.dumps({"server": server, **results[server]}), flush=True)
-    print(json.dumps({"ratio": {name: round(ours / results["kafka"][name], 2) for name, ours in results["barnabas"].items()}}))
+    ratios = {name: round(ours / results["kafka"][name], 2) for name, ours in results["barnabas"].items()}
+    print(json.dumps({"ratio": ratios}))
 
 
 if __name__ == "__main__":

@@ -116,6 +116,8 @@ def all_parts() -> list[Part]:
                short="--ci", load=1, minutes=60, packages=with_kafka),
         script("Cluster.interop", "interop", "tests/Cluster/run --legs rolling,streams", short="--ci", load=CORES,
                packages=with_kafka),
+        script("StreamsGroup.interop", "interop", "tests/Cluster/run --legs streams-group", short="--ci", load=CORES,
+               packages=with_kafka),
         script("Share.interop", "interop", "tests/Cluster/run --legs share,share-rolling", short="--ci --legs share",
                load=CORES, packages=with_kafka),
         *(script(f"ZooKeeper.{leg}", "interop", f"tests/ZooKeeper/run --legs {leg}", short="--ci", load=CORES,

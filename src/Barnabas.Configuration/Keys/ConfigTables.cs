@@ -56,5 +56,5 @@ public static class ConfigTables
     public static ConfigTable ClientMetrics { get; } = new("client metrics", ClientMetricsKeys.WithEffect);
 
     public static ConfigTable Group { get; } = new(
-        "group", ConsumerGroupKeys.OfGroups, GroupResourceKeys.WithEffect, GroupResourceKeys.WithoutEffect);
+        "group", ConsumerGroupKeys.OfGroups, GroupResourceKeys.WithEffect);
 }

@@ -97,9 +97,15 @@ public static class GroupResourceKeys
             "How many standby copies each task gets.",
             AtLeast(0));
 
+    public static readonly ConfigKey<int> StreamsNumWarmupReplicas =
+        Key<int>("streams.num.warmup.replicas", Int, "2", Medium, Fixed,
+            "How many tasks may restore their state before they move. Unless it is set, tasks move at once.",
+            AtLeast(0),
+            isInternal: true);
+
     public static readonly ConfigKey<IReadOnlyList<string>> StreamsRackAwareAssignmentTags =
         Key<IReadOnlyList<string>>("streams.rack.aware.assignment.tags", Names, "", Low, Fixed,
-            "Client tags over which standby copies are spread.",
+            "Client tags that members are warned about lacking. They do not affect the assignment.",
             Set(emptyAllowed: true));
 
     public static readonly ConfigKey<int> StreamsSessionTimeoutMs =
@@ -135,17 +141,9 @@ public static class GroupResourceKeys
         StreamsHeartbeatIntervalMs,
         StreamsInitialRebalanceDelayMs,
         StreamsNumStandbyReplicas,
+        StreamsNumWarmupReplicas,
         StreamsRackAwareAssignmentTags,
         StreamsSessionTimeoutMs,
         StreamsTaskOffsetIntervalMs,
-    ];
-
-    /// <summary>The keys that are known and checked, and have no effect.</summary>
-    internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
-    [
-        Row("streams.num.warmup.replicas", Int, "2", Medium, Fixed,
-            "How many copies may warm up at once.",
-            AtLeast(0),
-            isInternal: true),
     ];
 }

@@ -15,11 +15,22 @@ public static class StreamsKeys
             "How many members a streams group may have.",
             AtLeast(1));
 
+    public static readonly ConfigKey<int> NumWarmupReplicas =
+        Key<int>("group.streams.num.warmup.replicas", Int, "2", Medium, Fixed,
+            "How many tasks may restore their state before they move. Unless it is set, tasks move at once.",
+            AtLeast(0),
+            isInternal: true);
+
     /// <summary>The keys that this version acts on.</summary>
     internal static IReadOnlyList<ConfigKey> WithEffect { get; } =
     [
         Assignors,
         MaxSize,
+        NumWarmupReplicas,
+        Key<int>("group.streams.max.warmup.replicas", Int, "20", Medium, Fixed,
+            "The most warm-up tasks that a group may set.",
+            AtLeast(0),
+            isInternal: true),
         Key<bool>("group.streams.assignor.offload.enable", Bool, "true", Medium, ClusterWide,
             "Whether assignments of streams groups are computed on another thread.",
             isInternal: true),
@@ -72,21 +83,13 @@ public static class StreamsKeys
             AtLeast(1),
             isInternal: true),
         Key<IReadOnlyList<string>>("group.streams.rack.aware.assignment.tags", Names, "", Low, Fixed,
-            "Client tags over which standby copies are spread.",
+            "Client tags that members are warned about lacking. They do not affect the assignment.",
             Set(emptyAllowed: true)),
     ];
 
     /// <summary>The keys that are known and checked, and have no effect.</summary>
     internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
     [
-        Row("group.streams.max.warmup.replicas", Int, "20", Medium, Fixed,
-            "The most warming copies that a group may set.",
-            AtLeast(0),
-            isInternal: true),
-        Row("group.streams.num.warmup.replicas", Int, "2", Medium, Fixed,
-            "How many copies may warm up at once.",
-            AtLeast(0),
-            isInternal: true),
         Row("group.streams.topology.description.plugin.class", Class, null, Medium, Fixed,
             "A Java class that receives topology descriptions. Barnabas loads no Java plug-ins."),
     ];

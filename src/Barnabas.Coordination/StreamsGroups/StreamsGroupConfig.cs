@@ -11,12 +11,15 @@ public sealed record StreamsGroupConfig : EpochGroupConfig
     /// <summary><c>num.standby.replicas</c>: the number of standby tasks for each stateful task.</summary>
     public int StandbyReplicas { get; init; }
 
+    /// <summary><c>num.warmup.replicas</c>: the most warm-up tasks at a time; with 0, tasks move at once.</summary>
+    public int WarmupReplicas { get; init; }
+
     /// <summary><c>rack.aware.assignment.tags</c>: members that lack one of these client tags are told so.</summary>
     public IReadOnlyList<string> RackAwareTags { get; init; } = [];
 
     /// <summary><c>task.offset.interval.ms</c>: how often members report the offsets of their state.</summary>
     public int TaskOffsetIntervalMs { get; init; } = 60_000;
 
-    /// <summary><c>acceptable.recovery.lag</c>, which is sent to the members.</summary>
+    /// <summary><c>acceptable.recovery.lag</c>: with this lag, a warm-up task has caught up.</summary>
     public long AcceptableRecoveryLag { get; init; } = 10_000;
 }

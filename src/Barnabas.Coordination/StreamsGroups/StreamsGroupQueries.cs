@@ -78,15 +78,15 @@ internal sealed class StreamsGroupQueries(GroupDirectory groups, TopologyPlans p
         ProcessId = member.ProcessId,
         UserEndpoint = member.Endpoint is var (host, port) ? new Endpoint { Host = host, Port = port } : null,
         ClientTags = [.. member.Tags.Select(static tag => new KeyValue { Key = tag.Key, Value = tag.Value })],
-        TaskOffsets = Describe(group.Reports.Of(member.Id).Offsets),
-        TaskEndOffsets = Describe(group.Reports.Of(member.Id).Ends),
+        TaskOffsets = Describe(group.Reports.Of(member.Id)?.Offsets ?? []),
+        TaskEndOffsets = Describe(group.Reports.Of(member.Id)?.Ends ?? []),
         Assignment = Describe(member.Assigned),
         TargetAssignment = Describe(group.Target(member.Id)),
     };
 
     private static List<StreamsGroupDescribeResponse.TaskOffset> Describe(TaskOffset[] offsets) =>
     [
-        .. offsets.OrderBy(static one => one.Id).Select(static one => new StreamsGroupDescribeResponse.TaskOffset
+        .. offsets.Select(static one => new StreamsGroupDescribeResponse.TaskOffset
         {
             SubtopologyId = one.Id.Subtopology,
             Partition = one.Id.Partition,

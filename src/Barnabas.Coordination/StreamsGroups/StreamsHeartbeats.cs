@@ -188,6 +188,7 @@ internal sealed class StreamsHeartbeats(
 
         static TaskOffset[]? Offsets(List<StreamsGroupHeartbeatRequest.TaskOffset>? told) => told?
             .Select(static one => new TaskOffset(new TaskId(one.SubtopologyId, one.Partition), one.Offset))
+            .OrderBy(static one => one.Id)
             .ToArray();
     }
 

@@ -31,7 +31,7 @@ internal sealed class StreamsUpdates(GroupShardContext context, MemberSessions<S
         int delayMs = InitialDelayMs(group, config, now);
         (int targetEpoch, AssignedTasks target) = delayMs == 0 && _targets.IsDue(group, epoch, now)
             ? _targets.Compute(
-                group, epoch, (change.After, change.FormerId), new Assignment(change, plan, config), records, now)
+                group, epoch, (change.After, change.FormerId), Assignment(change, plan, config, now), records, now)
             : (group.AssignmentEpoch, group.Target(change.FormerId));
 
         StreamsMember next = new TaskReconciliation(change, targetEpoch, target).Advance();
@@ -64,6 +64,7 @@ internal sealed class StreamsUpdates(GroupShardContext context, MemberSessions<S
                 ? $"topics of its topology have changed{(plan.Problem is { } problem ? $": {problem.Detail}" : "")}"
             : !Pairs(configs).SequenceEqual(Pairs(group.Metadata.LastAssignmentConfigs ?? []))
                 ? "its configuration has changed"
+            : HasCaughtUp(change, config, now) ? $"a warm-up task of member {change.After.Id} has caught up"
             : null;
         if (why is null)
         {
@@ -104,31 +105,23 @@ internal sealed class StreamsUpdates(GroupShardContext context, MemberSessions<S
             : 0;
     }
 
-    private sealed class Assignment : IAssignment<StreamsMember, AssignedTasks>
+    private static TaskAssignment Assignment(
+        StreamsMemberChange change, TopologyPlan plan, StreamsGroupConfig config, CoordinatorTime now) => new(
+        plan.Tasks,
+        change.Group.Members.Keys.Union([change.After.Id]).ToDictionary(static id => id, change.Group.Reports.Of),
+        config.StandbyReplicas,
+        Warmups(change.Group, config, now));
+
+    private static bool HasCaughtUp(StreamsMemberChange change, StreamsGroupConfig config, CoordinatorTime now)
     {
-        private readonly IReadOnlyList<SubtopologyTasks> _tasks;
-        private readonly int _standbyReplicas;
-        private readonly Dictionary<string, TaskOffset[]> _offsets;
-
-        public Assignment(StreamsMemberChange change, TopologyPlan plan, StreamsGroupConfig config)
-        {
-            _tasks = plan.Tasks;
-            _standbyReplicas = config.StandbyReplicas;
-            _offsets = change.Group.Members.Keys.Union([change.After.Id])
-                .ToDictionary(static id => id, id => change.Group.Reports.Of(id).Offsets, StringComparer.Ordinal);
-        }
-
-        public string Name => StickyTaskAssignor.Name;
-
-        public long Size => _tasks.Sum(tasks => tasks.Count * (tasks.IsStateful ? 1L + _standbyReplicas : 1))
-            + _offsets.Values.Sum(static offsets => 1L + offsets.Length);
-
-        // What counts is where the state is, so the current tasks are used instead of the previous targets.
-        public AssignedTasks[] Assign(IReadOnlyList<StreamsMember> members, AssignedTasks[] previous) =>
-            StickyTaskAssignor.Assign(
-                _tasks,
-                [.. members.Select(
-                    member => new TaskAssignorMember(member.ProcessId, member.Assigned, _offsets[member.Id]))],
-                _standbyReplicas);
+        (StreamsGroup group, StreamsMember member) = (change.Group, change.After);
+        return member.IsReconciledTo(group.Epoch) && member.Assigned.Items.Any(task => task.Role == TaskRole.Warmup
+            && !Warmups(group, config, now).MustWarmUp(
+                new TaskAssignorMember(member.ProcessId, member.Assigned, group.Reports.Of(member.Id)), task.Id));
     }
+
+    private static WarmupRules Warmups(StreamsGroup group, StreamsGroupConfig config, CoordinatorTime now) => new(
+        config.WarmupReplicas,
+        config.AcceptableRecoveryLag,
+        IsOverdue: now.UnixMilliseconds - group.AssignedAtMs > 2L * config.TaskOffsetIntervalMs);
 }

@@ -26,24 +26,27 @@ public class RandomStreamsGroupTests : StreamsWorld
 
             Assert.Distinct(members.SelectMany(static member => member.Active));
             Assert.Distinct(members.SelectMany(
-                static member => member.Active.Concat(member.Standby),
+                static member => member.Active.Concat(member.Standby).Concat(member.Warmup),
                 static (member, task) => (member.ProcessId, task)));
         }
 
         World.Log.AppendError = ErrorCode.None;
         members.Add(Joined("last"));
         members.FindAll(static member => member.Epoch == 0).ForEach(static member => member.Join());
+        members.ForEach(static member => member.Lag = 0);
         Settle(members);
+        Assert.InRange(members.Max(static one => one.Active.Count) - members.Min(static one => one.Active.Count), 0, 1);
         Assert.Equal(12, members.Sum(static member => member.Active.Count));
         Assert.Empty(World.Events.Faults);
     }
 
     private void Act(TestStreamsMember member, List<TestStreamsMember> members, SimulatedRandom random)
     {
+        member.Lag = random.OneIn(3) ? 0 : 1_000_000;
         if (random.OneIn(50))
         {
             World = World.FailOver();
-            Config = Config with { StandbyReplicas = random.Next(3) };
+            Config = Config with { StandbyReplicas = random.Next(3), WarmupReplicas = random.Next(3) };
         }
         else if (member.Epoch == 0)
         {

@@ -59,7 +59,7 @@ public class StickyTaskAssignorTests
     {
         TaskAssignorMember WithState(string process, params long[] offsets) => New(process) with
         {
-            Offsets = [.. offsets.Select(static (offset, task) => new TaskOffset(new TaskId("0", task), offset))],
+            Report = new([.. offsets.Select(static (offset, task) => new TaskOffset(new("0", task), offset))], []),
         };
 
         List<TaskAssignorMember> after = Assign([new("0", 2, true)], [WithState("a", 5, 90), WithState("b", 80, 7)], 0);
@@ -75,7 +75,7 @@ public class StickyTaskAssignorTests
         Assert.Equal(["a", "b"], after.Where(one => one.Current.Count > 0).Select(one => one.ProcessId));
     }
 
-    private static TaskAssignorMember New(string process) => new(process, AssignedTasks.None, []);
+    private static TaskAssignorMember New(string process) => new(process, AssignedTasks.None, null);
 
     private static List<TaskAssignorMember> Assign(
         SubtopologyTasks[] topology, List<TaskAssignorMember> members, int replicas) =>

@@ -41,6 +41,46 @@ public class StreamsGroupTests : StreamsWorld
         Assert.Equal((12, 0), (b.Active.Count, b.Standby.Count));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void With_warmups_a_task_moves_when_its_next_owner_has_caught_up(int standbys)
+    {
+        Config = Config with { WarmupReplicas = 2, StandbyReplicas = standbys };
+        TestStreamsMember a = Joined("a");
+        TestStreamsMember b = Joined(new TestStreamsMember(() => World, "b") { Lag = 10_001 });
+        Settle(a, b);
+        Assert.Equal((12, 2, 10 * standbys), (a.Active.Count, b.Warmup.Count, b.Standby.Count));
+        List<TaskId> first = b.Warmup;
+
+        b.Lag = 10_000;
+        b.Beat();
+        b.Lag = 10_001;
+        Settle(a, b);
+        Assert.Equal(first, b.Active);
+        Assert.Equal("a warm-up task of member b has caught up", Describe().LastRebalanceReason);
+
+        b.Lag = 0;
+        Settle(a, b);
+        Assert.Equal((6, 6, 0, 6 * standbys), (a.Active.Count, b.Active.Count, b.Warmup.Count, b.Standby.Count));
+    }
+
+    [Fact]
+    public void A_warmup_task_that_is_never_reported_does_not_keep_the_group_unbalanced()
+    {
+        Config = Config with { WarmupReplicas = 6, TaskOffsetIntervalMs = 15_000 };
+        TestStreamsMember a = Joined("a");
+        TestStreamsMember b = Joined(new TestStreamsMember(() => World, "b") { Lag = 0 });
+        b.Lag = null;
+        Settle(a, b);
+        Assert.Empty(b.Active);
+
+        World.Pass(TimeSpan.FromSeconds(31));
+        Settle(a, b);
+
+        Assert.Equal(6, b.Active.Count);
+    }
+
     [Fact]
     public void The_first_assignment_waits_for_more_members_and_later_ones_for_their_interval()
     {

@@ -33,7 +33,7 @@ public abstract class StreamsWorld
 
     private protected void Settle(params IReadOnlyList<TestStreamsMember> members)
     {
-        for (int round = 0; round < 6; round++)
+        for (int round = 0; round < 50; round++)
         {
             Assert.All(members, static member => Assert.Equal(ErrorCode.None, member.Beat()));
         }

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Reported = Barnabas.Protocol.StreamsGroupHeartbeatRequest.TaskOffset;
 using static Barnabas.Protocol.StreamsGroupHeartbeatRequest;
 
 namespace Barnabas.Coordination.Tests;
@@ -28,6 +29,11 @@ internal sealed class TestStreamsMember(Func<GroupWorld> world, string id)
     public List<TaskId> Active { get; private set; } = [];
 
     public List<TaskId> Standby { get; private set; } = [];
+
+    public List<TaskId> Warmup { get; private set; } = [];
+
+    /// <summary>The lag that it reports for its warm-up tasks in each heartbeat; null to report nothing.</summary>
+    public long? Lag { get; set; }
 
     /// <summary>The result of the last heartbeat.</summary>
     public StreamsHeartbeatResult Result { get; private set; } = new();
@@ -64,7 +70,9 @@ internal sealed class TestStreamsMember(Func<GroupWorld> world, string id)
             EndpointInformationEpoch = EndpointEpoch,
             ActiveTasks = _hasNews ? Listed(Active) : null,
             StandbyTasks = _hasNews ? Listed(Standby) : null,
-            WarmupTasks = _hasNews ? [] : null,
+            WarmupTasks = _hasNews ? Listed(Warmup) : null,
+            TaskOffsets = Lag is null ? null : Offsets(0),
+            TaskEndOffsets = Lag is { } lag ? Offsets(lag) : null,
         };
         with?.Invoke(request);
         Result = world().Ask<StreamsGroupHeartbeatRequest, StreamsHeartbeatResult>(
@@ -76,13 +84,17 @@ internal sealed class TestStreamsMember(Func<GroupWorld> world, string id)
         {
             (Epoch, EndpointEpoch) = (response.MemberEpoch, response.EndpointInformationEpoch);
             (Active, Standby) = (Read(response.ActiveTasks) ?? Active, Read(response.StandbyTasks) ?? Standby);
+            Warmup = Read(response.WarmupTasks) ?? Warmup;
         }
 
         return (ErrorCode)response.ErrorCode;
     }
 
     /// <summary>Forgets its tasks, as when it leaves or was fenced.</summary>
-    public void Drop(int epoch) => (Epoch, Active, Standby, _hasNews) = (epoch, [], [], true);
+    public void Drop(int epoch) => (Epoch, Active, Standby, Warmup, _hasNews) = (epoch, [], [], [], true);
+
+    private List<Reported> Offsets(long offset) =>
+        [.. Warmup.Select(task => new Reported { SubtopologyId = "0", Partition = task.Partition, Offset = offset })];
 
     private static List<TaskIds> Listed(List<TaskId> tasks) =>
         tasks.ConvertAll(

@@ -24,7 +24,10 @@ internal static class Bank
             stop.Cancel();
         });
         string name = arguments[1];
-        KafkaStreams streams = new(TopologyOf(name), new StreamsOptions(
+
+        // tests/Cluster runs the word count in a process like this.
+        Topology topology = arguments is [.., "word-count"] ? WordCount.Of(name) : TopologyOf(name);
+        KafkaStreams streams = new(topology, new StreamsOptions(
             name, new ClientOptions { BootstrapServers = arguments[0] })
         {
             Guarantee = ProcessingGuarantee.ExactlyOnce,

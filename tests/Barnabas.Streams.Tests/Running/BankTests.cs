@@ -23,7 +23,7 @@ public sealed class BankTests(StreamsGroupCluster cluster) : IClassFixture<Strea
     public Task The_sum_never_changes_in_a_classic_group() => RunAsync("classic-bank", StreamsGroupProtocol.Classic);
 
     [PeerFact]
-    [Trait("Suite", "Interop")]
+    [Trait("Suite", "Faults")]
     public Task The_sum_never_changes_in_a_streams_group() => RunAsync("streams-bank", StreamsGroupProtocol.Streams);
 
     private async Task RunAsync(string bank, StreamsGroupProtocol protocol)

@@ -27,7 +27,6 @@ public sealed class FailureHandlerTests(StreamsGroupCluster cluster) : IClassFix
     public Task All_instances_of_a_classic_group_end() => EndAllAsync("classic-end", StreamsGroupProtocol.Classic);
 
     [PeerFact]
-    [Trait("Suite", "Interop")]
     public Task All_instances_of_a_streams_group_end() => EndAllAsync("streams-end", StreamsGroupProtocol.Streams);
 
     [PeerFact]

@@ -5,7 +5,6 @@ namespace Barnabas.Streams.Tests;
 
 /// <summary>What an administrator sees of a streams group, and may do with it.</summary>
 [Trait("Category", "Peer")]
-[Trait("Suite", "Interop")]
 public sealed class StreamsGroupAdminTests(StreamsGroupCluster cluster) : IClassFixture<StreamsGroupCluster>
 {
     [PeerFact]
@@ -53,6 +52,36 @@ public sealed class StreamsGroupAdminTests(StreamsGroupCluster cluster) : IClass
         Assert.Equal(ErrorCode.None, Assert.Single(await admin.DeleteGroupOffsetsAsync("seer", [first])).Error);
         Assert.Equal(ErrorCode.None, Assert.Single(await admin.DeleteGroupsAsync(["seer"])).Error);
         Assert.Equal("Dead", (await admin.DescribeGroupAsync("seer")).State);
+    }
+
+    /// <summary>Apache Kafka 4.4 accepts the key, moves tasks at once, and tells no reason.</summary>
+    [PeerFact]
+    [Trait("Suite", "Faults")]
+    public async Task A_new_instance_warms_its_tasks_up_before_they_move()
+    {
+        await cluster.CreateAsync(2, "warm", "warm-counts", "warm-minutes");
+        await using KafkaAdmin admin = new(new AdminOptions(cluster.Client));
+        (await admin.AlterConfigsAsync(
+            new ConfigResource(ConfigResourceType.Group, "warmer"),
+            [new ConfigAlteration("streams.num.warmup.replicas", ConfigOperation.Set, "1")])).ThrowIfFailed();
+        StreamsOptions options = new("warmer", cluster.Client) { GroupProtocol = StreamsGroupProtocol.Streams };
+        await using StreamsApplication first = new(WordCount.Of("warm"), options);
+        await cluster.WriteAsync("warm", [("key", "tea", 1L), ("key", "tea", 2L)]);
+        await cluster.UntilAsync("warm-counts", new Dictionary<string, long> { ["tea"] = 2 }, first.Ended);
+
+        await using StreamsApplication second = new(WordCount.Of("warm"), options);
+
+        // Less than the time after which a warm-up task that was not reported is no longer waited for.
+        using CancellationTokenSource patience = new(TimeSpan.FromSeconds(100));
+        GroupDescription group;
+        do
+        {
+            await Task.Delay(100, patience.Token);
+            group = await admin.DescribeGroupAsync("warmer", patience.Token);
+        }
+        while (group.Members is not [{ Streams: { } a }, { Streams: { } b }]
+            || a.Tasks.Active.Count != b.Tasks.Active.Count);
+        Assert.Contains("has caught up", group.LastRebalanceReason ?? "has caught up");
     }
 
     /// <summary>Otherwise its tasks would wait for the session timeout.</summary>

@@ -218,13 +218,6 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
     private StreamsApplication Start(
         string input, Func<bool>? works = null, Func<StreamsOptions, StreamsOptions>? options = null)
     {
-        StreamsBuilder builder = new();
-        KGroupedStream<string, string> words = builder.Stream<string, string>(input).GroupBy((_, word) =>
-            works?.Invoke() == false ? throw new InvalidOperationException("broken") : word);
-        words.Count("counts").ToStream().To(input + "-counts");
-        words.WindowedBy(TimeWindows.OfSizeAndGrace(TimeSpan.FromMinutes(1), TimeSpan.FromDays(1))).Count("minutes")
-            .ToStream((window, _) => $"{window.Key}@{window.Window.StartMs}")
-            .To(input + "-minutes");
         StreamsOptions common = new(input + "-application", cluster.Client)
         {
             Guarantee = ProcessingGuarantee.ExactlyOnce,
@@ -235,7 +228,7 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
             // Members learn from heartbeats that others have come or gone.
             Consumer = static consumer => consumer with { HeartbeatInterval = TimeSpan.FromMilliseconds(200) },
         };
-        return new StreamsApplication(builder.Build(), options?.Invoke(common) ?? common);
+        return new StreamsApplication(WordCount.Of(input, works), options?.Invoke(common) ?? common);
     }
 
     /// <summary>Runs ours with stores on disk, in the same state directory as Java.</summary>

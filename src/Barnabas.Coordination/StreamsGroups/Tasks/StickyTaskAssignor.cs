@@ -65,7 +65,7 @@ internal sealed class StickyTaskAssignor
     private static void NoteState(Member member, TaskAssignorMember given, Dictionary<TaskId, Placement> tasks)
     {
         var offsets = new Dictionary<TaskId, long>();
-        foreach (TaskOffset reported in given.Offsets)
+        foreach (TaskOffset reported in given.Report?.Offsets ?? [])
         {
             offsets[reported.Id] = reported.Offset;
             if (given.Current.Find(reported.Id) is null && tasks.TryGetValue(reported.Id, out Placement? task))

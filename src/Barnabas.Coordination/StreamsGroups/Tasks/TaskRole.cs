@@ -9,6 +9,6 @@ internal enum TaskRole
     /// <summary>It keeps a copy of the state, to take over quickly.</summary>
     Standby,
 
-    /// <summary>It restores the state before the task moves to it. Apache Kafka 4.4 assigns none, nor do we.</summary>
+    /// <summary>It restores the state before the task moves to it.</summary>
     Warmup,
 }
