@@ -120,9 +120,10 @@ def produce_request(topic: str, value: bytes) -> bytes:
 class Member(Connection):
     """It accepts the records of each fetch with the next one, as Java's consumer does by default."""
 
-    def __init__(self, port: int, group: str, name: str, records_max: int) -> None:
+    def __init__(self, port: int, group: str, name: str, records_max: int, bytes_max: int) -> None:
         super().__init__(port)
-        self.names, self.records_max = text(group) + text(name), records_max
+        self.names = text(group) + text(name)
+        self.limits = struct.pack(">iiiiibb", 500, 1, bytes_max, records_max, records_max, 0, 0)
         self.member_epoch = self.session_epoch = 0
         self.topic_id = b""
         self.partitions: list[int] = []
@@ -151,8 +152,7 @@ class Member(Connection):
             struct.pack(">qqbbb", held.first, held.last, 2, ACCEPT, 0) for held in self.held if held.partition == number
         ]) + b"\0" for number in named]
         topics = array([self.topic_id + array(partitions) + b"\0"] if named else [])
-        limits = struct.pack(">iiiiibb", 500, 1, 50 << 20, self.records_max, self.records_max, 0, 0)
-        self.send(78, 2, self.names + struct.pack(">i", self.session_epoch) + limits + topics + b"\1\0")
+        self.send(78, 2, self.names + struct.pack(">i", self.session_epoch) + self.limits + topics + b"\1\0")
         self.session_epoch += 1
 
     def receive_fetch(self) -> int:

@@ -118,7 +118,7 @@ def all_parts() -> list[Part]:
                packages=with_kafka),
         script("StreamsGroup.interop", "interop", "tests/Cluster/run --legs streams-group", short="--ci", load=CORES,
                packages=with_kafka),
-        script("Share.interop", "interop", "tests/Cluster/run --legs share,share-rolling", short="--ci --legs share",
+        script("Share.interop", "interop", "tests/Cluster/run --legs share,groups-rolling", short="--ci --legs share",
                load=CORES, packages=with_kafka),
         *(script(f"ZooKeeper.{leg}", "interop", f"tests/ZooKeeper/run --legs {leg}", short="--ci", load=CORES,
                  packages=(*with_kafka, *ZOOKEEPER)) for leg in ("rolling", "controller", "migration")),

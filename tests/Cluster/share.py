@@ -159,22 +159,37 @@ def under_kills(cluster, options):
     return f"seed {options.seed}: {queue.finish()}, {kills} kills of nodes"
 
 
-def rolling(cluster, options):
+class WordCount:
+    """An application of Java's Kafka Streams in a streams group, and the producer of its words."""
+
+    def __init__(self, cluster, rate):
+        self.cluster, self.log = cluster, cluster.log_path("application")
+        for topic in ("words", "words-counts", "words-minutes"):
+            cluster.create_topic(topic)
+        # Kafka Streams needs the client of its own release, which is not that of the brokers.
+        libraries = {key: value for key, value in environment("kafka").items() if key != "KAFKA_VERSION"}
+        arguments = [cluster.address, "counter", "words", os.path.join(cluster.folder, "state"), "streams"]
+        with open(self.log, "wb") as out:
+            self.process = spawn(
+                [*kafka(streams.SOURCE), *arguments], stdin=subprocess.PIPE, stdout=out, stderr=out, env=libraries)
+        self.writer = streams.Writer(cluster.address, rate)
+        self.writer.start()
+        streams.await_counts(cluster, {}, self.process, self.log)
+
+    def finish(self):
+        expected = self.writer.finish()
+        streams.await_counts(self.cluster, expected, self.process, self.log)
+        self.process.stdin.close()
+        if code := self.process.wait(60):
+            raise Failed(f"the application ended with {code}; {tail(self.log)}")
+        return f"{sum(expected.values())} words counted once"
+
+
+def rolling(cluster, options, has_streams):
     """Each mix of nodes has to make progress, so that leaders and coordinators of both kinds work together."""
     prepare(cluster, "kafka")
+    loads = [WordCount(cluster, options.rate)] if has_streams else []
     queue = Queue(cluster, options.rate)
-    for topic in ("words", "words-counts", "words-minutes"):
-        cluster.create_topic(topic)
-    log, state = cluster.log_path("application"), os.path.join(cluster.folder, "state")
-    # Kafka Streams needs the client of its own release, which is not that of the brokers.
-    libraries = {key: value for key, value in environment("kafka").items() if key != "KAFKA_VERSION"}
-    with open(log, "wb") as out:
-        application = spawn(
-            [*kafka(streams.SOURCE), cluster.address, "counter", "words", state, "streams"],
-            stdin=subprocess.PIPE, stdout=out, stderr=out, env=libraries)
-    writer = streams.Writer(cluster.address, options.rate)
-    writer.start()
-    streams.await_counts(cluster, {}, application, log)
     queue.begin_fault()
     for who in ("barnabas", "kafka"):
         for node in cluster.nodes:
@@ -184,9 +199,4 @@ def rolling(cluster, options):
             queue.tool("leader-election", "--election-type", "preferred", "--all-topic-partitions")
             queue.wait_for_progress()
             time.sleep(options.rest)
-    expected = writer.finish()
-    streams.await_counts(cluster, expected, application, log)
-    application.stdin.close()
-    if code := application.wait(60):
-        raise Failed(f"the application ended with {code}; {tail(log)}")
-    return f"{queue.finish()}; {sum(expected.values())} words counted once"
+    return "; ".join(load.finish() for load in [*loads, queue])
