@@ -14,16 +14,18 @@ public sealed class ConsoleApplication : IAsyncDisposable
     private readonly SessionStore _sessions;
     private readonly SessionApi _login;
     private readonly SchemaCatalog _schemas;
+    private readonly PlansApi _plans;
     private readonly Dictionary<string, Route> _routes;
 
     public ConsoleApplication(ConsoleOptions options)
     {
         _options = options;
-        _guard = new RequestGuard(options.AllowedHosts);
+        _guard = new RequestGuard(options.AllowedHosts, options.IsLocalOnly);
         _sessions = new SessionStore(options);
         _login = new SessionApi(options, _sessions);
         _schemas = new SchemaCatalog(options.SchemaRegistry, options.Time);
-        _routes = Routes.All(options, _schemas).ToDictionary(static route => route.Path, StringComparer.Ordinal);
+        _plans = new PlansApi(options);
+        _routes = Routes.All(options, _schemas, _plans).ToDictionary(static route => route.Path);
     }
 
     internal IEnumerable<Route> ApiRoutes => _routes.Values;
@@ -60,6 +62,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _plans.DisposeAsync();
         await _sessions.DisposeAsync();
         _schemas.Dispose();
     }

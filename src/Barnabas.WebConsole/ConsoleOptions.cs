@@ -27,6 +27,9 @@ public sealed record ConsoleOptions
     /// <summary>Accept passwords over HTTP without TLS also from other machines.</summary>
     public bool AllowsPlainHttp { get; init; }
 
+    /// <summary>Refuse requests through a proxy: the console has no login, and relies on being local.</summary>
+    public bool IsLocalOnly { get; init; }
+
     /// <summary>The schema registry; a user and a password in the address are sent as basic authentication.</summary>
     public Uri? SchemaRegistry { get; init; }
 

@@ -11,6 +11,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
         Route.Get("cluster", DescribeAsync),
         Route.Get("cluster/samples", SampleAsync),
         Route.Get("cluster/safe-to-stop", SafeToStopAsync),
+        Route.Get("why", ExplainAsync),
     ];
 
     private static async Task<object?> DescribeAsync(ApiCall call)
@@ -103,6 +104,26 @@ internal sealed class ClusterApi(ConsoleOptions options)
         StopVerdict verdict = StopCheck.Check(await call.Session.Client.ReadStatusAsync(null, call.Cancellation), node);
         return new Verdict(verdict.IsSafe, [.. verdict.Findings.Select(Finding.Of)]);
     }
+
+    private static async Task<object?> ExplainAsync(ApiCall call)
+    {
+        Diagnoser diagnoser = new(call.Session.Client);
+        Diagnosis diagnosis = await (call.Query.OptionalText("group") is { } group
+            ? diagnoser.GroupAsync(group, call.Cancellation)
+            : call.Query.OptionalInt32("partition") is { } partition
+                ? diagnoser.PartitionAsync(call.Query.Text("topic"), partition, call.Cancellation)
+                : diagnoser.TopicAsync(call.Query.Text("topic"), call.Cancellation));
+        return new Explanation(
+            [.. diagnosis.Findings.Select(Finding.Of)],
+            diagnosis.Facts,
+            [.. diagnosis.Events.Select(
+                static one => new EventRow(one.Time.ToUnixTimeMilliseconds(), one.Subject, one.Text))]);
+    }
+
+    internal sealed record Explanation(
+        IReadOnlyList<Finding> Findings, IReadOnlyList<string> Facts, IReadOnlyList<EventRow> Events);
+
+    internal sealed record EventRow(long Time, string Subject, string Text);
 
     internal sealed record Overview(
         string ClusterId,

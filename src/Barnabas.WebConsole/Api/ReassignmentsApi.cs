@@ -4,9 +4,9 @@ using Barnabas.Operations;
 namespace Barnabas.WebConsole;
 
 /// <summary>The reassignments that are running, whoever has started them.</summary>
-internal static class ReassignmentsApi
+internal sealed class ReassignmentsApi(PlansApi plans)
 {
-    public static Route[] Routes =>
+    public Route[] Routes =>
     [
         Route.Get("reassignments", ListAsync),
         Route.Change("reassignments/start", StartAsync),
@@ -42,10 +42,15 @@ internal static class ReassignmentsApi
         return AlterAsync(call, [partition], replicas);
     }
 
-    private static async Task CancelAsync(ApiCall call)
+    private async Task CancelAsync(ApiCall call)
     {
         (string? topic, int? index) = (call.Body.OptionalText("topic"), call.Body.OptionalInt32("partition"));
         call.Changes(topic ?? "all topics");
+        if (topic is null)
+        {
+            await plans.CancelAsync(call);
+        }
+
         await AlterAsync(
             call,
             (await call.Admin.ListPartitionReassignmentsAsync(null, call.Cancellation))

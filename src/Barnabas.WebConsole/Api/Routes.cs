@@ -3,7 +3,7 @@ namespace Barnabas.WebConsole;
 /// <summary>All routes that need a session.</summary>
 internal static class Routes
 {
-    public static Route[] All(ConsoleOptions options, SchemaCatalog schemas) =>
+    public static Route[] All(ConsoleOptions options, SchemaCatalog schemas, PlansApi plans) =>
     [
         .. new ClusterApi(options).Routes,
         .. PartitionsApi.Routes,
@@ -13,7 +13,8 @@ internal static class Routes
         .. GroupsApi.Routes,
         .. OffsetResetApi.Routes,
         .. TransactionsApi.Routes,
-        .. ReassignmentsApi.Routes,
+        .. new ReassignmentsApi(plans).Routes,
+        .. plans.Routes,
         .. SecurityApi.Routes,
     ];
 }

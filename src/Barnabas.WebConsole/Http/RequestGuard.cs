@@ -6,13 +6,24 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole;
 
 /// <summary>Keeps other web sites from using the console through the browser of a user [I-124].</summary>
-internal sealed class RequestGuard(IReadOnlyList<string> allowedHosts)
+internal sealed class RequestGuard(IReadOnlyList<string> allowedHosts, bool isLocalOnly)
 {
     public const string TokenHeader = "X-CSRF-Token";
 
     private const string ContentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; "
         + "img-src 'self' data:; font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
         + "frame-ancestors 'none'";
+
+    private static readonly string[] ProxyHeaders =
+        ["Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Via"];
+
+    public static bool IsProxied(HttpRequest request) => Array.Exists(ProxyHeaders, request.Headers.ContainsKey);
+
+    /// <summary>Behind a proxy, only headers show that the browser uses TLS.</summary>
+    public static bool BrowserUsesTls(HttpRequest request) =>
+        request.IsHttps || request.Headers["X-Forwarded-Proto"] == "https"
+        || (request.Headers.Origin.FirstOrDefault() ?? request.Headers.Referer.ToString())
+            .StartsWith("https:", StringComparison.Ordinal);
 
     public static void AddHeaders(HttpResponse response)
     {
@@ -28,6 +39,14 @@ internal sealed class RequestGuard(IReadOnlyList<string> allowedHosts)
     /// </summary>
     public void CheckHost(HttpRequest request)
     {
+        if (isLocalOnly && IsProxied(request))
+        {
+            throw new ApiException(
+                ApiError.Forbidden,
+                "The console has no login, so it is not served through a proxy. To allow that, set "
+                + "barnabas.console.enable=true (--allow-anonymous of barnabas console).");
+        }
+
         string host = request.Host.Host;
         if (!IsAllowed(host) && !host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             && !IPAddress.TryParse(host, out _))

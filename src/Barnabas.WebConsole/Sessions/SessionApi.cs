@@ -127,11 +127,15 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions)
     }
 
     private string? Refusal(HttpContext context) => options.LoginRefusal
-        ?? (!options.NeedsLogin || context.Request.IsHttps || options.AllowsPlainHttp
-            || (context.Connection.RemoteIpAddress is { } address && IPAddress.IsLoopback(address))
+        ?? (!options.NeedsLogin || options.AllowsPlainHttp || IsPrivate(context)
             ? null
             : "Your password would cross the network unencrypted. Use HTTPS or an SSH tunnel, or set "
                 + "barnabas.console.allow.plain.http (--allow-plain-http of barnabas console).");
+
+    /// <summary>True if all of the way from the browser is encrypted or on this machine.</summary>
+    private static bool IsPrivate(HttpContext context) =>
+        (context.Request.IsHttps || (context.Connection.RemoteIpAddress is { } peer && IPAddress.IsLoopback(peer)))
+        && (!RequestGuard.IsProxied(context.Request) || RequestGuard.BrowserUsesTls(context.Request));
 
     private SessionView View(HttpContext context, UserSession? session) => new(
         options.NeedsLogin,
@@ -151,9 +155,7 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions)
     {
         HttpOnly = true,
         SameSite = SameSiteMode.Strict,
-        // Behind a proxy, only the origin shows that the browser uses TLS.
-        Secure = context.Request.IsHttps
-            || context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal),
+        Secure = RequestGuard.BrowserUsesTls(context.Request),
     };
 
     internal sealed record SessionView(

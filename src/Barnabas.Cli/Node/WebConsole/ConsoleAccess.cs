@@ -12,6 +12,9 @@ namespace Barnabas.Cli;
 /// <param name="Mechanisms">What users log in with; empty for a listener without SASL.</param>
 internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mechanisms)
 {
+    /// <summary>There is no login, and nobody has decided to serve other machines all the same.</summary>
+    public bool IsLocalOnly { get; private init; }
+
     public string? Refusal => Listener is not null ? null
         : "This node has no listener on which a user can log in with a password or a token; a browser cannot pass on "
             + "a client certificate or a Kerberos ticket. Run \"barnabas console --bootstrap-server ... "
@@ -28,7 +31,9 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
         }
 
         ConsoleAccess access = Choose(configuration);
-        return enable == "true" || access.Mechanisms.Count > 0 || HttpServer.IsLoopback(http.Host) ? access : null;
+        return enable == "true" || access.Mechanisms.Count > 0 ? access
+            : HttpServer.IsLoopback(http.Host) ? access with { IsLocalOnly = true }
+            : null;
     }
 
     private static ConsoleAccess Choose(NodeConfiguration configuration)

@@ -102,8 +102,8 @@ internal sealed class ConsoleCommand
 
         ClientOptions client = ClientOptions.From(properties.ForClient()) with { Codecs = NativeCodecs.Create() };
         bool hasIdentity = client.Sasl is not null || client.Tls?.ClientCertificate is not null;
-        if (mechanisms.Length == 0 && !HttpServer.IsLoopback(endpoint.Host)
-            && (hasIdentity || !parsed.GetValue(_anonymous)))
+        bool isLocalOnly = mechanisms.Length == 0 && (hasIdentity || !parsed.GetValue(_anonymous));
+        if (isLocalOnly && !HttpServer.IsLoopback(endpoint.Host))
         {
             throw new CommandFailure(hasIdentity
                 ? $"Whoever reaches {endpoint} would act with your credentials. Listen on 127.0.0.1, or use --login."
@@ -116,6 +116,7 @@ internal sealed class ConsoleCommand
             Cluster = () => client,
             Mechanisms = mechanisms,
             AllowedHosts = [.. ListOf(parsed.GetValue(_hosts)), endpoint.Host],
+            IsLocalOnly = isLocalOnly,
             AllowsPlainHttp = parsed.GetValue(_plainHttp),
             SchemaRegistry = parsed.GetValue(_registry) is not { } text ? null
                 : Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url
