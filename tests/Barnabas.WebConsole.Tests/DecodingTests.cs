@@ -42,8 +42,9 @@ public sealed class DecodingTests(OpenNode node)
     public void Avro_becomes_json()
     {
         const string Rest = "\"price\":-0.050,\"state\":\"PAID\",\"sizes\":[0.1,\"NaN\"],\"tags\":{\"a\":true}";
+        const string Next = $"{{\"id\":-1,\"note\":null,{Rest},\"next\":null}}";
         Assert.Equal(
-            $$$"""{"id":9223372036854775807,"note":"n",{{{Rest}}},"next":{"id":-1,"note":null,{{{Rest}}},"next":null}}""",
+            $"{{\"id\":9223372036854775807,\"note\":\"n\",{Rest},\"next\":{Next}}}",
             Decode(new AvroDecoder([Order]), AvroOrder()));
     }
 
@@ -73,9 +74,9 @@ public sealed class DecodingTests(OpenNode node)
     {
         Random random = new(7);
         int refused = 0;
-        foreach ((ISchemaDecoder decoder, byte[] good) in
-            new (ISchemaDecoder, byte[])[] { (new AvroDecoder([Order]), AvroOrder()),
-            (new ProtobufDecoder([Proto]), ProtoTable()) })
+        (ISchemaDecoder, byte[])[] kinds =
+            [(new AvroDecoder([Order]), AvroOrder()), (new ProtobufDecoder([Proto]), ProtoTable())];
+        foreach ((ISchemaDecoder decoder, byte[] good) in kinds)
         {
             for (int round = 0; round < 1000; round++)
             {
