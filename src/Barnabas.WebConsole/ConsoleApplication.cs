@@ -90,7 +90,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
         string outcome = "done";
         try
         {
-            return await route.Answer(call);
+            return await session.RunAsync(route, call);
         }
         catch (Exception failure)
         {

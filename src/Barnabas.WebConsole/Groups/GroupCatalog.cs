@@ -17,7 +17,10 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
     private const int GroupsPerRequest = 1000;
     private const int TimestampsMax = 5000;
 
-    private readonly ConcurrentDictionary<(TopicPartition, long), long?> _timestamps = new();
+    /// <summary>A topic can be created anew, and ACLs can change.</summary>
+    private static readonly TimeSpan TimestampAgeMax = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<(TopicPartition, long), Stamp> _timestamps = new();
 
     public Task<Listing> ListAsync(CancellationToken cancellation) =>
         caches.GetAsync("groups", LoadAsync, cancellation);
@@ -33,26 +36,34 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
     public async Task<long?> AgeAsync(ClusterView view, GroupPosition position, CancellationToken cancellation)
     {
         (TopicPartition, long) key = (position.Partition, position.Offset);
-        if (!_timestamps.ContainsKey(key) && view.LeaderOf(position.Partition) is { } leader)
+        if (!(DateTimeOffset.UtcNow - _timestamps.GetValueOrDefault(key)?.Read < TimestampAgeMax)
+            && view.LeaderOf(position.Partition) is { } leader)
         {
             await ReadTimestampAsync(leader, position, cancellation).IfQuickAsync();
         }
 
-        return _timestamps.GetValueOrDefault(key) is >= 0 and { } timestamp
+        return _timestamps.GetValueOrDefault(key)?.Timestamp is >= 0 and { } timestamp
             ? Math.Max(0, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - timestamp) / 1000
             : null;
     }
 
-    private async Task<GroupPosition> ReadTimestampAsync(
+    private async Task<Stamp> ReadTimestampAsync(
         BrokerInfo leader, GroupPosition position, CancellationToken cancellation)
     {
         // The first batch is sent whatever its size; this leaves room for one behind a transaction marker.
         PartitionScanner scanner = new(calls, isCommitted: false) { FetchBytes = 4096 };
         long? timestamp = null;
         long next = position.Offset;
-        for (int fetches = 0; fetches < 2 && timestamp is null; fetches++)
+        try
         {
-            next = await scanner.StepAsync(leader, position.Partition, next, long.MaxValue, Visit, cancellation);
+            for (int fetches = 0; fetches < 2 && timestamp is null; fetches++)
+            {
+                next = await scanner.StepAsync(leader, position.Partition, next, long.MaxValue, Visit, cancellation);
+            }
+        }
+        catch (KafkaException failure) when (!failure.IsRetriable)
+        {
+            // Remembered as unknown: otherwise each poll would add a denial to the broker's log.
         }
 
         if (_timestamps.Count >= TimestampsMax)
@@ -60,8 +71,7 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
             _timestamps.Clear();
         }
 
-        _timestamps[(position.Partition, position.Offset)] = timestamp;
-        return position;
+        return _timestamps[(position.Partition, position.Offset)] = new Stamp(timestamp, DateTimeOffset.UtcNow);
 
         bool Visit(in RecordBatch batch, in Record record)
         {
@@ -148,4 +158,6 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
 
     /// <param name="Groups">By id.</param>
     internal sealed record Listing(IReadOnlyList<Entry> Groups, IReadOnlyList<string> Warnings);
+
+    private sealed record Stamp(long? Timestamp, DateTimeOffset Read);
 }

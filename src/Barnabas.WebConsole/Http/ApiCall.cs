@@ -23,7 +23,12 @@ internal sealed class ApiCall(HttpContext context, UserSession session, JsonBody
     public string? Subject { get; private set; }
 
     /// <summary>Declares what is about to be changed, and returns that name.</summary>
-    public string Changes(string subject) => Subject = subject;
+    public string Changes(string subject)
+    {
+        const int LoggedMax = 500;
+        Subject = subject.Length <= LoggedMax ? subject : $"{subject[..LoggedMax]}...";
+        return subject;
+    }
 
     /// <summary>
     /// As <see cref="Changes"/>, for what cannot be undone: the user must have typed the name [I-125].

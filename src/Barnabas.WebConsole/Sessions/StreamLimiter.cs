@@ -27,7 +27,7 @@ internal sealed class StreamLimiter
 
         try
         {
-            await session.KeepOpenAsync(work);
+            await work();
         }
         finally
         {

@@ -10,9 +10,11 @@ namespace Barnabas.WebConsole;
 /// </summary>
 internal sealed class UserSession : IAsyncDisposable
 {
+    private const int RequestsMax = 64;
+
     private readonly CancellationTokenSource _ending = new();
     private long _lastUsed;
-    private int _streams;
+    private int _requests;
 
     /// <param name="user">Null without a login.</param>
     public UserSession(string? user, string csrfToken, ClientOptions options, DateTimeOffset now)
@@ -49,8 +51,8 @@ internal sealed class UserSession : IAsyncDisposable
         set => Volatile.Write(ref _lastUsed, value.UtcTicks);
     }
 
-    /// <summary>A search or a live view is running.</summary>
-    public bool IsBusy => Volatile.Read(ref _streams) > 0;
+    /// <summary>A request is running, such as a live view.</summary>
+    public bool IsBusy => Volatile.Read(ref _requests) > 0;
 
     public CancellationToken Ended { get; }
 
@@ -75,17 +77,18 @@ internal sealed class UserSession : IAsyncDisposable
 
     public static string NewSecret() => RandomNumberGenerator.GetHexString(64, lowercase: true);
 
-    /// <summary>The session does not count as idle while the work runs.</summary>
-    public async Task KeepOpenAsync(Func<Task> work)
+    /// <summary>Runs a request. Meanwhile the session does not count as idle.</summary>
+    public async Task<object?> RunAsync(Route route, ApiCall call)
     {
-        Interlocked.Increment(ref _streams);
         try
         {
-            await work();
+            return Interlocked.Increment(ref _requests) <= RequestsMax
+                ? await route.Answer(call)
+                : throw new ApiException(ApiError.Limit, $"At most {RequestsMax} requests of a session run at once.");
         }
         finally
         {
-            Interlocked.Decrement(ref _streams);
+            Interlocked.Decrement(ref _requests);
         }
     }
 
