@@ -33,6 +33,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
     public async Task HandleAsync(HttpContext context)
     {
         RequestGuard.AddHeaders(context.Response);
+        JsonBody.Allow(context);
         try
         {
             _guard.CheckHost(context.Request);

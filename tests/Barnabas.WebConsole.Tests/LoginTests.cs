@@ -141,7 +141,7 @@ public sealed class LoginTests(LoginTests.SecureNode node) : IClassFixture<Login
     {
         public EmbeddedCluster Cluster { get; private set; } = null!;
 
-        public string Password => Cluster.ClientProperties["sasl.jaas.config"].Split('"')[3];
+        public string Password => Cluster.ClientProperties["sasl.password"];
 
         public async Task InitializeAsync() =>
             Cluster = await EmbeddedCluster.StartAsync(new() { Nodes = 1, IsSecure = true });

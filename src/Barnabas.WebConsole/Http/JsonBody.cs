@@ -10,13 +10,20 @@ internal readonly struct JsonBody(JsonElement element)
     /// <summary>Room for a record of the default maximum size in hexadecimal.</summary>
     private const int BytesMax = 4 << 20;
 
-    public static async Task<JsonBody> ReadAsync(HttpContext context, int bytesMax = BytesMax)
+    /// <summary>
+    /// Lets the request have a body. Also one that is refused needs this: otherwise the server closes the connection
+    /// instead of skipping the body, and the next request on it fails.
+    /// </summary>
+    public static void Allow(HttpContext context, int bytesMax = BytesMax)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
         {
             limit.MaxRequestBodySize = bytesMax;
         }
+    }
 
+    public static async Task<JsonBody> ReadAsync(HttpContext context)
+    {
         try
         {
             using JsonDocument document =

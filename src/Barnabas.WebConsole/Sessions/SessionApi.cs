@@ -39,7 +39,8 @@ internal sealed class SessionApi(ConsoleOptions options, SessionStore sessions)
             throw new ApiException(ApiError.Forbidden, refusal);
         }
 
-        (string user, SaslCredentials credentials) = Credentials(await JsonBody.ReadAsync(context, LoginBytesMax));
+        JsonBody.Allow(context, LoginBytesMax);
+        (string user, SaslCredentials credentials) = Credentials(await JsonBody.ReadAsync(context));
         IPAddress? address = context.Connection.RemoteIpAddress;
         LoginLimiter.Attempt attempt = _limiter.Begin(address, user);
         UserSession session;
