@@ -12,7 +12,7 @@ namespace Barnabas.WebConsole;
 internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
 {
     /// <summary>Small enough that a fetch does not hold up the producers on the broker's thread.</summary>
-    public const int FetchBytesMax = 256 * 1024;
+    private const int FetchBytesMax = 128 * 1024;
 
     private const short HighestWithNames = 12;
 

@@ -14,7 +14,7 @@ internal sealed class Caches(CancellationToken ended)
 
     private static readonly TimeSpan FreshMin = TimeSpan.FromMilliseconds(750);
     private static readonly TimeSpan FreshMax = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan StaleMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StaleMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _lock = new();
