@@ -46,7 +46,7 @@ public sealed class OperationsTests : IAsyncLifetime
 
         string log = Write("node.log", """
             INFO ordinary line
-            WARN leaked PLANTED-1, PLANTED 2, PLANTED-3 and PLANTED-8
+            WARN leaked PLANTED-1, PLANTED 2, PLANTED-3, PLANTED-5 and PLANTED-8
             {"sasl.password":"PLANTED 9"}
             Authorization: Basic PLANTED-10
             got eyJhbGciOi.PLANTED-11.sig from https://a:PLANTED-12@b/c

@@ -100,7 +100,7 @@ internal sealed class PartitionChangeLogger
             }
 
             names.Add(id);
-            _events.Add(change, broker, former, id, now);
+            _events.Add(change, broker, id, before, now);
         }
     }
 }

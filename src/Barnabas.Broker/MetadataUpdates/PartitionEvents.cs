@@ -19,16 +19,22 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
             Partitions = [.. change.Value],
         });
 
-    /// <param name="former">The leader before, if the leader has changed.</param>
-    public void Add(PartitionChange change, BrokerId broker, BrokerId former, TopicPartition id, PartitionImage now)
+    public void Add(PartitionChange change, BrokerId broker, TopicPartition id, PartitionImage old, PartitionImage now)
     {
+        // With ZooKeeper, brokers do not learn that another one is stopping. But a leader that drops a follower keeps
+        // its epoch, and the controller does not.
+        const string Stopping = "is stopping or has failed";
+        BrokerId former = change is PartitionChange.LeaderLost or PartitionChange.LeaderChanged
+            ? old.Leader
+            : BrokerId.None;
         string why = change switch
         {
-            PartitionChange.LeftIsr =>
-                Absence(broker, now) ?? "had not caught up with the leader for replica.lag.time.max.ms",
-            PartitionChange.LeaderLost => Absence(former, now) ?? "became unavailable",
+            PartitionChange.LeftIsr => Absence(broker, now) ?? (now.LeaderEpoch != old.LeaderEpoch
+                ? Stopping
+                : "had not caught up with the leader for replica.lag.time.max.ms"),
+            PartitionChange.LeaderLost => Absence(former, now) ?? Stopping,
             PartitionChange.LeaderChanged when former != BrokerId.None => Absence(former, now)
-                ?? (now.HasPreferredLeader ? "is not the preferred leader" : "gave up the leadership"),
+                ?? (now.HasPreferredLeader && now.Isr.Contains(former) ? "is not the preferred leader" : Stopping),
             _ => "",
         };
         if (!_changes.TryGetValue((change, broker, former, why), out List<TopicPartition>? partitions))

@@ -23,9 +23,9 @@ public sealed partial class SecretFilter
     /// <param name="isPublic">The key is known, and not of the type password.</param>
     public string Value(string key, string value, bool isPublic)
     {
-        if (!SecretKey().IsMatch(key))
+        if (isPublic && !SecretKey().IsMatch(key))
         {
-            return isPublic ? Text(value) : Hidden;
+            return Text(value);
         }
 
         // JAAS settings and key files contain their secrets as parts.
@@ -45,7 +45,8 @@ public sealed partial class SecretFilter
         }
 
         text = Assignment().Replace(text, $"$1{Hidden}");
-        text = UrlSecret().Replace(text, $"$1$2{Hidden}$3");
+        text = UrlUser().Replace(text, $"://{Hidden}@");
+        text = UrlQuery().Replace(text, $"$1{Hidden}");
         return Token().Replace(text, Hidden);
     }
 
@@ -67,8 +68,11 @@ public sealed partial class SecretFilter
         RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
     private static partial Regex Assignment();
 
-    [GeneratedRegex(@"(://)[^/\s]*(?<3>@)|(?<2>://[^\s?]*\?)[^\s,""]+", RegexOptions.NonBacktracking)]
-    private static partial Regex UrlSecret();
+    [GeneratedRegex(@"://\S*@", RegexOptions.NonBacktracking)]
+    private static partial Regex UrlUser();
+
+    [GeneratedRegex(@"(://[^\s?]*\?)\S+", RegexOptions.NonBacktracking)]
+    private static partial Regex UrlQuery();
 
     [GeneratedRegex(@"eyJ[\w-]{4,}\.[\w-]{4,}\.[\w-]*|\bBearer [\w.~+/=-]{8,}", RegexOptions.NonBacktracking)]
     private static partial Regex Token();

@@ -62,7 +62,10 @@ public sealed class Diagnoser(ClusterClient client)
         ClusterStatus first = await ReadAsync([topic], cancellation).ConfigureAwait(false);
         IReadOnlyList<PartitionStatus> all = first.Topics is [var found]
             ? found.Partitions
-            : throw new OperationException($"There is no topic {topic}, or this user may not describe it.");
+            : throw new OperationException($"There is no topic {topic}, or this user may not describe it."
+                + (char.IsAsciiDigit(topic.LastOrDefault()) && topic.Contains('-', StringComparison.Ordinal)
+                    ? " Give the number of a partition separately."
+                    : ""));
         number ??= all.Count == 1 ? all[0].Partition : null;
         PartitionStatus? partition = number is null ? null
             : all.FirstOrDefault(one => one.Partition == number) ?? throw new OperationException(

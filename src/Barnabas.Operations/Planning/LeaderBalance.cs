@@ -82,8 +82,8 @@ internal sealed class LeaderBalance
             return false;
         }
 
-        string reason = $"broker {source} leads {Wording.Count(_before[source], "partition")}, broker {best} leads "
-            + _before[best];
+        string reason = $"broker {source} would lead {Wording.Count(_before[source], "partition")}, and "
+            + $"broker {best} only {_before[best]}";
         for (int heir = best; heir != source; heir = reached[heir].From)
         {
             reached[heir].Partition.Prefer(heir, reason);

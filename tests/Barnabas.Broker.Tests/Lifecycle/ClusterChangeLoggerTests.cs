@@ -54,6 +54,50 @@ public sealed class ClusterChangeLoggerTests
     }
 
     [Fact]
+    public void Recent_events_say_why_leaders_and_in_sync_replicas_have_changed()
+    {
+        Change(Fencing(1, -1), Fencing(2, -1), Fencing(3, -1), Partition(0, leader: 1, [1, 2, 3]));
+        Change(Changed(0, static change => change.Isr = [1, 2]));
+        Change(Changed(0, static change => (change.Leader, change.Isr) = (2, [2])), Fencing(1, 1));
+        Change(Fencing(1, -1), Changed(0, static change => change.Isr = [1, 2]));
+        Change(Changed(0, static change => change.Leader = 1));
+
+        // As a broker in ZooKeeper mode sees a controlled shutdown.
+        Change(Changed(0, static change => (change.Leader, change.Isr) = (2, [2])));
+        Assert.Equal(
+            [
+                "Broker 3 left the in-sync replicas: it had not caught up with the leader for replica.lag.time.max.ms",
+                "Broker 2 became the leader: broker 1 was fenced",
+                "Broker 1 left the in-sync replicas: it was fenced",
+                "Broker 1 joined the in-sync replicas",
+                "Broker 1 became the leader: broker 2 is not the preferred leader",
+                "Broker 2 became the leader: broker 1 is stopping or has failed",
+                "Broker 1 left the in-sync replicas: it is stopping or has failed",
+            ],
+            _recent.All().Where(static one => one.Partitions.Length == 1).Select(static one => one.Text));
+    }
+
+    [Fact]
+    public void Recent_events_are_bounded_and_groups_do_not_displace_others()
+    {
+        int ofBrokers = _recent.All().Count();
+        for (int number = 0; number < 2 * RecentEvents.EventsMax; number++)
+        {
+            _recent.AddRebalance("g", $"{number}");
+        }
+
+        Assert.Equal(ofBrokers + RecentEvents.EventsMax, _recent.All().Count());
+        for (int number = 0; number < 100; number++)
+        {
+            _recent.AddRebalance(new string('g', 30_000), $"{number}");
+        }
+
+        RecentEvent[] ofGroups = [.. _recent.All().Where(static one => one.Group is not null)];
+        Assert.InRange(ofGroups.Sum(static one => one.Bytes), RecentEvents.BytesMax / 2, RecentEvents.BytesMax);
+        Assert.Equal("Rebalance: 99", ofGroups[^1].Text);
+    }
+
+    [Fact]
     public void A_broker_that_has_to_wait_for_its_return_is_named_with_the_reason()
     {
         Change([Fencing(1, -1)]);

@@ -106,8 +106,13 @@ internal sealed partial class MoveCommand
             return cleanup.Problems.Count > 0 ? ReportText.Warnings : 0;
         }
 
-        Func<ClusterStatus, MovePlan> planner = Planner(parsed);
-        MovePlan plan = planner(await client.ReadStatusAsync(Scope, cancellation).ConfigureAwait(false));
+        MoveOptions options = OptionsOf(parsed);
+        int[] drained = _brokers is null ? []
+            : Ids(parsed, _brokers) is [_, ..] ids ? ids
+            : throw new CommandFailure("Name the broker to drain, as in: barnabas cluster drain --broker 3");
+        ClusterStatus status = await client.ReadStatusAsync(Scope, cancellation).ConfigureAwait(false);
+        MovePlan plan =
+            _brokers is null ? BalancePlanner.Plan(status, options) : DrainPlanner.Plan(status, drained, options);
         printer.Plan(plan, parsed.GetValue(_verbose), parsed.GetValue(_execute));
         if (!parsed.GetValue(_execute))
         {
@@ -128,32 +133,22 @@ internal sealed partial class MoveCommand
         }
 
         MovePrinter.Warn(executor.Cleanup!, messages);
-        int left = _brokers is null ? 0 : await LeftAsync(client, planner, cancellation).ConfigureAwait(false);
-        printer.End(plan, end, left, parsed.GetValue(_leadersOnly));
+
+        // Topics that were created meanwhile can have replicas on the drained brokers.
+        int left = _brokers is null ? 0 : (await client.ReadStatusAsync(Scope, cancellation).ConfigureAwait(false))
+            .Partitions().Count(partition => options.LeadersOnly
+                ? drained.Contains(partition.Leader ?? -1)
+                : partition.Replicas.Any(replica => drained.Contains(replica.Broker)));
+        printer.End(plan, end, left, options.LeadersOnly, status.UsesZooKeeper);
         return end.Failed.Count + executor.Cleanup!.Problems.Count + left > 0 ? ReportText.Warnings : 0;
     }
 
-    /// <summary>What a drain has left. Topics that were created meanwhile can have replicas on its brokers.</summary>
-    private static async Task<int> LeftAsync(
-        ClusterClient client, Func<ClusterStatus, MovePlan> planner, CancellationToken cancellation)
+    private MoveOptions OptionsOf(ParseResult parsed) => new()
     {
-        MovePlan rest = planner(await client.ReadStatusAsync(Scope, cancellation).ConfigureAwait(false));
-        return rest.Moves.Select(static move => (move.Topic, move.Partition))
-            .Union(rest.Blocked.Select(static move => (move.Topic, move.Partition))).Count();
-    }
-
-    private Func<ClusterStatus, MovePlan> Planner(ParseResult parsed)
-    {
-        MoveOptions options = new()
-        {
-            BytesPerSecond = ParseRate(parsed.GetValue(_throttle)!),
-            DiskPercentMax = parsed.GetValue(_diskLimit),
-            Excluded = Ids(parsed, _excluded),
-            IgnoresRacks = parsed.GetValue(_ignoreRacks),
-            LeadersOnly = parsed.GetValue(_leadersOnly),
-        };
-        return _brokers is null ? status => BalancePlanner.Plan(status, options)
-            : Ids(parsed, _brokers) is [_, ..] drained ? status => DrainPlanner.Plan(status, drained, options)
-            : throw new CommandFailure("Name the broker to drain, as in: barnabas cluster drain --broker 3");
-    }
+        BytesPerSecond = ParseRate(parsed.GetValue(_throttle)!),
+        DiskPercentMax = parsed.GetValue(_diskLimit),
+        Excluded = Ids(parsed, _excluded),
+        IgnoresRacks = parsed.GetValue(_ignoreRacks),
+        LeadersOnly = parsed.GetValue(_leadersOnly),
+    };
 }

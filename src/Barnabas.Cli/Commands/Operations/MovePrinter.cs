@@ -117,7 +117,7 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
     }
 
     /// <param name="left">The partitions that are still on drained brokers, or led by them.</param>
-    public void End(MovePlan plan, MoveProgress end, int left, bool isLeadersOnly)
+    public void End(MovePlan plan, MoveProgress end, int left, bool isLeadersOnly, bool usesZooKeeper)
     {
         EndBar();
         if (isJson)
@@ -154,8 +154,9 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
         }
         else if (plan.Drained.Count > 0 && !isLeadersOnly)
         {
-            output.WriteLine($"No replicas are left on {brokers}. After stopping a broker for good, run: "
-                + $"barnabas cluster unregister --id {plan.Drained[0]}");
+            output.WriteLine($"No replicas are left on {brokers}." + (usesZooKeeper
+                ? ""
+                : $" After stopping a broker for good, run: barnabas cluster unregister --id {plan.Drained[0]}"));
         }
     }
 

@@ -1,0 +1,107 @@
+using static Barnabas.Operations.Tests.Clusters;
+
+namespace Barnabas.Operations.Tests;
+
+public sealed class HealthTests
+{
+    private static readonly ClusterStatus Healthy = Of(3, Spread("orders", 6, 3));
+
+    [Fact]
+    public void A_healthy_cluster_has_no_findings()
+    {
+        HealthReport report = ClusterHealth.Check(Healthy);
+        Assert.Empty(report.Findings);
+        Assert.True(report.IsHealthy);
+        Assert.Equal(new PartitionCounts(1, 6, 0, 0, 0, 0), report.Partitions);
+    }
+
+    [Fact]
+    public void The_loss_of_a_broker_with_50000_partitions_is_three_findings()
+    {
+        HealthReport report =
+            ClusterHealth.Check(Of(3, [.. Spread("big", 50_000, 3), Partition("single", 0, 1, 3)]).Without(3));
+        Assert.Equal(
+            ["partition-offline", "broker-down", "partition-under-replicated"],
+            report.Findings.Select(one => one.Code));
+        Assert.All(report.Findings, static finding => Assert.Equal([3], finding.Nodes));
+        Assert.Equal(Severity.Critical, report.Severity);
+        HealthFinding many = report.Findings[2];
+        Assert.Equal("Under-replicated: 50,000 partitions (big-0, big-1, big-2 and 49,997 more)", many.Summary);
+        Assert.Equal("broker 3 is down", many.Cause);
+        Assert.Equal((50_000, HealthFinding.PartitionsMax), (many.PartitionCount, many.Partitions.Count));
+    }
+
+    [Fact]
+    public void A_failed_disk_is_named_as_the_cause_of_its_missing_replicas()
+    {
+        ClusterStatus cluster = Healthy.Without(2).WithBroker(2, static _ => NewBroker(2) with
+        {
+            Disks = [new DiskStatus("/b", false, null, null, 0, 0) { OfflineReason = "EIO" }],
+        });
+        Assert.Equal(
+            ["EIO", "log directory /b of broker 2 is offline"],
+            ClusterHealth.Check(cluster).Findings.Select(static finding => finding.Cause));
+    }
+
+    [Theory]
+    [InlineData(101, null)]
+    [InlineData(100, Severity.Warning)]
+    [InlineData(20, Severity.Critical)]
+    public void A_disk_that_is_nearly_full_is_reported(long free, Severity? expected) => Assert.Equal(
+        expected,
+        ClusterHealth.Check(Healthy.WithBroker(1, _ => NewBroker(1, free: free * Gigabyte))).Findings
+            .SingleOrDefault(static finding => finding.Code == "disk-full")?.Severity);
+
+    [Fact]
+    public void A_reassignment_is_healthy_but_its_throttles_without_it_are_not()
+    {
+        ClusterStatus cluster = Of(4, Spread("orders", 4, 4));
+        cluster = cluster with { Topics = [cluster.Topics[0] with { ThrottledFollowers = ["0:4", "00:4"] }] };
+        PlannedMove move = new("orders", 0, MoveKind.Replica, [1, 2, 3], [1, 2, 4], Gigabyte, "");
+        HealthReport moving = ClusterHealth.Check(cluster.During([move], copied: Gigabyte / 4));
+        Assert.True(moving.IsHealthy);
+        Assert.Equal("250 MB of 1 GB are copied", Assert.Single(moving.Findings).Cause);
+        Assert.Equal("throttles-left", Assert.Single(ClusterHealth.Check(cluster).Findings).Code);
+    }
+
+    [Fact]
+    public void What_could_not_be_checked_is_neither_healthy_nor_safe()
+    {
+        ClusterStatus cluster = Healthy with { Gaps = ["disks could not be read"] };
+        Assert.False(ClusterHealth.Check(cluster).IsHealthy);
+        Assert.False(StopCheck.Check(cluster, 1).IsSafe);
+        Assert.False(StopCheck.Check(Healthy.WithBroker(1, static one => one with { HiddenReplicas = 1 }), 1).IsSafe);
+        Assert.False(StopCheck.Check(Healthy with { Quorum = null, ControllerProblem = "no majority" }, 1).IsSafe);
+        Assert.Throws<OperationException>(() => StopCheck.Check(Healthy, 4));
+    }
+
+    [Fact]
+    public void A_broker_that_has_died_counts_before_the_controller_notices()
+    {
+        Assert.True(StopCheck.Check(Healthy, 1).IsSafe);
+        ClusterStatus cluster = Healthy.WithBroker(2, static one => one with { State = BrokerState.Unreachable });
+        Assert.Equal(
+            ["quorum-lost", "partition-below-minimum"], StopCheck.Check(cluster, 1).Findings.Select(one => one.Code));
+        Assert.True(StopCheck.Check(cluster, 2).IsSafe);
+    }
+
+    [Fact]
+    public void A_node_is_safe_to_stop_exactly_if_its_partitions_stay_writable()
+    {
+        HashSet<bool> seen = [];
+        for (int seed = 0; seed < 300; seed++)
+        {
+            ClusterStatus cluster = Generate(new Random(seed)) with { Quorum = null, UsesZooKeeper = true };
+            foreach (int id in cluster.Brokers.Select(static broker => broker.Id))
+            {
+                bool isHarmless = cluster.Partitions().Zip(cluster.Without(id).Partitions()).All(static pair =>
+                    pair.First.InSyncCount == pair.Second.InSyncCount
+                    || pair.Second is { Leader: not null, IsBelowMinimum: false });
+                Assert.True(isHarmless == StopCheck.Check(cluster, id).IsSafe, $"seed {seed}, broker {id}");
+                seen.Add(isHarmless);
+            }
+        }
+
+        Assert.Equal(2, seen.Count);
+    }
+}
