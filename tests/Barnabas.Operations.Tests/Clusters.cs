@@ -75,7 +75,10 @@ internal static class Clusters
         .WithPartitions(partition =>
         {
             ReplicaStatus[] replicas =
-                [.. partition.Replicas.Select(one => one.Broker == id ? new ReplicaStatus(id, false) : one)];
+            [
+                .. partition.Replicas
+                    .Select(one => one.Broker != id ? one : one with { IsInSync = false, Bytes = null }),
+            ];
             return partition with
             {
                 Replicas = replicas,

@@ -65,6 +65,12 @@ public static class DrainPlanner
                 }
             }
 
+            // None of the replicas that stay is in sync, so a new one has to lead.
+            if (partition.IsCopied && !partition.Replicas.Contains(partition.Leader!.Value))
+            {
+                partition.Prefer(partition.Replicas.Except(partition.From).First(), reason);
+            }
+
             leaders[former!.Value]--;
             leaders[partition.Leader!.Value]++;
             return obstacle;
