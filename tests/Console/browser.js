@@ -49,8 +49,11 @@ export class Tab {
     });
   }
 
-  go(path) {
-    return this.page.goto(`${this.origin}/#/${path}`);
+  /** Opens an address, and waits until the former page is gone. */
+  async go(path) {
+    const response = await this.page.goto(`${this.origin}/#/${path}`);
+    await this.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+    return response;
   }
 
   /** Waits until a text is on the page. */
@@ -64,7 +67,7 @@ export class Tab {
 
   /** The button of the open dialog if there is one, otherwise that of the page. */
   async press(name) {
-    const scope = (await this.dialog.count()) > 0 ? this.dialog : this.page;
+    const scope = this.page.locator("dialog[open], body:not(:has(dialog[open]))");
     await scope.getByRole("button", { name, exact: true }).click();
   }
 

@@ -4,18 +4,19 @@ import { eventually } from "../processes.js";
 export default {
   async "the page shows a failover and the recovery without a reload"({ tab, page, cluster, screenshots }) {
     const leaders = () => page.locator("tbody td:nth-child(3)").allTextContents();
-    await tab.go("topics/orders/partitions");
-    await eventually(async () => assert.ok((await leaders()).includes("Node 3")));
+    await cluster.createTopic("ledger", "--replica-assignment", "3:1:2,1:2:3,2:3:1");
+    await tab.go("topics/ledger/partitions");
+    await eventually(async () => assert.deepEqual(await leaders(), ["Node 3", "Node 1", "Node 2"]));
 
     await cluster.nodes[2].kill();
     await eventually(async () => {
-      assert.equal(await tab.row("Under-replicated").count(), 6);
-      const elected = (await cluster.partitions("orders")).map(({ leader }) => `Node ${leader}`);
+      assert.equal(await tab.row("Under-replicated").count(), 3);
+      const elected = (await cluster.partitions("ledger")).map(({ leader }) => `Node ${leader}`);
       assert.ok(!elected.includes("Node 3"));
       assert.deepEqual(await leaders(), elected);
     });
     await tab.assertAccessible("failover", screenshots);
-    await tab.press("Diagnose orders-0");
+    await tab.press("Diagnose ledger-0");
     await tab.see(/broker 3/i, tab.dialog);
     await tab.see("Current state");
     await tab.assertAccessible("diagnosis", screenshots);
@@ -29,7 +30,15 @@ export default {
     await tab.assertAccessible("unhealthy", screenshots);
 
     await cluster.nodes[2].start();
-    await tab.see("The cluster is healthy");
+    // The headline also depends on how full the disk of this machine is.
+    await eventually(async () => {
+      assert.doesNotMatch(
+        await page.locator(".health").textContent(),
+        /(broker|voter) 3 (is|at|does)|under-replicated|not known/i,
+      );
+      assert.equal(await page.locator('dt:text("Nodes up") + dd').textContent(), "3 of 3");
+      assert.equal(await page.locator('dt:text("Under-replicated") + dd').textContent(), "0");
+    });
   },
 
   async "the page reconnects when its own node comes back"({ tab, page, cluster, screenshots }) {

@@ -16,7 +16,7 @@ const { outputFiles } = await build({
   bundle: true,
   minify: true,
   format: "esm",
-  target: ["chrome120", "firefox120", "safari17.5"],
+  target: ["chrome123", "firefox124", "safari17.5"],
   legalComments: "none",
   banner: { js: "/*! The licences of the libraries in this file are in licenses.txt. */" },
   write: false,
