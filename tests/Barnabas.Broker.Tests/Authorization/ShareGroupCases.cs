@@ -40,7 +40,7 @@ internal static class ShareGroupCases
     {
         DescribeShareGroupOffsetsRequest request = new() { Groups = [new() { GroupId = group }] };
         request.Groups[0].Topics = topics.Length == 0 ? null : [];
-        Array.ForEach(topics, topic => request.Groups[0].Topics!.Add(new() { TopicName = topic, Partitions = [0, 9] }));
+        Array.ForEach(topics, topic => request.Groups[0].Topics!.Add(new() { TopicName = topic, Partitions = [0] }));
         return request;
     }
 

@@ -79,6 +79,5 @@ public sealed class PeerClusterTests(KafkaPair pair)
                 ask.Ask<ApiVersionsResponse>($"v{version}", request, version);
             }
         },
-        new Intended("FinalizedFeaturesEpoch$", "each has a history of its own"),
-        new Intended(@"ApiKeys(\.Count|\[\d+\])$", "what is not there is not advertised"));
+        new Intended("FinalizedFeaturesEpoch$", "each has a history of its own"));
 }

@@ -5,8 +5,7 @@ namespace Barnabas.Broker.Tests;
 
 /// <summary>The life of a share group: the answers of this node are Apache Kafka's.</summary>
 [Trait("Suite", "Interop")]
-[Collection(KafkaPairCollection.Name)]
-public sealed class PeerShareGroupTests(KafkaPair pair)
+public sealed class PeerShareGroupTests(KafkaPair pair) : IClassFixture<KafkaPair>
 {
     [PeerFact]
     public void A_share_group_is_served_as_by_Kafka() => pair.Compare(
