@@ -8,7 +8,8 @@ namespace Barnabas.Broker;
 /// <summary>What is required to list, describe and delete groups, and to be a member of a consumer group.</summary>
 internal static class GroupAccess
 {
-    public const string HiddenTopics = "The group has described topic(s) that the client is not authorized to describe.";
+    public const string HiddenTopics =
+        "The group has described topic(s) that the client is not authorized to describe.";
 
     public static AccessRule<ListGroupsRequest> ListGroups { get; } = new(
         static (request, _) =>
