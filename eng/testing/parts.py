@@ -108,8 +108,8 @@ def all_parts() -> list[Part]:
         script("ApiCompat", "default", "tests/ApiCompat/run", native=False, load=1),
         *project_parts(),
         script("Manual", "default", "tests/Manual/run", native=False, packages=(*CLIENTS, "curl")),
-        script("JobQueue", "default", "examples/JobQueue/bin/Release/net10.0/Barnabas.Examples.JobQueue", native=False,
-               load=0.5),
+        Part("JobQueue", "default", ("examples/JobQueue/bin/Release/net10.0/Barnabas.Examples.JobQueue",),
+             report="none", load=0.5),
         script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
 
         script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",
