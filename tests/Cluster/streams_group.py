@@ -7,7 +7,7 @@ import time
 
 import streams
 from judge import Wrong
-from node import ROOT, Failed, barnabas, environment, kafka, spawn, tail
+from node import ROOT, Failed, barnabas, kafka, spawn, tail
 
 GROUP = "words"
 OURS = os.path.join(ROOT, "tests", "Barnabas.Streams.Tests", "bin", "Release", "net10.0", "Barnabas.Streams.Tests.dll")
@@ -63,7 +63,7 @@ def run(cluster, rounds, rest, rate):
 
 def start(cluster, name, command):
     with open(cluster.log_path(name), "ab") as out:
-        return spawn(command, stdin=subprocess.PIPE, stdout=out, stderr=out, env=environment("kafka"))
+        return spawn(command, stdin=subprocess.PIPE, stdout=out, stderr=out)
 
 
 def await_sharing(cluster, instances):
