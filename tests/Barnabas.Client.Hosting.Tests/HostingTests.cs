@@ -75,8 +75,7 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
         Assert.True(counted >= 20, $"{counted} records were counted");
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
-    [Trait("Suite", "Interop")]
+    [PeerFact(Since = "4.2")]
     public async Task A_record_of_a_queue_that_fails_comes_again_and_the_others_go_on()
     {
         await using (KafkaAdmin admin = new(new AdminOptions { BootstrapServers = broker.Address }))

@@ -51,6 +51,35 @@ internal sealed class InFlightRanges(long start)
         return All[from..to];
     }
 
+    /// <summary>Splits in one pass what many calls of <see cref="Isolate"/> would split in quadratic time.</summary>
+    /// <param name="parts">In order, and without overlaps.</param>
+    public void SplitAround(ReadOnlySpan<AcknowledgedRange> parts)
+    {
+        InFlightRange[] before = [.. _ranges];
+        _ranges.Clear();
+        int next = 0;
+        foreach (InFlightRange whole in before)
+        {
+            long first = whole.First;
+            for (; next < 2 * parts.Length; next++)
+            {
+                long cut = next % 2 == 0 ? parts[next / 2].First : parts[next / 2].Last + 1;
+                if (cut > whole.Last)
+                {
+                    break;
+                }
+
+                if (cut > first)
+                {
+                    _ranges.Add(whole with { First = first, Last = cut - 1 });
+                    first = cut;
+                }
+            }
+
+            _ranges.Add(whole with { First = first });
+        }
+    }
+
     /// <summary>Moves the start past complete ranges, and joins neighbours that do not differ any more.</summary>
     public void Compact()
     {

@@ -18,6 +18,8 @@ public sealed class SharePartition
     /// </summary>
     public const int RangesMax = 1 << 17;
 
+    private const int SplitOneByOneMax = 16;
+
     private long _storedStart;
     private long _writtenStart;
     private bool _hasChanges;
@@ -106,6 +108,11 @@ public sealed class SharePartition
         if (Check(member, ranges) is { Error: not ErrorCode.None } refusal)
         {
             return refusal;
+        }
+
+        if (ranges.Length > SplitOneByOneMax)
+        {
+            Ranges.SplitAround(ranges);
         }
 
         bool awaitsWrite = false;

@@ -202,18 +202,35 @@ public sealed class ShareFetchTests(ShareNode shared) : IClassFixture<ShareNode>
                 .Responses[0].Partitions[0].Records!.Value));
     }
 
-    [Fact]
-    public void A_topic_that_is_not_enabled_for_dead_letters_gets_none()
+    [Theory]
+    [InlineData("disabled", false, 3_000_000, 0, 0)]
+    [InlineData("tiny", true, 10, 0, 0)]
+    [InlineData("small", true, 500, 3, 0)]
+    [InlineData("large", true, 3_000_000, 3, 1)]
+    public void Dead_letters_follow_the_settings_of_their_topic(
+        string name, bool isEnabled, int bytesMax, int letters, int largeLetters)
     {
-        Node.CreateTopic("dlq.closed");
-        Uuid topic = shared.Create("closed", 1, ("errors.deadletterqueue.topic.name", "dlq.closed"));
-        shared.Produce("closed", "a");
-        using RawShareMember member = Member("closed", topic, "m");
-        Assert.Equal("0-0x1", member.Fetch());
-        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 0, Reject));
-        ShareNode.Await(() => Stored("closed", topic) == (1, 0));
-        FetchResponse fetched = member.Connection.Ask<FetchResponse>(Wire.Fetch("dlq.closed", 0), 12);
-        Assert.Equal(0, fetched.Responses[0].Partitions[0].HighWatermark);
+        Node.CreateTopic(
+            $"dlq.{name}",
+            1,
+            ("errors.deadletterqueue.group.enable", $"{isEnabled}"),
+            ("max.message.bytes", $"{bytesMax}"));
+        Uuid topic = shared.Create(
+            name,
+            1,
+            ("errors.deadletterqueue.topic.name", $"dlq.{name}"),
+            ("errors.deadletterqueue.copy.record.enable", "true"));
+        RecordBatchTemplate zipped = new() { Compression = CompressionType.Gzip };
+        shared.Produce(name, 0, TestBatch.Of(zipped, "a", new string('b', 2_000_000), "c"));
+        using RawShareMember member = Member(name, topic, "m");
+        Assert.Equal("0-2x1", member.Fetch());
+        Assert.Equal(ErrorCode.None, member.Acknowledge(0, 2, Reject));
+        ShareNode.Await(() => Stored(name, topic) == (3, 0));
+
+        List<string> written = Values(member.Connection
+            .Ask<FetchResponse>(Wire.Fetch($"dlq.{name}", 0, maxBytes: 1 << 24), 12)
+            .Responses[0].Partitions[0].Records!.Value);
+        Assert.Equal((letters, largeLetters), (written.Count, written.Count(static one => one.Length > 1000)));
     }
 
     [Fact]

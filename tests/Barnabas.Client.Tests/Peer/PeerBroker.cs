@@ -67,7 +67,10 @@ public class PeerBroker : IAsyncLifetime
             transaction.state.log.num.partitions=4
             share.coordinator.state.topic.replication.factor=1
             share.coordinator.state.topic.min.isr=1
+            share.coordinator.state.topic.num.partitions=4
             group.share.min.record.lock.duration.ms=1000
+            group.share.min.heartbeat.interval.ms=500
+            group.share.heartbeat.interval.ms=500
             group.initial.rebalance.delay.ms=0
             log.retention.ms=-1
             {MoreProperties}

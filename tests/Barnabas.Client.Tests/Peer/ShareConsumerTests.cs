@@ -3,13 +3,12 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Client.Tests;
 
-/// <summary>Share groups of Apache Kafka 4.2 and later.</summary>
+/// <summary>Share groups, which Apache Kafka has since 4.2.</summary>
 [Trait("Category", "Peer")]
 [Collection(PeerCollection.Name)]
-[Trait("Suite", "Interop")]
 public sealed class ShareConsumerTests(PeerBroker broker)
 {
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task Members_divide_the_records_of_one_partition()
     {
         string group = await NewGroupAsync(records: 2_000);
@@ -33,7 +32,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.All(shares, static share => Assert.NotEqual(0, share));
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task An_administrator_sets_and_deletes_the_start_offset()
     {
         string group = await NewGroupAsync(records: 10);
@@ -59,7 +58,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.Empty(await admin.ListShareGroupOffsetsAsync(group));
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task Each_record_is_acknowledged_individually()
     {
         string group = await NewGroupAsync(records: 10);
@@ -93,7 +92,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.Equal([("3", 2), ("7", 2), ("8", 2), ("9", 2)], await ReadAsync(next, 4));
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task Unacknowledged_records_stay_acquired_across_polls_in_explicit_mode()
     {
         string group = await NewGroupAsync(records: 10);
@@ -116,7 +115,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.Equal([("8", 2), ("9", 2)], await ReadAsync(next, 2));
     }
 
-    [PeerFact(Since = "4.3", Lacking = "share groups")]
+    [PeerFact(Since = "4.3")]
     public async Task Work_that_takes_longer_than_the_group_allows_keeps_its_record()
     {
         string group = await NewGroupAsync(records: 3);
@@ -150,7 +149,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.Empty(await rival.PollAsync(TimeSpan.FromSeconds(2)));
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task A_late_acknowledgement_is_reported()
     {
         string group = await NewGroupAsync(records: 1);
@@ -173,7 +172,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
         Assert.Equal([record.Record.Offset], failure.Offsets);
     }
 
-    [PeerFact(Since = "4.2", Lacking = "share groups")]
+    [PeerFact(Since = "4.2")]
     public async Task An_exception_of_a_handler_is_rethrown_and_the_record_redelivered()
     {
         string group = await NewGroupAsync(records: 4);

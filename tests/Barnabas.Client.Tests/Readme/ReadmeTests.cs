@@ -29,8 +29,7 @@ public sealed class ReadmeTests(PeerBroker broker)
         Assert.Equal("a:9092,b:9092", ReadmeExamples.Configure().BootstrapServers.ToString());
         await UseHeadersAndTraceAsync(examples, UntilAsync);
 
-        // Share groups: a node of this checkout has none yet.
-        if (PeerVersion.WhySkipped("4.2") is null && !PeerVersion.IsOurs)
+        if (PeerVersion.WhySkipped("4.2") is null)
         {
             await UntilAsync(token => PrintJobsAsync(examples, token), "attempt 1: page 7");
         }

@@ -68,6 +68,21 @@ public sealed class SharePartitionTests
     }
 
     [Fact]
+    public void Many_ranges_are_acknowledged_at_once_up_to_a_limit()
+    {
+        _log = [(0, 49), (50, 999_999)];
+        Acquire("a", 500, batchSize: 1);
+        AcknowledgedRange[] ranges =
+            [.. Enumerable.Range(0, 100_000).Select(static i => 3 * i)
+                .Select(static at => new AcknowledgedRange(at + 1, at + 2, Accept))];
+        Assert.Equal(ErrorCode.InvalidRequest, _partition.Acknowledge("a", ranges, _now).Error);
+        Assert.Equal(ErrorCode.None, _partition.Acknowledge("a", ranges.AsSpan(0, 30_000), _now).Error);
+        Assert.Equal(
+            ranges.Take(30_000).Select(static range => (range.First, range.Last)),
+            _partition.BeginWrite(1, 1).Batches.Select(static batch => (batch.FirstOffset, batch.LastOffset)));
+    }
+
+    [Fact]
     public void Locks_expire_unless_they_are_renewed()
     {
         Acquire("a", 10);

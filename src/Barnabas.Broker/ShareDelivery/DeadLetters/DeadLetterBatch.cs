@@ -14,13 +14,13 @@ namespace Barnabas.Broker;
 /// <param name="bytesMax"><c>max.message.bytes</c> of the dead-letter topic.</param>
 internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs codecs, int bytesMax, long nowMs)
 {
-    /// <summary>A batch is only larger if its first record is.</summary>
+    /// <summary>A batch is only larger than this, or than the topic allows, if its first record is.</summary>
     private const int PreferredBytes = 1024 * 1024;
 
     /// <summary>More than the headers of a batch and of a record take, without the names of group and topic.</summary>
     private const int OverheadBytes = RecordBatch.HeaderSize + 320;
 
-    private readonly RecordBatchBuilder _builder = new(codecs, Math.Min(bytesMax, PreferredBytes));
+    private readonly RecordBatchBuilder _builder = new(codecs, Array.MaxLength);
     private readonly byte[] _group = Encoding.UTF8.GetBytes(letters.GroupId);
     private readonly byte[] _topic = Encoding.UTF8.GetBytes(letters.Source.Id.Topic);
 
@@ -51,6 +51,8 @@ internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs cod
                 {
                     break;
                 }
+
+                _builder.MaxSize = Math.Min(bytesMax, PreferredBytes);
             }
 
             if (offset > range.First)
