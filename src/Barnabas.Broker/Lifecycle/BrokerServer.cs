@@ -55,7 +55,7 @@ internal sealed class BrokerServer
             ShareState.AddHandlers(Handlers);
             HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, replicas.Topics, Groups);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
-            _shareDelivery.AddHandlers(Handlers);
+            HandlerTable.AddShareDelivery(Handlers, _shareDelivery);
             StreamsGroupSetup.AddHandlers(Handlers, node, shared, Groups, controller);
         }
     }

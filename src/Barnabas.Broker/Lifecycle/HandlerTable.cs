@@ -158,6 +158,13 @@ internal static class HandlerTable
         table.Add(new DeleteShareGroupOffsetsHandler(groups, support));
     }
 
+    /// <summary>Not in ZooKeeper mode.</summary>
+    public static void AddShareDelivery(RequestDispatcher table, ShareDeliverySetup delivery)
+    {
+        table.Add(new ShareFetchHandler(delivery.Support, delivery.Services));
+        table.Add(new ShareAcknowledgeHandler(delivery.Support, delivery.Services));
+    }
+
     public static void AddTransactions(
         RequestDispatcher table,
         SharedState shared,

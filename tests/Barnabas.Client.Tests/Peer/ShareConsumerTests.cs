@@ -47,7 +47,7 @@ public sealed class ShareConsumerTests(PeerBroker broker)
             group, new Dictionary<TopicPartition, Offset> { [partition] = new(7) });
         Assert.Equal(ErrorCode.None, Assert.Single(altered).Error);
         Assert.Equal(
-            [new ShareGroupOffset(partition, new Offset(7), Lag: 3, ErrorCode.None)],
+            [new ShareGroupOffset(partition, new Offset(7), Lag: 3, ErrorCode.None) { LeaderEpoch = new(0) }],
             await admin.ListShareGroupOffsetsAsync(group));
         await using (KafkaShareConsumer<Null, string> second = Join(group))
         {

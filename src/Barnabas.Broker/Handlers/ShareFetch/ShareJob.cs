@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
-using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
