@@ -107,6 +107,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
         }
         finally
         {
+            session.LastUsed = _options.Time.GetUtcNow();
             if (call.Subject is { } subject)
             {
                 session.Caches.Clear();

@@ -1,4 +1,5 @@
 using Barnabas.Client;
+using Barnabas.Kernel;
 
 namespace Barnabas.WebConsole;
 
@@ -41,7 +42,7 @@ public sealed record ConsoleOptions
     /// <summary>
     /// The histogram of the microseconds that this node took for all requests of a kind, such as <c>Produce</c>.
     /// </summary>
-    public Func<string, Kernel.HistogramSnapshot?> RequestTimes { get; init; } = static _ => null;
+    public Func<string, HistogramSnapshot?> RequestTimes { get; init; } = static _ => null;
 
     /// <summary>Takes a line for each login and each change. It contains text of users, and no secret.</summary>
     public Action<string> Audit { get; init; } = static _ => { };

@@ -15,6 +15,7 @@ public class ConsoleAccessTests
     [InlineData("barnabas.metrics.listener=localhost:9404", "IN, local")]
     [InlineData("barnabas.metrics.listener=", "off")]
     [InlineData("barnabas.console.enable=false", "off")]
+    [InlineData("barnabas.console.listener.name=CONTROLLER", "refused, local")]
     [InlineData(Everywhere, "off")]
     [InlineData(Everywhere + "barnabas.console.enable=true", "IN")]
     [InlineData(Everywhere + Sasl + "sasl.enabled.mechanisms=GSSAPI,PLAIN", "OUT, PLAIN")]
@@ -41,6 +42,7 @@ public class ConsoleAccessTests
         Assert.Empty(result.Problems);
 
         ConsoleAccess? access = ConsoleAccess.Of(result.Configuration!);
+        Assert.Equal(access is { Listener: null }, access?.Refusal is not null);
         string[] facts = access is null ? ["off"] : [access.Listener ?? "refused", .. access.Mechanisms];
         Assert.Equal(expected, string.Join(", ", access?.IsLocalOnly == true ? [.. facts, "local"] : facts));
     }

@@ -25,12 +25,16 @@ internal sealed record Route(string Method, string Path, Func<ApiCall, Task<obje
     });
 
     /// <summary>A response that is written while the work goes on. It limits its own time.</summary>
-    public static Route Stream(string path, Func<ApiCall, Task> write) => Get(path, async call =>
+    public static Route Stream(string path, Func<ApiCall, Task> write)
     {
-        await write(call);
-        return null;
-    }) with
-    { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+        return Get(path, WriteAsync) with { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
+
+        async Task<object?> WriteAsync(ApiCall call)
+        {
+            await write(call);
+            return null;
+        }
+    }
 
     internal sealed record Nothing;
 }

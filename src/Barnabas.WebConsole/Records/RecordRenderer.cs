@@ -23,6 +23,7 @@ internal sealed class RecordRenderer(ApiCall call, SchemaCatalog schemas, int by
 
     public async Task<RecordView> RenderAsync(StoredRecord record)
     {
+        call.Cancellation.ThrowIfCancellationRequested();
         (Payload? key, Payload? value) = Internal(record);
         return new RecordView(
             record.Partition,

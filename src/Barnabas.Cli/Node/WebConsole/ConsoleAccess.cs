@@ -12,13 +12,15 @@ namespace Barnabas.Cli;
 /// <param name="Mechanisms">What users log in with; empty for a listener without SASL.</param>
 internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mechanisms)
 {
+    private const string NoLogin = "This node has no listener on which a user can log in with a password or a token; "
+        + "a browser cannot pass on a client certificate or a Kerberos ticket. Run \"barnabas console "
+        + "--bootstrap-server ... --command-config FILE\" on your own machine.";
+
     /// <summary>There is no login, and nobody has decided to serve other machines all the same.</summary>
     public bool IsLocalOnly { get; private init; }
 
-    public string? Refusal => Listener is not null ? null
-        : "This node has no listener on which a user can log in with a password or a token; a browser cannot pass on "
-            + "a client certificate or a Kerberos ticket. Run \"barnabas console --bootstrap-server ... "
-            + "--command-config FILE\" on your own machine.";
+    /// <summary>Why there is no listener.</summary>
+    public string? Refusal { get; private init; }
 
     /// <summary>Null if the node serves no console.</summary>
     public static ConsoleAccess? Of(NodeConfiguration configuration)
@@ -45,16 +47,22 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
                 .Where(name => named == "" || name.Equals(named, StringComparison.OrdinalIgnoreCase))
                 .OrderBy(name => name == configuration.InterBrokerListenerName),
         ];
+        if (listeners is [])
+        {
+            return new(null, []) { Refusal = $"{ConsoleKeys.ListenerName.Name}={named} is no listener for clients." };
+        }
+
         if (!listeners.Exists(name => UsesSasl(name) || ClientAuth(name) != "none"))
         {
             // Clients may be told addresses that the node itself cannot reach, as in a container.
-            return new ConsoleAccess(listeners.LastOrDefault(), []);
+            return new ConsoleAccess(listeners[^1], []);
         }
 
         return listeners.Where(name => UsesSasl(name) && ClientAuth(name) != "required")
             .Select(name => new ConsoleAccess(name, [.. ConsoleOptions.SupportedMechanisms
                 .Intersect(new SaslSettings(configuration.Written, name).Get(SaslKeys.EnabledMechanisms))]))
-            .FirstOrDefault(static access => access.Mechanisms.Count > 0) ?? new ConsoleAccess(null, []);
+            .FirstOrDefault(static access => access.Mechanisms.Count > 0)
+            ?? new ConsoleAccess(null, []) { Refusal = NoLogin };
 
         bool UsesSasl(string name) =>
             configuration.ProtocolOf(name) is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl;
