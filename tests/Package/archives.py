@@ -17,7 +17,7 @@ def checksums(packages, _folder):
     assert len(checked.splitlines()) == len(list(packages.folder.iterdir())) - 1, checked
     notices = (packages.folder / "THIRD-PARTY-NOTICES").read_text()
     expect(notices, "NativeAOT", "AspNetCore", "System.CommandLine", "ZstdSharp", "libzstd", "liblz4", "libsnappy",
-           "GCC RUNTIME LIBRARY EXCEPTION")
+           "preact", "uplot", "GCC RUNTIME LIBRARY EXCEPTION")
     assert re.fullmatch(r"\d+\.\d+\.\d+\+[0-9a-f]{8,}(\.dirty)?", packages.version), packages.version
     return f"{len(checked.splitlines())} files of version {packages.version}"
 
