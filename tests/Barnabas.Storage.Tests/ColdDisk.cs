@@ -62,6 +62,8 @@ internal sealed class ColdDisk : IDisk
 
         public bool IsResident(long position, int count) => !disk.IsCold;
 
+        public bool IsJustWritten(long position) => file.IsJustWritten(position);
+
         public void Dispose() => file.Dispose();
     }
 }

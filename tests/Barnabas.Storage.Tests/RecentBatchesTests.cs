@@ -5,7 +5,7 @@ namespace Barnabas.Storage.Tests;
 public sealed class RecentBatchesTests
 {
     [Fact]
-    public void Reads_at_the_end_of_the_log_are_planned_without_reading_the_file()
+    public void A_follower_gets_what_was_just_appended_without_a_read_of_its_header()
     {
         var disk = new ColdDisk();
         PartitionLog log = new TestLog(disk: disk).Open();
@@ -20,6 +20,12 @@ public sealed class RecentBatchesTests
         Assert.Equal(reads, disk.Reads);
 
         Assert.Equal((50L * batch.Length, batch.Length), Plan(log, from: 150, limit: 153));
+        Assert.True(disk.Reads > reads);
+
+        // From now on the bytes may come from the device, so they are checked.
+        Assert.Equal(ErrorCode.None, log.FlushRecords());
+        reads = disk.Reads;
+        Assert.Equal((97L * batch.Length, 2 * batch.Length), Plan(log, from: 292, limit: 297));
         Assert.True(disk.Reads > reads);
     }
 
@@ -76,7 +82,8 @@ public sealed class RecentBatchesTests
 
     private static (long Position, int Count) Plan(PartitionLog log, long from, long limit)
     {
-        LogRead read = log.Read(new Offset(from), 1 << 20, new Offset(limit), atLeastOneBatch: true, mayWait: false);
+        LogRead read = log.ReadForFollower(
+            new Offset(from), 1 << 20, new Offset(limit), atLeastOneBatch: true, mayWait: false);
         read.Region.File.Release();
         return (read.Region.Position, read.Region.Count);
     }

@@ -54,4 +54,10 @@ public interface IDiskFile : IDisposable
     /// True if the range is probably in the page cache, so that reading it will not wait for the device.
     /// </summary>
     bool IsResident(long position, int count);
+
+    /// <summary>
+    /// True if the bytes from this position on were appended a moment ago, and so are still in the page cache. Costs no
+    /// system call. False if that is unknown.
+    /// </summary>
+    bool IsJustWritten(long position) => false;
 }

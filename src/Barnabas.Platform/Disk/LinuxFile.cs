@@ -188,7 +188,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
     public bool IsResident(long position, int count)
     {
-        if (count <= 0 || _hints.IsFresh(position, Environment.TickCount64))
+        if (count <= 0 || IsJustWritten(position))
         {
             return true;
         }
@@ -230,6 +230,8 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
         return CanReadNow(position + count - 1);
     }
+
+    public bool IsJustWritten(long position) => _hints.IsFresh(position, Environment.TickCount64);
 
     public void Dispose() => Handle.Dispose();
 

@@ -62,6 +62,8 @@ internal sealed class SimulatedFile(SimulatedDisk disk, string path, SimulatedIn
         return disk.DrawResidence() && inode.IsCached;
     }
 
+    public bool IsJustWritten(long position) => inode.IsDirtyAt(position);
+
     public void Dispose()
     {
         if (!_disposed)

@@ -36,6 +36,8 @@ internal sealed class SimulatedInode : SimulatedEntry
 
     public static long PagesOf(long bytes) => (bytes + PageSize - 1) / PageSize;
 
+    public bool IsDirtyAt(long position) => position < Length && _isDirty[position / PageSize];
+
     public int Read(Span<byte> destination, long position)
     {
         int count = (int)Math.Clamp(Length - position, 0, destination.Length);

@@ -15,9 +15,6 @@ internal static class LogLookup
     /// Finds the region of one segment that begins with the batch that contains <paramref name="from"/>, and ends below
     /// <paramref name="limit"/>.
     /// </summary>
-    /// <param name="mayWait">
-    /// If false, <see cref="LogRead.Cold"/> is returned instead of waiting for the device.
-    /// </param>
     /// <param name="logEnd">Must be read after the sizes of the segments.</param>
     public static LogRead Read(
         Segment[] segments,
@@ -25,7 +22,7 @@ internal static class LogLookup
         int maxBytes,
         Offset limit,
         bool atLeastOneBatch,
-        bool mayWait,
+        ReadOptions options,
         in LogEnd logEnd)
     {
         for (int i = Math.Max(0, SegmentStore.Floor(segments, from)); i < segments.Length; i++)
@@ -33,7 +30,7 @@ internal static class LogLookup
             Segment segment = segments[i];
             bool isActive = i == segments.Length - 1;
             int end = isActive && ReferenceEquals(segment, logEnd.Segment) ? logEnd.Size : segment.Size;
-            if (!mayWait && !segment.IsOpen)
+            if (!options.MayWait && !segment.IsOpen)
             {
                 return LogRead.Cold;
             }
@@ -43,7 +40,7 @@ internal static class LogLookup
             try
             {
                 Offset segmentEnd = isActive ? logEnd.Offset : segments[i + 1].BaseOffset;
-                switch (Find(file.File, segment, from, limit, segmentEnd, mayWait, ref end, out BatchPosition first))
+                switch (Find(file.File, segment, from, limit, segmentEnd, options, ref end, out BatchPosition first))
                 {
                     case SearchOutcome.NotInMemory:
                         return LogRead.Cold;
@@ -94,11 +91,17 @@ internal static class LogLookup
         Offset from,
         Offset limit,
         Offset segmentEnd,
-        bool mayWait,
+        ReadOptions options,
         ref int end,
         out BatchPosition first)
     {
-        SearchOutcome outcome = SegmentSearch.Find(file, segment, from, end, mayWait, out first);
+        RecentBatches? recent = segment.Recent;
+        // Reading the header also checks it. Bytes that were just written cannot have rotted on the device.
+        SearchOutcome outcome =
+            options.IsForFollower && recent is not null && recent.TryFind(from, end, out first)
+            && file.IsJustWritten(first.Position)
+                ? SearchOutcome.Found
+                : SegmentSearch.Find(file, segment, from, end, options.MayWait, out first);
         if (outcome != SearchOutcome.Found)
         {
             return outcome;
@@ -111,7 +114,9 @@ internal static class LogLookup
 
         if (first.BaseOffset < limit && limit < segmentEnd)
         {
-            outcome = SegmentSearch.Find(file, segment, limit, end, mayWait, out BatchPosition beyond);
+            outcome = recent is not null && recent.TryFind(limit, end, out BatchPosition beyond)
+                ? SearchOutcome.Found
+                : SegmentSearch.Find(file, segment, limit, end, options.MayWait, out beyond);
             end = outcome == SearchOutcome.Found ? beyond.Position : end;
         }
 

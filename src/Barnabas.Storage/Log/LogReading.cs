@@ -10,13 +10,13 @@ internal static class LogReading
 {
     /// <summary>See <see cref="PartitionLog.Read"/>.</summary>
     public static LogRead Read(
-        LogState log, Offset from, int maxBytes, Offset limit, bool atLeastOneBatch, bool mayWait)
+        LogState log, Offset from, int maxBytes, Offset limit, bool atLeastOneBatch, ReadOptions options)
     {
         if (log.Health.OfflineReason is { } reason)
         {
             if (log.MovedTo is { } moved)
             {
-                return Read(moved, from, maxBytes, limit, atLeastOneBatch, mayWait);
+                return Read(moved, from, maxBytes, limit, atLeastOneBatch, options);
             }
 
             return LogRead.Failed(ErrorCode.KafkaStorageError, reason);
@@ -41,7 +41,7 @@ internal static class LogReading
             }
 
             LogRead read = LogLookup.Read(
-                segments, from, maxBytes, Offset.Min(limit, end.Offset), atLeastOneBatch, mayWait, end);
+                segments, from, maxBytes, Offset.Min(limit, end.Offset), atLeastOneBatch, options, end);
             if (read.Error != ErrorCode.CorruptMessage)
             {
                 return read;
@@ -58,7 +58,7 @@ internal static class LogReading
         }
         catch (DiskException failure) when (HasGone(log, failure, segments))
         {
-            return Read(log, from, maxBytes, limit, atLeastOneBatch, mayWait);
+            return Read(log, from, maxBytes, limit, atLeastOneBatch, options);
         }
         catch (DiskException failure)
         {

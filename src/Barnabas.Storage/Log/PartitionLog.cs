@@ -280,7 +280,11 @@ public sealed class PartitionLog
     /// is returned, and another thread must read it.
     /// </param>
     public LogRead Read(Offset from, int maxBytes, Offset limit, bool atLeastOneBatch, bool mayWait = true) =>
-        LogReading.Read(_state, from, maxBytes, limit, atLeastOneBatch, mayWait);
+        LogReading.Read(_state, from, maxBytes, limit, atLeastOneBatch, new(mayWait, IsForFollower: false));
+
+    /// <summary>Like <see cref="Read"/>, but does not read the header of a batch that was just appended.</summary>
+    public LogRead ReadForFollower(Offset from, int maxBytes, Offset limit, bool atLeastOneBatch, bool mayWait) =>
+        LogReading.Read(_state, from, maxBytes, limit, atLeastOneBatch, new(mayWait, IsForFollower: true));
 
     /// <summary>
     /// Finds the aborted transactions with records in [<paramref name="from"/>, <paramref name="limit"/>), which a

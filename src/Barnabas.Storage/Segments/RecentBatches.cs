@@ -5,8 +5,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The positions of the last batches of a segment. Followers and consumers at the end of the log find their batch here
-/// without reading its header from the file. One writer, any number of readers.
+/// The positions of the last batches of a segment. Reads at the end of the log find their bounds here without reading
+/// headers from the file. One writer, any number of readers.
 /// </summary>
 internal sealed class RecentBatches(Offset baseOffset)
 {

@@ -26,19 +26,6 @@ internal static class SegmentSearch
     public static SearchOutcome Find(
         IDiskFile file, Segment segment, Offset offset, int end, bool mayWait, out BatchPosition found)
     {
-        if (segment.Recent is { } recent && recent.TryFind(offset, end, out found))
-        {
-            return mayWait || file.IsResident(found.Position, found.Size)
-                ? SearchOutcome.Found
-                : SearchOutcome.NotInMemory;
-        }
-
-        return FindInFile(file, segment, offset, end, mayWait, out found);
-    }
-
-    private static SearchOutcome FindInFile(
-        IDiskFile file, Segment segment, Offset offset, int end, bool mayWait, out BatchPosition found)
-    {
         Span<byte> buffer = stackalloc byte[LookupBuffer];
         int known = segment.Indexes.Offsets.Lookup(offset - segment.BaseOffset, out OffsetIndexEntry next);
         int start = Math.Min(known, end);

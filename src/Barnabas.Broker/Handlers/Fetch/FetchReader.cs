@@ -75,7 +75,9 @@ internal readonly record struct FetchReader
             limit = Offset.Min(limit, item.FetchOffset);
         }
 
-        LogRead read = log.Read(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait);
+        LogRead read = Follower is null
+            ? log.Read(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait)
+            : log.ReadForFollower(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait);
         error = read.Error == ErrorCode.None ? Note(ref item, partition, now)
             : read.Error == ErrorCode.OffsetOutOfRange && Follower is null && item.FetchOffset > log.LogEndOffset
                 ? partition.RefuseAsLeader(read.Error, now)
