@@ -52,7 +52,7 @@ internal sealed class BrokerServer
         }
         else
         {
-            ShareState.AddHandlers(Handlers);
+            HandlerTable.AddShareState(Handlers, ShareState.Router);
             HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, replicas.Topics, Groups);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
             HandlerTable.AddShareDelivery(Handlers, _shareDelivery);

@@ -165,6 +165,21 @@ internal static class HandlerTable
         table.Add(new ShareAcknowledgeHandler(delivery.Support, delivery.Services));
     }
 
+    /// <summary>Requests of other brokers to the share coordinator.</summary>
+    public static void AddShareState(RequestDispatcher table, Lazy<ShareStateRouter> router)
+    {
+        Add(new InitializeShareGroupStateApi());
+        Add(new ReadShareGroupStateApi());
+        Add(new WriteShareGroupStateApi());
+        Add(new DeleteShareGroupStateApi());
+        Add(new ReadShareGroupStateSummaryApi());
+
+        void Add<TRequest, TResponse>(ShareStateApi<TRequest, TResponse> api)
+            where TRequest : class, IApiMessage, new()
+            where TResponse : class, IApiMessage, IMessage<TResponse>, new() =>
+            table.Add(new ShareStateHandler<TRequest, TResponse>(api, router));
+    }
+
     public static void AddTransactions(
         RequestDispatcher table,
         SharedState shared,

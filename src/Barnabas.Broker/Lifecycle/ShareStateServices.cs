@@ -1,7 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
-using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
@@ -13,8 +12,6 @@ internal sealed class ShareStateServices
 {
     /// <summary>The connections to each other broker. Each carries one request, of one group, at a time.</summary>
     private const int Connections = 4;
-
-    private readonly Lazy<ShareStateRouter> _router;
 
     public ShareStateServices(
         NodeServices node, ClusterView cluster, ReplicaServices replicas, TopicAutoCreation autoCreation)
@@ -29,33 +26,21 @@ internal sealed class ShareStateServices
             node.Seams.Time,
             mailbox.Value,
             node.Seams.Scheduler.CreateBlockingMailbox("share-loader", threads: 1)));
-        _router = new Lazy<ShareStateRouter>(() => new ShareStateRouter(
+        Router = new Lazy<ShareStateRouter>(() => new ShareStateRouter(
             cluster,
             Local,
             [.. Enumerable.Range(0, Connections).Select(number => Sender(node, cluster, number, mailbox.Value))],
             autoCreation.CreateShareGroupState,
             mailbox.Value,
             node.Seams.Network.Reactors));
-        Persister = new ShareStatePersister(_router);
+        Persister = new ShareStatePersister(Router);
     }
 
     public LocalShareCoordinator Local { get; }
 
+    public Lazy<ShareStateRouter> Router { get; }
+
     public IShareStatePersister Persister { get; }
-
-    public void AddHandlers(RequestDispatcher table)
-    {
-        Add(new InitializeShareGroupStateApi());
-        Add(new ReadShareGroupStateApi());
-        Add(new WriteShareGroupStateApi());
-        Add(new DeleteShareGroupStateApi());
-        Add(new ReadShareGroupStateSummaryApi());
-
-        void Add<TRequest, TResponse>(ShareStateApi<TRequest, TResponse> api)
-            where TRequest : class, IApiMessage, new()
-            where TResponse : class, IApiMessage, IMessage<TResponse>, new() =>
-            table.Add(new ShareStateHandler<TRequest, TResponse>(api, _router));
-    }
 
     private static ShareStateSender Sender(NodeServices node, ClusterView cluster, int number, IMailbox mailbox)
     {
