@@ -56,7 +56,7 @@ internal sealed class BrokerServer
             HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, replicas.Topics, Groups);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
             HandlerTable.AddShareDelivery(Handlers, _shareDelivery);
-            StreamsGroupSetup.AddHandlers(Handlers, node, shared, Groups, controller);
+            HandlerTable.AddStreamsGroups(Handlers, node, shared, Groups, controller);
         }
     }
 

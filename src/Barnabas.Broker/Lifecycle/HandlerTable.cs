@@ -165,6 +165,21 @@ internal static class HandlerTable
         table.Add(new ShareAcknowledgeHandler(delivery.Support, delivery.Services));
     }
 
+    public static void AddStreamsGroups(
+        RequestDispatcher table,
+        NodeServices node,
+        SharedState shared,
+        GroupCoordinator groups,
+        IControllerChannel controller)
+    {
+        GroupSupport support = new(shared.Cluster, shared.Configs.Node.Groups);
+        StreamsTopicCreation creation =
+            new(shared.Configs, shared.Quotas, controller, node.Control, node.Seams.Time, node.Events);
+        table.Add(new StreamsGroupHeartbeatHandler(groups, support, creation));
+        table.Add(new StreamsGroupDescribeHandler(groups, support));
+        table.Add(new StreamsGroupTopologyDescriptionUpdateHandler());
+    }
+
     /// <summary>Requests of other brokers to the share coordinator.</summary>
     public static void AddShareState(RequestDispatcher table, Lazy<ShareStateRouter> router)
     {

@@ -3,7 +3,7 @@ using Barnabas.Coordination;
 
 namespace Barnabas.Broker;
 
-/// <summary>Connects streams groups (KIP-1071) with the configuration and the listeners of a broker.</summary>
+/// <summary>Reads the configuration of streams groups (KIP-1071).</summary>
 internal static class StreamsGroupSetup
 {
     public static StreamsGroupConfig Config(IReadOnlyDictionary<string, string> own, ConfigValues broker) => new()
@@ -23,19 +23,4 @@ internal static class StreamsGroupSetup
         TaskOffsetIntervalMs = GroupConfigs.ValueOf(GroupResourceKeys.StreamsTaskOffsetIntervalMs, own, broker),
         AcceptableRecoveryLag = GroupConfigs.ValueOf(GroupResourceKeys.StreamsAcceptableRecoveryLag, own, broker),
     };
-
-    public static void AddHandlers(
-        RequestDispatcher table,
-        NodeServices node,
-        SharedState shared,
-        GroupCoordinator groups,
-        IControllerChannel controller)
-    {
-        GroupSupport support = new(shared.Cluster, shared.Configs.Node.Groups);
-        StreamsTopicCreation creation =
-            new(shared.Configs, shared.Quotas, controller, node.Control, node.Seams.Time, node.Events);
-        table.Add(new StreamsGroupHeartbeatHandler(groups, support, creation));
-        table.Add(new StreamsGroupDescribeHandler(groups, support));
-        table.Add(new StreamsGroupTopologyDescriptionUpdateHandler());
-    }
 }

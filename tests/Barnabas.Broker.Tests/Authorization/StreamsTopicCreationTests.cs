@@ -40,6 +40,21 @@ public sealed class StreamsTopicCreationTests : IDisposable
         Assert.Empty(_node.Faults);
     }
 
+    [Fact]
+    public void A_group_is_described_without_a_processor_graph_because_none_can_be_stored()
+    {
+        StreamsGroupTopologyDescriptionUpdateRequest update = new() { GroupId = "sg", MemberId = "member" };
+        StreamsGroupDescribeRequest describe = new() { GroupIds = ["sg"], IncludeTopologyDescription = true };
+
+        short error = _cluster.Admin.Ask<StreamsGroupTopologyDescriptionUpdateResponse>(update, 0).ErrorCode;
+        StreamsGroupDescribeResponse.DescribedGroup group =
+            Assert.Single(_cluster.Admin.Ask<StreamsGroupDescribeResponse>(describe, 1).Groups);
+
+        Assert.Equal(ErrorCode.UnsupportedVersion, (ErrorCode)error);
+        Assert.Equal("Stable", group.GroupState);
+        Assert.Equal(1, (int)group.TopologyDescriptionStatus);
+    }
+
     public void Dispose()
     {
         _cluster.Dispose();
