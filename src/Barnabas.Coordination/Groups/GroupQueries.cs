@@ -45,7 +45,9 @@ internal sealed class GroupQueries(
                 GroupId = groupId,
                 GroupState = nameof(ClassicGroupState.Dead),
                 ErrorCode = (short)(tellsError ? ErrorCode.GroupIdNotFound : ErrorCode.None),
-                ErrorMessage = tellsError ? $"Group {groupId} not found." : null,
+                ErrorMessage = !tellsError ? null
+                    : groups.Find(groupId, epoch) is null ? $"Group {groupId} not found."
+                    : $"Group {groupId} is not a classic group.",
             };
         }
 

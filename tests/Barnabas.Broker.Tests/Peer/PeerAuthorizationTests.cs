@@ -68,6 +68,8 @@ public sealed class PeerAuthorizationTests
             " id Partitions[TopicAuthorizationFailed",
             " Partitions[TopicAuthorizationFailed",
             StringComparison.Ordinal),
+        // Also without an authorizer: Kafka leaves out a partition without acknowledgements, which succeeds here.
+        ApiKey.ShareAcknowledge => kafka.Length == 0 && here == "Responses[id Partitions[]]",
         _ => false,
     };
 

@@ -20,7 +20,9 @@ public sealed class PeerShareGroupTests(KafkaPair pair) : IClassFixture<KafkaPai
             ask.Ask<DescribeShareGroupOffsetsResponse>("deleted offsets", Describe("queue", "t"), 1);
             ask.Ask<DeleteShareGroupOffsetsResponse>("deleted delete", Delete("queue", "t"), 0);
         },
-        new Intended(@"\.LastRebalance(Ms|Reason)$", "fields of ours, which others skip"));
+        new Intended(@"\.LastRebalance(Ms|Reason)$", "fields of ours, which others skip"),
+        new Intended(@"^bad [346]\.ErrorMessage", "own words"),
+        new Intended(@"(Group|Assignment|Member)Epoch$|^ahead\.ErrorMessage", "a reset increments the group epoch"));
 
     private static void Join(Dialogue ask)
     {
