@@ -100,7 +100,7 @@ def script(name: str, suite: str, command: str, *, short: str = "", native: bool
 def all_parts() -> list[Part]:
     """In the order in which they start."""
     three_nodes = "tests/MainJob/run --ci --without-java --legs leader,disk"
-    new_seeds = ("tests/Barnabas.Simulation.Tests/long-run", "operator,cluster,power,zookeeper,node", "--seconds")
+    new_seeds = ("tests/Barnabas.Simulation.Tests/long-run", "operator,cluster,power,share,zookeeper,node", "--seconds")
     with_kafka = (*JAVA, *CLIENTS)
     return [
         Part("Form", "default", ("tests/Form/run",), needs=(), packages=("shellcheck", "mypy")),

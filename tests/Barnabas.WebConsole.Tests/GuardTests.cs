@@ -5,7 +5,7 @@ using Barnabas.Client;
 namespace Barnabas.WebConsole.Tests;
 
 /// <summary>What the console refuses before it asks a broker.</summary>
-public sealed class GuardTests : IAsyncLifetime
+public sealed class GuardTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly ConsoleOptions Options = new()
     {
@@ -17,7 +17,9 @@ public sealed class GuardTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _console.DisposeAsync();
+    public ValueTask DisposeAsync() => _console.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData("localhost:1", true)]

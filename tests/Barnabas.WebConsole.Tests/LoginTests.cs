@@ -4,7 +4,8 @@ using Barnabas.Client.Testing;
 namespace Barnabas.WebConsole.Tests;
 
 /// <summary>A console in front of a node with TLS, SASL and ACLs.</summary>
-public sealed class LoginTests(LoginTests.SecureNode node) : IClassFixture<LoginTests.SecureNode>, IAsyncLifetime
+public sealed class LoginTests(LoginTests.SecureNode node)
+    : IClassFixture<LoginTests.SecureNode>, IAsyncLifetime, IAsyncDisposable
 {
     private const string Scram = "SCRAM-SHA-256";
 
@@ -28,7 +29,9 @@ public sealed class LoginTests(LoginTests.SecureNode node) : IClassFixture<Login
         return Task.CompletedTask;
     }
 
-    public async Task DisposeAsync() => await _console.DisposeAsync();
+    public ValueTask DisposeAsync() => _console.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task The_acls_of_a_user_decide_what_the_console_does()

@@ -1,5 +1,4 @@
 using Barnabas.Kernel;
-using Barnabas.Protocol;
 using static Barnabas.Operations.Wording;
 
 namespace Barnabas.Operations;

@@ -13,8 +13,13 @@ public sealed class ShareGroupCompatibilityTests
         AssignedPartitions assigned = AssignedPartitions.Of([TestTopics.Orders], static topic => (topic, [0, 1]));
         ShareMember member = new("m")
         {
-            RackId = "rack", ClientId = "client", ClientHost = "/127.0.0.1", Topics = ["orders"],
-            Epoch = 3, PreviousEpoch = 2, Assigned = assigned,
+            RackId = "rack",
+            ClientId = "client",
+            ClientHost = "/127.0.0.1",
+            Topics = ["orders"],
+            Epoch = 3,
+            PreviousEpoch = 2,
+            Assigned = assigned,
         };
         ShareTopics topics = ShareTopics.None
             .EndInitializing(TestTopics.Orders, new("orders", [0, 1]))
