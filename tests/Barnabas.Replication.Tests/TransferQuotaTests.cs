@@ -5,6 +5,21 @@ namespace Barnabas.Replication.Tests;
 public sealed class TransferQuotaTests
 {
     [Fact]
+    public void A_portion_is_small_unless_transfers_are_far_apart()
+    {
+        MonotonicTime now = default(MonotonicTime) + TimeSpan.FromMinutes(1);
+        Assert.Equal(int.MaxValue, new TransferQuota().PortionBytes(now));
+
+        TransferQuota quota = new() { BytesPerSecond = 10_000_000 };
+        quota.Record(50_000, now);
+        Assert.Equal(50_000, quota.PortionBytes(now + TimeSpan.FromMilliseconds(1)));
+        // Replicas that are in sync do not shorten the round trip.
+        quota.Record(1000, now + TimeSpan.FromMilliseconds(49), isHeldBack: false);
+        Assert.Equal(500_000, quota.PortionBytes(now + TimeSpan.FromMilliseconds(50)));
+        Assert.Equal(1_000_000, quota.PortionBytes(now + TimeSpan.FromSeconds(9)));
+    }
+
+    [Fact]
     public void Whoever_asks_before_each_transfer_keeps_the_rate()
     {
         TransferQuota quota = new() { BytesPerSecond = 1_000_000 };

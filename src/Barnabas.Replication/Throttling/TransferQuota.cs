@@ -18,12 +18,16 @@ public sealed class TransferQuota
     /// </summary>
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(10);
 
+    private const double PortionSecondsMin = 0.005;
+    private const double PortionSecondsMax = 0.1;
+
     private readonly Lock _lock = new();
     private long _bytesPerSecond = long.MaxValue;
 
     // Negative if there is unused quota.
     private double _overdrawn;
     private MonotonicTime _at;
+    private MonotonicTime _heldBackAt;
 
     /// <summary><see cref="long.MaxValue"/> means no limit; 0 blocks all transfers.</summary>
     public long BytesPerSecond
@@ -65,6 +69,25 @@ public sealed class TransferQuota
         }
     }
 
+    /// <summary>
+    /// The size of the next transfer: the quota of the time since the last one. Whatever shares its connection then
+    /// waits only briefly, and a connection with long round trips still reaches the limit.
+    /// </summary>
+    public int PortionBytes(MonotonicTime now)
+    {
+        long rate = BytesPerSecond;
+        if (rate == long.MaxValue)
+        {
+            return int.MaxValue;
+        }
+
+        lock (_lock)
+        {
+            double seconds = Math.Clamp((now - _heldBackAt).TotalSeconds, PortionSecondsMin, PortionSecondsMax);
+            return (int)Math.Clamp(seconds * rate, 1, int.MaxValue);
+        }
+    }
+
     /// <param name="bytes">What was transferred.</param>
     /// <param name="now">The current time.</param>
     /// <param name="isHeldBack">
@@ -82,6 +105,7 @@ public sealed class TransferQuota
         lock (_lock)
         {
             Settle(now, rate);
+            _heldBackAt = isHeldBack ? now : _heldBackAt;
             double limit = isHeldBack ? double.PositiveInfinity : Memory.TotalSeconds * rate;
             _overdrawn = Math.Max(_overdrawn, Math.Min(_overdrawn + bytes, limit));
         }

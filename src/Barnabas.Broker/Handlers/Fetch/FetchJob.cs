@@ -288,16 +288,20 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         bool urgent = false;
         bool hasPartition = HasSleeping;
         int left = MaxBytes;
+        // Replicas that are in sync wait for the whole response, and so do their producers.
+        int leftForThrottled = Math.Max(MinBytes, Reader.Follower?.Quota.PortionBytes(_mailbox.Now) ?? int.MaxValue);
         isCold = false;
         _found = 0;
         for (int i = 0; i < _count; i++)
         {
             ref FetchItem item = ref _items[i];
             item.ReleaseRegion();
+            bool isThrottled = Reader.Follower?.IsThrottled(item.Partition) ?? false;
+            int maxBytes = Math.Min(Math.Min(item.MaxBytes, left), isThrottled ? leftForThrottled : int.MaxValue);
             // The first partition with records returns at least one batch, even if that is larger than the limits
             // (KIP-74).
-            Reader.Read(
-                ref item, Math.Min(item.MaxBytes, left), atLeastOneBatch: _found == 0, mayWait, _mailbox.Now);
+            Reader.Read(ref item, maxBytes, atLeastOneBatch: _found == 0, mayWait, _mailbox.Now);
+            leftForThrottled = Math.Max(0, leftForThrottled - (isThrottled ? item.Region.Count : 0));
             _found += item.Region.Count;
             left = Math.Max(0, left - item.Region.Count);
             // A partition that does not exist does not end the wait; one on other brokers does.

@@ -16,9 +16,10 @@ internal readonly record struct FetchingFollower(
     /// never wait.
     /// </summary>
     public bool MayHaveRecords(Partition partition, MonotonicTime now) =>
-        !partition.IsThrottledAsLeader
-        || partition.Leadership.InSyncReplicas.Contains(Id)
-        || !Quota.IsExceeded(now);
+        !IsThrottled(partition) || !Quota.IsExceeded(now);
+
+    public bool IsThrottled(Partition? partition) =>
+        partition is { IsThrottledAsLeader: true } && !partition.Leadership.InSyncReplicas.Contains(Id);
 
     public void OnSent(ReadOnlySpan<FetchItem> items, MonotonicTime now)
     {
