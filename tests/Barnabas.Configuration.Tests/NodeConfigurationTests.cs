@@ -136,9 +136,6 @@ public class NodeConfigurationTests
         "group.consumer.heartbeat.interval.ms", "must be less than group.consumer.session.timeout.ms")]
     [InlineData("group.share.heartbeat.interval.ms=50000", "group.share.heartbeat.interval.ms", "less than or equal")]
     [InlineData("group.streams.session.timeout.ms=1", "group.streams.session.timeout.ms", "greater than or equal")]
-    [InlineData("group.share.record.lock.duration.ms=2000", "group.share.record.lock.duration.ms", "greater than or")]
-    [InlineData("group.share.max.share.sessions=10", "group.share.max.share.sessions", "group.share.max.size")]
-    [InlineData("group.streams.num.standby.replicas=3", "group.streams.num.standby.replicas", "less than or equal")]
     [InlineData("create.topic.policy.class.name=x", "create.topic.policy.class.name", "Java plug-ins")]
     [InlineData("group.consumer.assignors=range,my.Assignor", "group.consumer.assignors", "contains my.Assignor")]
     [InlineData("barnabas.metrics.listener=9404", "barnabas.metrics.listener", "such as 127.0.0.1:9404")]
@@ -149,6 +146,18 @@ public class NodeConfigurationTests
         Assert.Contains(
             result.Problems,
             problem => problem.Key == key && problem.Message.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("group.share.record.lock.duration.ms=2000", "group.share.record.lock.duration.ms", "greater than or")]
+    [InlineData("group.share.max.share.sessions=10", "group.share.max.share.sessions", "group.share.max.size")]
+    [InlineData("group.streams.num.standby.replicas=3", "group.streams.num.standby.replicas", "less than or equal")]
+    public void A_file_that_an_earlier_release_took_only_gets_a_warning(string lines, string key, string reason)
+    {
+        NodeConfigurationResult result = Parse(Single + lines);
+        Assert.NotNull(result.Configuration);
+        Assert.Contains(
+            result.Notes, note => note.Key == key && note.Message.Contains(reason, StringComparison.Ordinal));
     }
 
     [Theory]

@@ -18,7 +18,7 @@ internal static class GroupRules
             AtLeast(inherited, least);
             if (most is not null && Value(inherited) > Value(most))
             {
-                source.Refuse(inherited, $"{inherited.Name} must be less than or equal to {most.Name}");
+                Report(inherited, $"{inherited.Name} must be less than or equal to {most.Name}");
             }
         }
 
@@ -38,7 +38,21 @@ internal static class GroupRules
         {
             if (key is not null && least is not null && Value(key) < Value(least))
             {
-                source.Refuse(key, $"{key.Name} must be greater than or equal to {least.Name}");
+                Report(key, $"{key.Name} must be greater than or equal to {least.Name}");
+            }
+        }
+
+        // Earlier releases have started with any value of the other keys, and must not be stopped by an upgrade.
+        void Report(ConfigKey key, string message)
+        {
+            if (key.Name.EndsWith(".heartbeat.interval.ms", StringComparison.Ordinal)
+                || key.Name.EndsWith(".session.timeout.ms", StringComparison.Ordinal))
+            {
+                source.Refuse(key, message);
+            }
+            else
+            {
+                source.Note(key.Name, $"{message}; Apache Kafka would not start with this");
             }
         }
 
