@@ -3,6 +3,7 @@
 A line that begins with `$ ` is a command; a here-document belongs to it. The lines after it must occur in its output in
 this order. Spacing does not count, and `...` stands for any text. A command must succeed, unless one of these lines
 begins with `Error:`. Commands that only look at the cluster are repeated until their output fits, as a reader would.
+So is the upgrade of kraft.version, which the page says to repeat after an election.
 
 `./run` stands for `barnabas start` in another terminal, and sets NODE3 if it prints the process id of node 3. The ports
 of the page are moved to free ones.
@@ -24,7 +25,7 @@ from pathlib import Path
 
 TIMEOUT_SECONDS = 90
 PORTS = (*range(9092, 9100), *range(9404, 9412))
-REPEATABLE = re.compile(r"describe|--list|--verify|get-offsets|list-endpoints|^curl ")
+REPEATABLE = re.compile(r"describe|--list|--verify|get-offsets|list-endpoints|^curl |upgrade --feature kraft.version")
 # The other commands connect to localhost:9092 by default, where somebody's own node may listen.
 OFFLINE = "start|server-start|storage|fsck|dump-log|metadata-shell|version|completion"
 
