@@ -20,7 +20,7 @@ public static class ClusterHealth
                 "not-checked",
                 "The check is incomplete",
                 gap,
-                "Repeat it as a user with Describe on the cluster and DescribeConfigs on all topics")),
+                "Fix the cause and repeat it; it needs Describe on the cluster and DescribeConfigs on all topics")),
         ];
         return new HealthReport(
             cluster.ClusterId,

@@ -42,7 +42,8 @@ public static class StopCheck
                 "not-checked",
                 "The check is incomplete",
                 gap,
-                "Repeat it as a user with Describe on the cluster, and Describe and DescribeConfigs on all topics");
+                "Fix the cause and repeat it; it needs Describe on the cluster, and Describe and DescribeConfigs on "
+                + "all topics");
         }
     }
 
