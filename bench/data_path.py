@@ -35,6 +35,11 @@ BLOCKS_PER_SYNC = 64
 SYNCS_PER_FILE = 8
 
 
+def folder_of(cluster: KitCluster) -> str:
+    """It contains the folders of the nodes."""
+    return os.path.dirname(str(cluster.directory))
+
+
 def busy_core(_folder: str, until: float) -> None:
     while time.monotonic() < until:
         pass
@@ -61,7 +66,7 @@ def beside(neighbour: Neighbour) -> Callable[[KitCluster, KitSize, str, float], 
     def measure(cluster: KitCluster, size: KitSize, topic: str, seconds: float) -> Figures:
         # It ends by itself if this process is killed.
         until = time.monotonic() + seconds + 30
-        process = multiprocessing.Process(target=run_neighbour, args=(neighbour, cluster.directory, until))
+        process = multiprocessing.Process(target=run_neighbour, args=(neighbour, folder_of(cluster), until))
         process.start()
         try:
             figures: Figures = latency(cluster, size, topic, seconds)
@@ -76,7 +81,7 @@ def beside(neighbour: Neighbour) -> Callable[[KitCluster, KitSize, str, float], 
 
 
 def disk_limit(cluster: KitCluster, size: KitSize, _topic: str, _seconds: float) -> Figures:
-    with tempfile.TemporaryDirectory(dir=cluster.directory) as folder:
+    with tempfile.TemporaryDirectory(dir=folder_of(cluster)) as folder:
         files = [os.open(os.path.join(folder, str(n)), os.O_WRONLY | os.O_CREAT) for n in range(PARTITIONS)]
         began = time.monotonic()
         for block in range(int(size.catch_up_bytes) // len(BLOCK)):
