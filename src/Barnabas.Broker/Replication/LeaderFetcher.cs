@@ -115,8 +115,7 @@ internal sealed class LeaderFetcher : WorkItem
             LogStartOffset = new Offset(answer.LogStartOffset),
         };
         bool isPlain = (ErrorCode)answer.ErrorCode == ErrorCode.None && diverging is null && !records.IsEmpty;
-        // The express fetcher must not report the end of a log to which another thread appends (I-08).
-        if (_bulk is not null && isPlain && followed.TakesResponse && !_hurried.Contains(followed.Partition))
+        if (_bulk is not null && isPlain && followed.TakesResponse && MayAppendInBulk(followed.Partition))
         {
             _bulk.Add(followed, taken);
             return;
@@ -167,6 +166,13 @@ internal sealed class LeaderFetcher : WorkItem
             Ask();
         }
     }
+
+    /// <summary>
+    /// Another fetcher may have the partition, too: the express one, or a new one after <c>num.replica.fetchers</c> has
+    /// changed. It must not report records that arrive between its check for a flush and its request (I-08).
+    /// </summary>
+    private bool MayAppendInBulk(Partition partition) =>
+        partition.Log.Config.FlushMessages == long.MaxValue && !_hurried.Contains(partition);
 
     private void OnAppended()
     {
