@@ -16,12 +16,7 @@ public sealed class WaitingFetchTests
         node.CreateTopic("a");
         using RawConnection producer = node.Connect();
         using RawConnection consumer = node.Connect();
-        // The last batches of a log are found without reading the file, so the first must not be among them.
-        for (int i = 0; i < 20; i++)
-        {
-            Produce(producer, "early");
-        }
-
+        Produce(producer, "first");
         long start = disk.SegmentReads;
         consumer.Send(Wire.Frame(Wire.Fetch("a", 0, maxWaitMs: 60_000, minBytes: MinBytes), 12));
         Assert.True(SpinWait.SpinUntil(() => disk.SegmentReads > start, TimeSpan.FromSeconds(30)), "it never looked");
