@@ -106,6 +106,8 @@ public sealed class AdministrationTests(OpenNode node)
         await browser.PostAsync("records/produce", new { topic = "moving", value = "kept" });
         await browser.UntilAsync("partitions?topic=moving", static page =>
             page["items"]![0]!["replicas"].Each("logEnd") is ["1", "1"] && page.At("items.0.highWatermark") == "1");
+        // The follower learns the high watermark a moment later, and alone it could not advance it.
+        await Task.Delay(500);
 
         await cluster.Nodes.Single(static one => one.Id == 3).KillAsync();
         await browser.UntilAsync("partitions?topic=moving&problems=true", static page =>

@@ -123,7 +123,6 @@ internal sealed class FetchHandler(
         FetchJob job = request.Scratch<FetchJobPool>().Rent();
         job.Open(request, traffic);
         job.ColdReads = coldReads;
-        job.HighWatermarkDelayMs = limits.HighWatermarkDelayMs;
         job.MaxWaitMs = request.IsLong ? Math.Min(reader.MaxWaitMs, BulkWaitMsMax) : reader.MaxWaitMs;
         job.MaxBytes = Math.Min(Math.Max(0, reader.MaxBytes), limits.BytesMax);
         if (request.Connection.Quotas is { IsEmpty: false } quotas && reader.ReplicaId < 0)

@@ -28,6 +28,13 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// </summary>
     private const int ItemsKeptMax = 1024;
 
+    /// <summary>
+    /// How long a follower may learn late of a new high watermark, if records are on their way to it anyway: under load
+    /// the high watermark then needs no response of its own. If the leader dies within this time and too few replicas
+    /// remain, the last records cannot be read until one returns.
+    /// </summary>
+    private static readonly TimeSpan HighWatermarkDelay = TimeSpan.FromMilliseconds(5);
+
     private readonly FetchJobPool _pool;
     private readonly DeadlineTimer _deadline;
     private readonly ColdRead _coldRead;
@@ -62,9 +69,6 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     public int MinBytes { get; set; }
 
     public int MaxBytes { get; set; }
-
-    /// <summary>See <see cref="FetchLimits.HighWatermarkDelayMs"/>.</summary>
-    public int HighWatermarkDelayMs { get; set; }
 
     /// <summary>Who fetches, and so what it may read.</summary>
     public FetchReader Reader { get; set; }
@@ -276,7 +280,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
                     || partition.Log.LogStartOffset > told.ToldLogStartOffset))
             {
                 _isHurried = true;
-                _mailbox.Arm(_deadline, TimeSpan.FromMilliseconds(Math.Min(MaxWaitMs, HighWatermarkDelayMs)));
+                _mailbox.Arm(_deadline, HighWatermarkDelay);
                 return;
             }
         }

@@ -11,10 +11,4 @@ public sealed record FetchLimits
 
     /// <summary>Consumers with a rack are sent to a replica in the same rack (KIP-392).</summary>
     public bool PrefersSameRack { get; init; }
-
-    /// <summary>
-    /// How long a follower may learn late of a new high watermark. If records follow within this time, it needs no
-    /// response of its own. Shorter if consumers read from followers, because they wait for it.
-    /// </summary>
-    internal int HighWatermarkDelayMs => PrefersSameRack ? 5 : 50;
 }
