@@ -24,6 +24,11 @@ public interface IBrokerEvents : IAuthorizerEvents, ICoordinatorEvents, IShareDe
     /// </summary>
     void LogCutOff(TopicPartition partition, string what);
 
+    /// <summary>The recovery of logs continues in the background, or has ended there.</summary>
+    void LogRecoveryChanged(string what)
+    {
+    }
+
     /// <summary>A damaged checkpoint file was replaced at startup. The text names it and what follows.</summary>
     void CheckpointRebuilt(string what)
     {

@@ -38,6 +38,8 @@ internal sealed class BrokerLog(ILoggerFactory loggers) : IBrokerEvents
     public void LogCutOff(TopicPartition partition, string what) =>
         Log.LogCutOff(_storage, partition.ToString(), what);
 
+    public void LogRecoveryChanged(string what) => Log.LogRecoveryChanged(_storage, what);
+
     public void CheckpointRebuilt(string what) => Log.CheckpointRebuilt(_storage, what);
 
     public void RetentionBlocked(TopicPartition partition, string what) =>

@@ -108,6 +108,9 @@ internal static partial class Log
     public static partial void DirectoryOpened(
         ILogger log, string path, int partitions, string directoryId, string clusterId);
 
+    [LoggerMessage(73, LogLevel.Information, "{What}")]
+    public static partial void LogRecoveryChanged(ILogger log, string what);
+
     [LoggerMessage(70, LogLevel.Warning, "A damaged checkpoint was rebuilt. {What}")]
     public static partial void CheckpointRebuilt(ILogger log, string what);
 

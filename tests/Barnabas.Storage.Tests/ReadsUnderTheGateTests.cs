@@ -90,6 +90,36 @@ public sealed class ReadsUnderTheGateTests
         Assert.Equal(end, _log.Append(Idempotent(1, 1)).BaseOffset);
     }
 
+    [Fact]
+    public void The_truncation_of_a_transaction_replays_the_segment_before_it_takes_the_gate()
+    {
+        Offset first = _log.AppendTransactional(TestLog.Batch(producerId: 9, transactional: true)).BaseOffset;
+        Fill();
+        Offset marker = _log.AppendTransactional(TestLog.Marker(9, isAbort: true)).BaseOffset;
+        Watch();
+
+        Assert.Equal(ErrorCode.None, _log.TruncateTo(marker, TestLog.Now, _log.PrepareTruncation(marker)));
+
+        Assert.InRange(_bytes, 0, BytesMax);
+        Assert.Equal(first, _log.OldestTransaction?.FirstOffset);
+    }
+
+    [Fact]
+    public void A_preparation_is_not_used_after_another_truncation()
+    {
+        _log.AppendTransactional(TestLog.Batch(producerId: 9, transactional: true));
+        Offset end = _log.AppendTransactional(TestLog.Marker(9, isAbort: true)).BaseOffset;
+        PreparedTruncation? prepared = _log.PrepareTruncation(end);
+        Assert.NotNull(prepared);
+        _log.TruncateTo(Offset.Zero, TestLog.Now);
+        _log.AppendTransactional(TestLog.Batch(producerId: 8, transactional: true));
+        Assert.Equal(end, _log.AppendTransactional(TestLog.Marker(8, isAbort: true)).BaseOffset);
+
+        _log.TruncateTo(end, TestLog.Now, prepared);
+
+        Assert.Equal(8, Assert.Single(_log.ListProducers()).Producer.ProducerId);
+    }
+
     /// <summary>Also across new epochs, transactions, rolls and restarts, which may require a replay.</summary>
     [Fact]
     public void Producers_are_the_same_after_any_truncation_as_after_a_replay()
@@ -103,7 +133,8 @@ public sealed class ReadsUnderTheGateTests
             switch (random.Next(60))
             {
                 case < 8:
-                    _log.TruncateTo(new Offset(Math.Max(0, _log.LogEndOffset.Value - random.Next(9))), TestLog.Now);
+                    Offset end = new(Math.Max(0, _log.LogEndOffset.Value - random.Next(9)));
+                    _log.TruncateTo(end, TestLog.Now, step % 2 == 0 ? _log.PrepareTruncation(end) : null);
                     ProducerState replayed = new();
                     ProducerReplay.Run(_log.Contents.Segments.All, replayed, Offset.Zero, _log.LogEndOffset);
                     Assert.Equal(replayed.List(), _log.ListProducers());

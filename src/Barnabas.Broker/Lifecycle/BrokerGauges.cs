@@ -13,6 +13,7 @@ public sealed class BrokerGauges
     private readonly ClusterView _cluster;
     private readonly LocalTopics _topics;
     private readonly LogDirectories _directories;
+    private readonly BackgroundRecovery _recovery;
     private readonly MetadataQuorum? _quorum;
 
     /// <param name="quorum">Null with ZooKeeper.</param>
@@ -21,6 +22,7 @@ public sealed class BrokerGauges
         _cluster = cluster;
         _topics = replicas.Topics;
         _directories = replicas.Directories;
+        _recovery = replicas.Recovery;
         _quorum = quorum;
         FetchSessions = replicas.FetchSessions;
         Cleaner = replicas.Cleaner;
@@ -59,6 +61,9 @@ public sealed class BrokerGauges
 
     public int OfflineDirectories =>
         _directories.Unusable.Count + _directories.All.Count(static directory => directory.OfflineReason is not null);
+
+    /// <summary>The logs that are recovered while the broker already serves others.</summary>
+    public int LogsInRecovery => _recovery.Remaining;
 
     /// <summary>Null before the metadata log is loaded, and with ZooKeeper.</summary>
     public QuorumFigures? Quorum => _quorum?.Figures;

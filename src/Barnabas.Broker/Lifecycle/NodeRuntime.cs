@@ -222,6 +222,7 @@ internal sealed class NodeRuntime
         _housekeeping?.Stop();
         Replicas.Cleaner.Stop();
         Replicas.Moves.Stop();
+        Replicas.Recovery.Stop();
         Source.Stop(OnSourceStopped);
     }
 

@@ -65,12 +65,11 @@ internal sealed class ReplicaServices
         Configs = new ConfigApplier(
             shared.Configs, Cleaner, fetchers, storage.Services, Quotas, Directories, node.Events);
         ImageReplicaMetadata metadata = new(Brokers, shared.Configs, node.Incarnation, orderedState);
-        SharedWork recovery = RecoveryOf(node, flusher, Directories.All.Count);
-        ReplicaLogs logs =
-            new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, recovery, seams.Time);
+        (StartupRecovery startup, Recovery) = RecoveryOf(node, metadata, flusher, source.Mailbox);
+        ReplicaLogs logs = new(metadata, Directories, Assignments, Moves, Brokers, Reports, node.Events, seams.Time);
         Local = new LocalReplicas(
-            metadata, Topics, logs, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);
-        Applier = new MetadataApplier(shared.Cluster, metadata, Local, Topics, Configs, Coordinators)
+            metadata, Topics, logs, startup, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);
+        Applier = new MetadataApplier(shared.Cluster, metadata, Local, Recovery, Topics, Configs, Coordinators)
         {
             AssignDirectories = image => Assignments.AddAll(image, Topics, Directories),
         };
@@ -100,19 +99,24 @@ internal sealed class ReplicaServices
 
     public ConfigApplier Configs { get; }
 
+    public BackgroundRecovery Recovery { get; }
+
     public LocalReplicas Local { get; }
 
     public MetadataApplier Applier { get; }
 
     /// <param name="flusher">Has nothing to do while the logs are opened, so its threads help.</param>
-    private static SharedWork RecoveryOf(NodeServices node, IMailbox flusher, int directories)
+    private (StartupRecovery, BackgroundRecovery) RecoveryOf(
+        NodeServices node, IReplicaMetadata metadata, IMailbox flusher, IMailbox mailbox)
     {
+        (LogUpkeepSettings upkeep, NodeSeams seams) = (node.Configuration.LogUpkeep, node.Seams);
         int threads = (int)Math.Clamp(
-            (long)node.Configuration.LogUpkeep.RecoveryThreadsPerDirectory * directories, 1, RecoveryThreadsMax);
+            (long)upkeep.RecoveryThreadsPerDirectory * Directories.All.Count, 1, RecoveryThreadsMax);
         int helpers = threads - 1;
-        return new SharedWork(
-            helpers <= FlusherThreads ? flusher : node.Seams.Scheduler.CreateBlockingMailbox("recovery", helpers),
-            threads);
+        SharedWork shared = new(
+            helpers <= FlusherThreads ? flusher : seams.Scheduler.CreateBlockingMailbox("recovery", helpers), threads);
+        BackgroundRecovery background = new(metadata, seams.Scheduler, threads, mailbox, node.Events, seams.Time);
+        return (new(metadata, Directories, shared, background, upkeep.RecoveryWait, seams.Time), background);
     }
 
     private static LogCleaner CleanerFor(NodeServices node, NodeStorage storage, TombstoneHold hold)

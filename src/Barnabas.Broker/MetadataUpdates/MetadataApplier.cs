@@ -17,6 +17,7 @@ internal sealed class MetadataApplier(
     ClusterView cluster,
     ImageReplicaMetadata metadata,
     LocalReplicas replicas,
+    BackgroundRecovery recovery,
     LocalTopics topics,
     ConfigApplier configs,
     CoordinatorLeaderships coordinators) : IMetadataSubscriber
@@ -63,14 +64,43 @@ internal sealed class MetadataApplier(
             return;
         }
 
-        replicas.Recover(OwnReplicas());
-        foreach ((TopicPartition id, Uuid topicId, PartitionImage state) in OwnReplicas())
-        {
-            replicas.LeadOrFollow(id, topicId, state);
-        }
-
+        List<(TopicPartition Id, Uuid TopicId, PartitionImage State)> own = [.. OwnReplicas()];
+        recovery.Finished = OnRecovered;
+        replicas.Recover(own);
+        own.ForEach(one => ApplyPartition(one.Id.Topic, one.TopicId, one.Id.Partition, one.State));
         replicas.FinishStartup(IsAssigned);
     }
+
+    /// <summary>Gives the orders that had to wait for the recovery of these logs.</summary>
+    private void OnRecovered(List<(StoredReplica Replica, bool IsOpen)> finished)
+    {
+        // Files that could not be opened may be those of another topic. They are kept, and set aside later.
+        List<TopicPartition> gone =
+            [.. finished.Where(one => one.IsOpen && IsGone(one.Replica)).Select(static one => one.Replica.Id)];
+        if (gone.Count > 0)
+        {
+            replicas.Delete(gone);
+        }
+
+        foreach (TopicPartition id in finished.Select(static one => one.Replica.Id))
+        {
+            if (metadata.Image.Topics.TryGet(id.Topic, out TopicImage? topic)
+                && topic.TryGetPartition(id.Partition, out PartitionImage? state))
+            {
+                ApplyPartition(id.Topic, topic.Id, id.Partition, state);
+            }
+        }
+
+        replicas.PublishReports();
+        foreach (string topic in finished.Select(static one => one.Replica.Id.Topic).Distinct())
+        {
+            coordinators.OnApplied(topic);
+        }
+    }
+
+    private bool IsGone(StoredReplica replica) =>
+        metadata.StateOf(new TopicIdPartition(replica.TopicId, replica.Id.Partition)) is not { } state
+        || !state.Replicas.Contains(cluster.Self);
 
     private IEnumerable<(TopicPartition Id, Uuid TopicId, PartitionImage State)> OwnReplicas()
     {
@@ -117,9 +147,15 @@ internal sealed class MetadataApplier(
 
     private void ApplyPartition(string topic, Uuid topicId, int number, PartitionImage state)
     {
+        TopicPartition id = new(topic, number);
+        if (recovery.IsPending(id))
+        {
+            return;
+        }
+
         if (state.Replicas.Contains(cluster.Self))
         {
-            replicas.LeadOrFollow(new TopicPartition(topic, number), topicId, state);
+            replicas.LeadOrFollow(id, topicId, state);
         }
         else
         {

@@ -13,6 +13,7 @@ internal sealed class LocalReplicas(
     IReplicaMetadata metadata,
     LocalTopics topics,
     ReplicaLogs logs,
+    StartupRecovery recovery,
     ReplicaFetchers fetchers,
     ReplicaMoves moves,
     FlushBeforeAcknowledge flushes,
@@ -28,9 +29,9 @@ internal sealed class LocalReplicas(
     private PartitionLeadership _lastLeadership = PartitionLeadership.Unknown;
     private volatile bool _isStopped;
 
-    /// <summary>Before the first orders, to make them faster: see <see cref="ReplicaLogs.Recover"/>.</summary>
-    public void Recover(IEnumerable<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas) =>
-        logs.Recover(replicas, () => _isStopped);
+    /// <summary>Before the first orders: see <see cref="StartupRecovery"/>.</summary>
+    public void Recover(IReadOnlyList<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas) =>
+        recovery.Run(replicas, () => _isStopped);
 
     /// <summary>Becomes the leader or a follower, as the state says. Opens or creates the log if necessary.</summary>
     public void LeadOrFollow(TopicPartition id, Uuid topicId, PartitionImage state) =>

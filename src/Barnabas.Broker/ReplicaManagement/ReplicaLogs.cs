@@ -17,7 +17,6 @@ internal sealed class ReplicaLogs(
     BrokerStandings brokers,
     ReplicaLogReports reports,
     IBrokerEvents events,
-    SharedWork recovery,
     TimeProvider time)
 {
     private readonly LostReplicas _lost = new(directories, metadata.Self)
@@ -29,35 +28,6 @@ internal sealed class ReplicaLogs(
     private bool _isOpened;
 
     public ReplicaLogReports Reports => reports;
-
-    /// <summary>
-    /// Recovers the logs that are on the disks on several threads, so that <see cref="Open"/> finds them open. That
-    /// also tries again, and reports it, if one fails.
-    /// </summary>
-    public void Recover(
-        IEnumerable<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas, Func<bool> isStopped)
-    {
-        List<(LogDirectory Directory, TopicPartition Id, Uuid TopicId, LogConfig Config)> found = [];
-        foreach ((TopicPartition id, Uuid topicId, PartitionImage state) in _isOpened ? [] : replicas)
-        {
-            if (metadata.ConfigOf(id.Topic) is { IsTiered: false } inForce
-                && directories.DirectoryFor(id, KnownDirectory(state.DirectoryOf(metadata.Self))) is { } directory
-                && directory.Contains(id))
-            {
-                RequireValidation(id, state);
-                found.Add((directory, id, topicId, inForce.Config));
-            }
-        }
-
-        long nowMs = time.UnixMilliseconds;
-        recovery.RunAll(found, log =>
-        {
-            if (!isStopped())
-            {
-                log.Directory.Open(log.Id, log.TopicId, log.Config, nowMs);
-            }
-        });
-    }
 
     /// <summary>The partition is offline if its log cannot be opened, or must not be.</summary>
     /// <param name="isTransient">True if a later attempt may succeed.</param>
@@ -72,7 +42,6 @@ internal sealed class ReplicaLogs(
         if (!_isOpened && !isTiered)
         {
             _lost.Check(id, topicId, wanted);
-            RequireValidation(id, wanted);
         }
 
         if (isTiered)
@@ -200,18 +169,6 @@ internal sealed class ReplicaLogs(
                     events.PartitionOffline(id, $"{why}; files of its name were set aside as {aside}.");
                 }
             }
-        }
-    }
-
-    /// <summary>
-    /// Unless the partition has gone on without this replica, its log may be compared with the others, which would then
-    /// truncate on its word (I-49). So all its unflushed records are checked, not only the newest.
-    /// </summary>
-    private void RequireValidation(TopicPartition id, PartitionImage state)
-    {
-        if (state.Replicas.Length > 1 && (!state.HasLeader || state.Isr.Contains(metadata.Self)))
-        {
-            directories.All.FirstOrDefault(directory => directory.Contains(id))?.RequireValidation(id);
         }
     }
 

@@ -35,6 +35,12 @@ public static class BarnabasKeys
             "default is lower on a node with little memory.",
             AtLeast(1048576));
 
+    public static readonly ConfigKey<int> RecoveryWaitMs =
+        Key<int>("barnabas.recovery.wait.ms", Int, "2000", Low, Fixed,
+            "How long a broker recovers logs after a crash before it begins to serve. It recovers the rest in the " +
+            "background and serves each partition when its log is ready. In KRaft mode only.",
+            AtLeast(0));
+
     public static readonly ConfigKey<bool> DeathDetectionEnable =
         Key<bool>("barnabas.death.detection.enable", Bool, "true", Medium, Fixed,
             "Whether a node whose process has ended is replaced at once, as controller and as broker, instead of " +
@@ -61,6 +67,7 @@ public static class BarnabasKeys
         ConnectionInFlightMaxBytes,
         RequestsMemoryMaxBytes,
         IndexMemoryMaxBytes,
+        RecoveryWaitMs,
         DeathDetectionEnable,
         AbsentVoters,
         TelemetryReceiver,

@@ -20,6 +20,9 @@ public sealed record LogUpkeepSettings
 
     public int RecoveryThreadsPerDirectory { get; init; } = 1;
 
+    /// <summary>After it, the logs that are left are recovered in the background.</summary>
+    public TimeSpan RecoveryWait { get; init; }
+
     public static LogUpkeepSettings From(ConfigValues values) => new()
     {
         RetentionCheckInterval = Durations.OfMilliseconds(LogKeys.LogRetentionCheckIntervalMs.In(values)),
@@ -31,6 +34,7 @@ public sealed record LogUpkeepSettings
         ProducerIdExpirationCheckInterval =
             Durations.OfMilliseconds(LogKeys.ProducerIdExpirationCheckIntervalMs.In(values)),
         RecoveryThreadsPerDirectory = LogKeys.NumRecoveryThreadsPerDataDir.In(values),
+        RecoveryWait = Durations.OfMilliseconds(BarnabasKeys.RecoveryWaitMs.In(values)),
         IndexMemoryMax = BarnabasKeys.IndexMemoryMaxBytes.In(values),
     };
 }

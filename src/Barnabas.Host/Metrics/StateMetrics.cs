@@ -74,6 +74,8 @@ internal static class StateMetrics
             "directories",
             () => broker.Gauges?.OfflineDirectories ?? 0);
 
+        registry.Add("barnabas:type=log,name=logs_in_recovery", "logs", () => broker.Gauges?.LogsInRecovery ?? 0);
+
         registry.Add(
             "barnabas:type=log,name=partitions_with_lost_records",
             "partitions",

@@ -72,17 +72,31 @@ public sealed class FollowerReplica
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
         bool cutsCommitted = Offset.Max(end, log.LogStartOffset) < log.HighWatermark && IsCurrent(log, asked);
         ErrorCode error = cutsCommitted ? log.KeepCopy(Offset.Max(end, log.LogStartOffset), nowMs) : ErrorCode.None;
-        return error == ErrorCode.None
-            ? Change(asked, current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs))
-            : error;
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        // The monitor keeps other truncations from shortening the files that the preparation reads.
+        lock (this)
+        {
+            PreparedTruncation? prepared = IsCurrent(log, asked) ? log.PrepareTruncation(end) : null;
+            return Change(
+                asked, current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs, prepared));
+        }
     }
 
     /// <summary>
     /// Deletes the whole log and continues at <paramref name="leaderStart"/>, because the leader has nothing before it.
     /// Blocks on the device.
     /// </summary>
-    public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs) =>
-        Change(asked, log => log.TruncateFullyAndStartAt(leaderStart, nowMs));
+    public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs)
+    {
+        lock (this)
+        {
+            return Change(asked, log => log.TruncateFullyAndStartAt(leaderStart, nowMs));
+        }
+    }
 
     /// <summary>
     /// Changes the log only if it still is what the leader has compared with its own. A partition may be fetched again,

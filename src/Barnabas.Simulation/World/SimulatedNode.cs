@@ -99,6 +99,18 @@ public sealed class SimulatedNode
     public void Block(string mailbox, TimeSpan time) =>
         _life!.Mailboxes.Single(one => one.Name == mailbox).Block(time);
 
+    /// <summary>The same for all mailboxes whose name begins with <paramref name="prefix"/>.</summary>
+    public void BlockAll(string prefix, TimeSpan time)
+    {
+        foreach (SimulatedMailbox mailbox in _life!.Mailboxes)
+        {
+            if (mailbox.Name.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                mailbox.Block(time);
+            }
+        }
+    }
+
     internal void Adopt(SimulatedConnection connection) => _connections.Add(connection);
 
     internal void Forget(SimulatedConnection connection) => _connections.Remove(connection);

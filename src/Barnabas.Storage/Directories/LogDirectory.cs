@@ -188,6 +188,19 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>
+    /// The slow part of opening a log that is here and not open. Until the result is opened, the partition must not be
+    /// opened or deleted otherwise. Blocks. Different partitions may be recovered concurrently.
+    /// </summary>
+    /// <returns>Null if it failed; opening the partition then says why.</returns>
+    public RecoveredLog? Recover(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
+        _logs.IsUnopened(partition) && PartitionDirectoryName.Of(partition) is { } name
+            ? _opener.Recover(new LogIdentity(partition, topicId, $"{Path}/{name}"), config, nowMs)
+            : null;
+
+    /// <summary>Opens a log that <see cref="Recover"/> has returned, once.</summary>
+    public LogOpenResult Open(RecoveredLog recovered, LogConfig config) => _opener.Open(recovered, config);
+
+    /// <summary>
     /// Opens the future log of a partition that moves here from another directory, or creates it. An unfinished copy of
     /// a previous process is continued if possible, and otherwise deleted. Blocks.
     /// </summary>
@@ -341,7 +354,7 @@ public sealed class LogDirectory : IDisposable
         _health.Guard(() => _checkpoints.Remember(partitions));
 
     /// <summary>
-    /// After a kill, makes <see cref="Open"/> check all records of a log that were not flushed, also those that the
+    /// After a kill, makes recovery check all records of a log that were not flushed, also those that the
     /// last process had validated.
     /// </summary>
     public void RequireValidation(TopicPartition partition)

@@ -21,7 +21,30 @@ internal sealed class LogOpener(
     /// <summary>See <see cref="LogDirectory.TailTruncated"/>.</summary>
     public event Action<TopicPartition, string>? TailTruncated;
 
-    public LogOpenResult Open(in LogIdentity identity, LogConfig config, long nowMs)
+    public LogOpenResult Open(LogIdentity identity, LogConfig config, long nowMs) => Guard(() =>
+        TryRecover(identity, config, nowMs, out string? mismatch) is { } recovered
+            ? Add(recovered, config)
+            : LogOpenResult.Failed(ErrorCode.InconsistentTopicId, mismatch!))!;
+
+    /// <summary>See <see cref="LogDirectory.Recover"/>.</summary>
+    public RecoveredLog? Recover(LogIdentity identity, LogConfig config, long nowMs)
+    {
+        RecoveredLog? recovered = null;
+        _ = Guard(() =>
+        {
+            recovered = TryRecover(identity, config, nowMs, out _);
+            return null;
+        });
+        return recovered;
+    }
+
+    public LogOpenResult Open(RecoveredLog recovered, LogConfig config) => Guard(() => Add(recovered, config))!;
+
+    /// <summary>Looks for missing records between the segments of recently opened logs, a few logs at a time.</summary>
+    public void FindGaps() => _gaps.CheckSome();
+
+    /// <summary>Turns the failures of a step into its result.</summary>
+    private LogOpenResult? Guard(Func<LogOpenResult?> step)
     {
         if (health.OfflineReason is { } reason)
         {
@@ -30,7 +53,7 @@ internal sealed class LogOpener(
 
         try
         {
-            return TryOpen(identity, config, nowMs);
+            return step();
         }
         catch (LogDamagedException damage)
         {
@@ -44,10 +67,8 @@ internal sealed class LogOpener(
         }
     }
 
-    /// <summary>Looks for missing records between the segments of recently opened logs, a few logs at a time.</summary>
-    public void FindGaps() => _gaps.CheckSome();
-
-    private LogOpenResult TryOpen(in LogIdentity identity, LogConfig config, long nowMs)
+    /// <summary>Null if the files belong to another topic; <paramref name="mismatch"/> then says which.</summary>
+    private RecoveredLog? TryRecover(in LogIdentity identity, LogConfig config, long nowMs, out string? mismatch)
     {
         (TopicPartition partition, Uuid topicId, string path, bool isFuture) = identity;
         bool isNew = (isFuture || !logs.IsUnopened(partition)) && !services.Disk.DirectoryExists(path);
@@ -77,16 +98,25 @@ internal sealed class LogOpener(
             opening = opening with { CleanShutdown = false, Validated = null };
         }
 
-        // The file with the topic id is synced soon after it was created. Only a crash before that leaves it
-        // incomplete.
-        bool mayBeUnfinished = !WasCleanShutdown && opening is { RecoveryPoint.Value: 0, IsRecoveryPointLost: false };
-        if (!isNew && TopicIdCheck.FindMismatch(services.Disk, path, names, topicId, mayBeUnfinished) is { } other)
-        {
-            return LogOpenResult.Failed(ErrorCode.InconsistentTopicId, other);
-        }
+        mismatch = isNew
+            ? null
+            : TopicIdCheck.FindMismatch(services.Disk, path, names, topicId, MayBeUnfinished(opening));
+        return mismatch is null
+            ? new RecoveredLog(identity, opening, new LogRecovery(services.Disk, opening, host).Open())
+            : null;
+    }
 
-        OpenedLog opened = new LogRecovery(services.Disk, opening, host).Open();
-        var log = new PartitionLog(identity, services, config, opened, opening.HighWatermark, host)
+    /// <summary>
+    /// The file with the topic id is synced soon after it was created. Only a crash before that leaves it incomplete.
+    /// </summary>
+    private bool MayBeUnfinished(LogOpening opening) =>
+        !WasCleanShutdown && opening is { RecoveryPoint.Value: 0, IsRecoveryPointLost: false };
+
+    private LogOpenResult Add(RecoveredLog recovered, LogConfig config)
+    {
+        (LogIdentity identity, LogOpening opening) = (recovered.Identity, recovered.Opening);
+        TopicPartition partition = identity.Partition;
+        var log = new PartitionLog(identity, services, config, recovered.Contents, opening.HighWatermark, host)
         {
             LastValidated = opening.Validated,
         };
@@ -98,7 +128,9 @@ internal sealed class LogOpener(
 
         // The log may have been created just before the process was killed. That is likely if no checkpoint has it, and
         // a power failure would then take the topic id from all records that are appended until it is synced.
-        logs.Add(log, isNew || (mayBeUnfinished && !checkpoints.Contain(partition)), isPerhapsCreated: mayBeUnfinished);
+        bool mayBeUnfinished = MayBeUnfinished(opening);
+        bool isCreated = opening.IsNew || (mayBeUnfinished && !checkpoints.Contain(partition));
+        logs.Add(log, isCreated, isPerhapsCreated: mayBeUnfinished);
         if (health.OfflineReason is { } reason)
         {
             // It failed before the log was in the list.
@@ -107,7 +139,7 @@ internal sealed class LogOpener(
 
         // Only now, so that a checkpoint that is written meanwhile finds the log in at least one place.
         checkpoints.Forget(partition);
-        if (!isFuture)
+        if (!identity.IsFuture)
         {
             _gaps.Add(log, checkpoints.CleanedTo(partition) ?? Offset.Zero);
             Report(log);

@@ -9,7 +9,7 @@ namespace Barnabas.Storage;
 /// </summary>
 internal static class LogTruncation
 {
-    public static void To(LogState log, LogFlusher flusher, Offset offset, long nowMs)
+    public static void To(LogState log, LogFlusher flusher, Offset offset, long nowMs, PreparedTruncation? prepared)
     {
         Complete(log);
         if (offset >= log.Marks.LogEnd)
@@ -39,6 +39,7 @@ internal static class LogTruncation
             return;
         }
 
+        ProducerState? replayed = prepared?.ProducersAt(end, log.Contents);
         LowerRecoveryPoint(log, flusher, end);
         SegmentStore store = log.Contents.Segments;
         store.MarkTruncation();
@@ -50,7 +51,7 @@ internal static class LogTruncation
         {
             store.RemoveNewest(removed, nowMs + log.Config.FileDeleteDelayMs);
             last.TruncateTo(last.Size, end);
-            TruncateProducers(log);
+            TruncateProducers(log, replayed);
             store.SyncTruncated();
         };
         CompleteUnlessFull(log);
@@ -240,10 +241,16 @@ internal static class LogTruncation
         }
     }
 
-    private static void TruncateProducers(LogState log)
+    /// <param name="replayed">The producers at the new end, if they are known.</param>
+    private static void TruncateProducers(LogState log, ProducerState? replayed)
     {
         log.Contents.Snapshots.RemoveOutside(log.Marks.LogStart, log.Marks.LogEnd);
-        if (!log.Contents.Producers.TryTruncate(log.Marks.LogEnd))
+        if (replayed is not null)
+        {
+            log.Contents.Producers.ReplaceBy(replayed);
+            PublishProducers(log);
+        }
+        else if (!log.Contents.Producers.TryTruncate(log.Marks.LogEnd))
         {
             ReloadProducers(log);
         }
@@ -266,9 +273,14 @@ internal static class LogTruncation
             throw;
         }
 
-        producers.MapEndOffset = end;
+        PublishProducers(log);
+    }
+
+    private static void PublishProducers(LogState log)
+    {
+        log.Contents.Producers.MapEndOffset = log.Marks.LogEnd;
         // The replay also finds transactions that ended long ago.
-        producers.OnHighWatermark(log.Marks.HighWatermark);
+        log.Contents.Producers.OnHighWatermark(log.Marks.HighWatermark);
         log.PublishFirstUnstable();
     }
 }

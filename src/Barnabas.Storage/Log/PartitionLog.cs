@@ -417,8 +417,17 @@ public sealed class PartitionLog
     /// Truncates the log to this offset, because it diverges from the leader's log. An offset within a batch removes
     /// the whole batch. Blocks on the device.
     /// </summary>
-    public ErrorCode TruncateTo(Offset offset, long nowMs) =>
-        Change(log => LogTruncation.To(log._state, log._flusher, offset, nowMs));
+    public ErrorCode TruncateTo(Offset offset, long nowMs) => TruncateTo(offset, nowMs, prepared: null);
+
+    /// <summary>The same with the result of <see cref="PrepareTruncation"/>, which is ignored if outdated.</summary>
+    public ErrorCode TruncateTo(Offset offset, long nowMs, PreparedTruncation? prepared) =>
+        Change(log => LogTruncation.To(log._state, log._flusher, offset, nowMs, prepared));
+
+    /// <summary>
+    /// Reads what a truncation would have to read under the gate; null if that is little. To be called without the
+    /// gate, and not during another truncation. Blocks on the device.
+    /// </summary>
+    public PreparedTruncation? PrepareTruncation(Offset offset) => PreparedTruncation.For(_state, offset);
 
     /// <summary>
     /// To be called before a truncation below the high watermark: copies the records from this offset on to a folder

@@ -211,13 +211,25 @@ internal sealed class ProducerState
         Resets++;
     }
 
+    /// <summary>Takes over the state of another object, which must not be used afterwards.</summary>
+    public void ReplaceBy(ProducerState other)
+    {
+        Clear();
+        (_entries, _transactions) = (other._entries, other._transactions);
+        (MapEndOffset, ReversibleFrom) = (other.MapEndOffset, other.ReversibleFrom);
+        MayLackBatches = other.MayLackBatches;
+    }
+
+    /// <summary>True if the state at an offset follows from the retained batches.</summary>
+    public bool CanTruncate(Offset end) => end >= ReversibleFrom && Entries.All(entry => entry.CanTruncate(end.Value));
+
     /// <summary>
     /// Forgets the batches from an offset on, which saves the replay of up to a segment. False, with nothing changed,
-    /// if the state at that offset does not follow from the retained batches.
+    /// unless <see cref="CanTruncate"/> is true.
     /// </summary>
     public bool TryTruncate(Offset end)
     {
-        if (end < ReversibleFrom || !Entries.All(entry => entry.CanTruncate(end.Value)))
+        if (!CanTruncate(end))
         {
             return false;
         }

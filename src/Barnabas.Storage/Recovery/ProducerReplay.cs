@@ -11,7 +11,9 @@ internal static class ProducerReplay
     private const int BufferMax = 64 * 1024;
 
     /// <summary>Applies the batches in [<paramref name="from"/>, <paramref name="end"/>).</summary>
-    public static void Run(Segment[] segments, ProducerState producers, Offset from, Offset end)
+    /// <param name="completesIndexes">False to change nothing but the producers; then the gate is not needed.</param>
+    public static void Run(
+        Segment[] segments, ProducerState producers, Offset from, Offset end, bool completesIndexes = true)
     {
         if (from >= end)
         {
@@ -19,7 +21,8 @@ internal static class ProducerReplay
         }
 
         byte[] large = [];
-        for (int i = Math.Max(0, SegmentStore.Floor(segments, from)); i < segments.Length; i++)
+        int first = Math.Max(0, SegmentStore.Floor(segments, from));
+        for (int i = first; i < segments.Length && segments[i].BaseOffset < end; i++)
         {
             Segment segment = segments[i];
             using (FileUse shared = segment.UseFile())
@@ -35,7 +38,9 @@ internal static class ProducerReplay
                         // The content of a marker is in the body of the batch.
                         AbortedTransaction? aborted =
                             producers.Apply(batch.IsControl ? scanner.ReadWhole(ref large) : batch);
-                        if (aborted is { } transaction && !(segment.Aborted?.HasPassed(transaction) ?? false))
+                        if (completesIndexes
+                            && aborted is { } transaction
+                            && !(segment.Aborted?.HasPassed(transaction) ?? false))
                         {
                             using IDiskFile index = segment.OpenAborted(more: 1);
                             segment.Aborted!.Append(index, transaction);

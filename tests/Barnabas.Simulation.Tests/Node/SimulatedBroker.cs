@@ -92,6 +92,12 @@ internal sealed class SimulatedBroker
 
     public BrokerGauges Gauges => _broker!.Gauges!;
 
+    /// <summary>
+    /// How long the threads that recover logs in the background wait for the disk; null for a time that differs
+    /// between starts. Every other start leaves to the background all logs that it may.
+    /// </summary>
+    public TimeSpan? RecoveryDelay { get; set; }
+
     /// <summary>The log messages of this process.</summary>
     public List<string> Events { get; } = [];
 
@@ -184,6 +190,7 @@ internal sealed class SimulatedBroker
             offsets.topic.replication.factor=1
             group.initial.rebalance.delay.ms=200
             group.min.session.timeout.ms=1000
+            barnabas.recovery.wait.ms={((Id + Starts) % 2 == 0 ? 1000 : 0)}
 
             """;
         if (_configuration?.Text != text)
@@ -235,6 +242,15 @@ internal sealed class SimulatedBroker
 
         public void LogCutOff(TopicPartition partition, string what) =>
             Add($"partition {partition}: {what}");
+
+        public void LogRecoveryChanged(string what)
+        {
+            Add(what);
+            if (what.Contains("background", StringComparison.Ordinal))
+            {
+                broker.Node.BlockAll("recovery-", broker.RecoveryDelay ?? TimeSpan.FromSeconds(broker.Starts % 5));
+            }
+        }
 
         public void MetadataChanged(string change) => Add(change);
 

@@ -2,7 +2,6 @@ using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
-using Barnabas.Records;
 using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
@@ -17,7 +16,7 @@ public sealed class LostReplicaTests
 
     private readonly SimulatedWorld _world = new(1);
     private readonly List<SimulatedBroker> _nodes = [];
-    private NodeSeams? _client;
+    private ScriptedClient? _client;
 
     private PartitionImage Partition =>
         _nodes[0].Image.Topics.TryGet("t", out TopicImage? topic) && topic.TryGetPartition(0, out PartitionImage? found)
@@ -147,7 +146,7 @@ public sealed class LostReplicaTests
             _nodes.Add(new SimulatedBroker(_world, place: place));
         }
 
-        _client = _world.AddNode("client").Start();
+        _client = new ScriptedClient(_world);
         _nodes.ForEach(static node => node.Start());
         Wait();
         CreateTopic(replicas);
@@ -156,10 +155,7 @@ public sealed class LostReplicaTests
 
     private void CreateTopic(List<int> replicas)
     {
-        CreateTopicsRequest.CreatableTopic topic = new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1 };
-        topic.Assignments.Add(new() { BrokerIds = replicas });
-        CreateTopicsRequest request = new() { TimeoutMs = 5000, Topics = [topic] };
-        Assert.Equal(0, Ask<CreateTopicsResponse>(1, request, 7).Topics[0].ErrorCode);
+        _client!.CreateTopic(_nodes[0], "t", replicas);
         Wait();
     }
 
@@ -196,22 +192,12 @@ public sealed class LostReplicaTests
     /// <summary>Returns the offset of the record.</summary>
     private long Produce(int leader)
     {
-        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _client!.Time);
-        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
-        request.TopicData.Add(new() { Name = "t", PartitionData = [new() { Records = batch }] });
-        var answer = Ask<ProduceResponse>(leader, request, 9).Responses[0].PartitionResponses[0];
-        Assert.Equal(0, answer.ErrorCode);
-        return answer.BaseOffset;
+        (ErrorCode error, long offset) = _client!.Produce(_nodes[leader - 1], "t");
+        Assert.Equal(ErrorCode.None, error);
+        return offset;
     }
 
     private TResponse Ask<TResponse>(int broker, IApiMessage request, short version)
-        where TResponse : class, IMessage<TResponse>, new()
-    {
-        SimulatedClient client =
-            new(_client!.Network.Reactors[0], _nodes[broker - 1].Address, "operator", new Findings(_world));
-        TResponse? answer = null;
-        client.Reactor.Post(new Turn(() => client.Send<TResponse>(request, version, told => answer = told)));
-        Assert.True(_world.RunUntil(() => answer is not null, TimeSpan.FromSeconds(30)));
-        return answer!;
-    }
+        where TResponse : class, IMessage<TResponse>, new() =>
+        _client!.Ask<TResponse>(_nodes[broker - 1], request, version);
 }

@@ -142,7 +142,8 @@ internal sealed class OperatorSimulation
             Machines.Start(node);
         }
 
-        Await(static () => true, "become ready");
+        // Only then have the nodes reported all damage.
+        Await(() => Machines.All.All(static node => node.Gauges.LogsInRecovery == 0), "recover its logs");
         foreach (SimulatedBroker node in Machines.All.Where(Damage.ReportsDamage))
         {
             Machines.Stop(node);

@@ -1,0 +1,39 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Records;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>The client of a scenario: sends one request at a time, and runs the world until it is answered.</summary>
+internal sealed class ScriptedClient(SimulatedWorld world)
+{
+    private readonly NodeSeams _seams = world.AddNode("client").Start();
+
+    public void CreateTopic(SimulatedBroker node, string name, List<int> replicas)
+    {
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = name, NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.Add(new() { BrokerIds = replicas });
+        CreateTopicsRequest request = new() { TimeoutMs = 5000, Topics = [topic] };
+        Assert.Equal(0, Ask<CreateTopicsResponse>(node, request, 7).Topics[0].ErrorCode);
+    }
+
+    /// <summary>One record to partition 0, with acks=all.</summary>
+    public (ErrorCode Error, long Offset) Produce(SimulatedBroker leader, string topic)
+    {
+        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _seams.Time);
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
+        request.TopicData.Add(new() { Name = topic, PartitionData = [new() { Records = batch }] });
+        var answer = Ask<ProduceResponse>(leader, request, 9).Responses[0].PartitionResponses[0];
+        return ((ErrorCode)answer.ErrorCode, answer.BaseOffset);
+    }
+
+    public TResponse Ask<TResponse>(SimulatedBroker node, IApiMessage request, short version)
+        where TResponse : class, IMessage<TResponse>, new()
+    {
+        SimulatedClient client = new(_seams.Network.Reactors[0], node.Address, "operator", new Findings(world));
+        TResponse? answer = null;
+        client.Reactor.Post(new Turn(() => client.Send<TResponse>(request, version, told => answer = told)));
+        Assert.True(world.RunUntil(() => answer is not null, TimeSpan.FromSeconds(30)));
+        return answer!;
+    }
+}
