@@ -41,6 +41,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
     private bool _isReady;
     private bool _isLeaving;
     private bool _isBusy;
+
+    /// <summary>The request that is under way lacks something that the controller waits for.</summary>
+    private bool _isRequestOutdated;
     private bool _isOver;
 
     /// <param name="registration">
@@ -85,13 +88,16 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// </summary>
     public Action<MonotonicTime>? Confirmed { get; init; }
 
+    /// <summary>Runs an action when the image that is being applied counts as applied.</summary>
+    public Action<Action> WhenApplied { get; init; } = static action => action();
+
     public void Start() => Run(Send);
 
     /// <summary>The broker is ready to serve and wants to be unfenced.</summary>
     public void MarkReady() => Run(() =>
     {
         _isReady = true;
-        Send();
+        SendNews();
     });
 
     /// <summary>
@@ -100,7 +106,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     public void Leave() => Run(() =>
     {
         _isLeaving = true;
-        Send();
+        SendNews();
     });
 
     /// <summary>Reports a failed log directory in each heartbeat from now on, beginning immediately.</summary>
@@ -135,17 +141,10 @@ internal sealed class BrokerLease : IMetadataSubscriber
 
     public void Apply(MetadataImage image, MetadataDelta delta)
     {
-        if (image.Version is { HasDirectoryAssignment: true }
-            && image.TryGetBroker(new BrokerId(_registration.BrokerId), out BrokerRegistration? self)
-            && self.LogDirectories.IsEmpty
+        if (image.TryGetBroker(new BrokerId(_registration.BrokerId), out BrokerRegistration? self)
             && self.IncarnationId == _registration.IncarnationId)
         {
-            // Registered with a metadata.version that did not know them yet (KIP-858).
-            Run(() =>
-            {
-                _mustRegisterAgain = true;
-                Send();
-            });
+            OnOwnRegistration(self, image, delta);
         }
 
         foreach (BrokerId changed in delta.ChangedBrokers)
@@ -174,6 +173,37 @@ internal sealed class BrokerLease : IMetadataSubscriber
 
     private void Run(Action action) => _mailbox.Post(new Call(action));
 
+    private void OnOwnRegistration(BrokerRegistration self, MetadataImage image, MetadataDelta delta)
+    {
+        if (image.Version is { HasDirectoryAssignment: true } && self.LogDirectories.IsEmpty)
+        {
+            // Registered with a metadata.version that did not know them yet (KIP-858).
+            Run(() =>
+            {
+                _mustRegisterAgain = true;
+                Send();
+            });
+        }
+        else if (self.Fenced && self.Epoch > delta.Before.Offset)
+        {
+            // The controller unfences a broker when a heartbeat shows that it has applied its registration.
+            WhenApplied(() => Run(() =>
+            {
+                if (Epoch >= 0 && IsFenced)
+                {
+                    SendNews();
+                }
+            }));
+        }
+    }
+
+    /// <summary>Sends a heartbeat now, or as soon as the last request is answered.</summary>
+    private void SendNews()
+    {
+        _isRequestOutdated = _isBusy;
+        Send();
+    }
+
     private void Send()
     {
         if (_isBusy || _isOver || MayStop)
@@ -181,7 +211,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
             return;
         }
 
-        _isBusy = true;
+        (_isBusy, _isRequestOutdated) = (true, false);
         if (Epoch < 0 || _mustRegisterAgain)
         {
             _mustRegisterAgain = false;
@@ -250,6 +280,12 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 // This broker may have the best logs, which could not be elected while it was fenced.
                 _logs.Repeat();
                 Changed?.Invoke();
+            }
+
+            if (_isRequestOutdated)
+            {
+                Send();
+                return;
             }
         }
 

@@ -39,6 +39,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
         _lease = new BrokerLease(
             controller, heartbeats, () => quorum.Image.Offset, request, settings.BrokerHeartbeatInterval)
         {
+            WhenApplied = quorum.WhenApplied,
             Changed = () => quorum.WhenApplied(OnChanged),
             Refused = error => quorum.WhenApplied(() => OnRefused(error)),
             // A leader that has not applied the latest metadata may have been replaced without knowing it.

@@ -28,8 +28,14 @@ internal static class LedEpochFile
         }
         else
         {
-            AtomicFile.Prepare(disk, directory, Name, text);
-            AtomicFile.PutInPlace(disk, directory, Name);
+            // In place, because ext4 writes a file out when it is renamed over another, and a start after a kill may
+            // do this for every partition. The text only gets shorter if the old one no longer counts.
+            using IDiskFile file = disk.Open($"{directory}/{Name}", FileOpening.CreateOrKeep);
+            file.Write(text, 0);
+            if (file.Length > text.Length)
+            {
+                file.SetLength(text.Length);
+            }
         }
     }
 

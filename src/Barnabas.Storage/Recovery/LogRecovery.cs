@@ -108,7 +108,12 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         // would give them to the old segment.
         foreach (string name in Enumerable.Reverse(files.Leftovers))
         {
-            disk.DeleteFile($"{opening.Directory}/{name}");
+            // After a kill each partition may have a temporary epoch file. Deleting them would delay the start, and
+            // the next write of the epochs replaces them.
+            if (opening.CleanShutdown || name != LeaderEpochCheckpoint.Name + AtomicFile.TemporarySuffix)
+            {
+                disk.DeleteFile($"{opening.Directory}/{name}");
+            }
         }
 
         return files;

@@ -237,6 +237,20 @@ public sealed class TwoBrokerTests
         Assert.Equal(0, _brokers[0].Traffic.Replication.IsrShrinks.Value);
     }
 
+    [Fact]
+    public void A_broker_that_has_missed_nothing_is_in_sync_again_without_waiting_for_a_fetch_to_expire()
+    {
+        CreateTopic(partitions: 1, replicas: [1, 2]);
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0));
+        Assert.True(_brokers[1].Close(TimeSpan.FromSeconds(30)));
+        _brokers[1].Start();
+        Assert.True(_world.RunUntil(() => _brokers[1].IsReady, TimeSpan.FromSeconds(30)));
+
+        // Half of replica.fetch.wait.max.ms.
+        Assert.True(_world.RunUntil(
+            () => _brokers[1].Events.Contains("Broker 2 is in sync for t-0"), TimeSpan.FromMilliseconds(250)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -31,6 +31,13 @@ internal sealed class FetchHandler(
     /// <summary>While a bulk request waits, its connection is not read from, and may have ended unnoticed.</summary>
     private const int BulkWaitMsMax = 30_000;
 
+    /// <summary>
+    /// A follower joins the in-sync replicas with its first fetch after its broker was unfenced, so until then its
+    /// fetches wait only this long. Large ones wait a millisecond more for so many partitions, because they cost more.
+    /// </summary>
+    private const int FencedWaitMs = 20;
+    private const int PartitionsPerFencedWaitMs = 100;
+
     private readonly SessionItems _sessionItems = new(cluster, topics);
 
     public override ApiKey Api => ApiKey.Fetch;
@@ -147,11 +154,15 @@ internal sealed class FetchHandler(
         if (error != ErrorCode.None)
         {
             job.Fail(error);
+            return;
         }
-        else
+
+        if (who.Follower is { } follower && !brokers.MayBeInSync(follower, who.BrokerEpoch))
         {
-            job.Start();
+            job.MaxWaitMs = Math.Min(job.MaxWaitMs, FencedWaitMs + (job.Count / PartitionsPerFencedWaitMs));
         }
+
+        job.Start();
     }
 
     /// <summary>Followers and consumers differ in how far they can read, and from which replicas.</summary>
