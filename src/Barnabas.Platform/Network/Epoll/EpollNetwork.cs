@@ -11,6 +11,8 @@ public sealed class EpollNetwork : INetwork, IDisposable
 {
     private readonly EpollReactor[] _reactors;
     private readonly TransportOptions _options;
+    private readonly Lock _gate = new();
+    private bool _isDisposed;
     private long _connections;
     private uint _dealt;
 
@@ -34,9 +36,18 @@ public sealed class EpollNetwork : INetwork, IDisposable
 
     public IListener Listen(IPEndPoint local, IConnectionAcceptor acceptor)
     {
-        EpollListener listener = new(_reactors[0], SocketCalls.Listen(local, _options), acceptor);
-        listener.Open();
-        return listener;
+        lock (_gate)
+        {
+            if (_isDisposed)
+            {
+                // No reactor would ever close it.
+                throw new NetworkException($"cannot listen on {local}: the network is closed");
+            }
+
+            EpollListener listener = new(_reactors[0], SocketCalls.Listen(local, _options), acceptor);
+            listener.Open();
+            return listener;
+        }
     }
 
     /// <summary>
@@ -44,6 +55,11 @@ public sealed class EpollNetwork : INetwork, IDisposable
     /// </summary>
     public void Dispose()
     {
+        lock (_gate)
+        {
+            _isDisposed = true;
+        }
+
         foreach (EpollReactor reactor in _reactors)
         {
             reactor.Dispose();

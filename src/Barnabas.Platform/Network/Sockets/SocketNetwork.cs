@@ -14,6 +14,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
     private readonly TransportOptions _options;
     private readonly Lock _gate = new();
     private readonly List<SocketListener> _listeners = [];
+    private bool _isDisposed;
     private long _connections;
     private uint _turn;
 
@@ -52,6 +53,12 @@ public sealed class SocketNetwork : INetwork, IDisposable
         SocketListener listener = new(this, socket, acceptor, _options);
         lock (_gate)
         {
+            if (_isDisposed)
+            {
+                listener.Dispose();
+                throw new NetworkException($"cannot listen on {local}: the network is closed");
+            }
+
             _listeners.Add(listener);
         }
 
@@ -65,6 +72,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         SocketListener[] listeners;
         lock (_gate)
         {
+            _isDisposed = true;
             listeners = [.. _listeners];
             _listeners.Clear();
         }
