@@ -72,6 +72,12 @@ public sealed class SaslFuzzTests(SaslNode node, ITestOutputHelper output) : ICl
             Assert.True(outcome.Principal is null != outcome.Failure is null);
         });
 
+        // A group that is not UTF-8, which only shows when it is read.
+        byte[] claims = Base64Url.DecodeFromChars(parts[1]);
+        claims[claims.AsSpan().IndexOf("\"g\""u8) + 1] = 0xFF;
+        string signed = node.Provider.Sign($"{parts[0]}.{Base64Url.EncodeToString(claims)}");
+        Assert.NotNull(validator.Validate(signed).Failure);
+
         ScramServer Scram() => new(ScramAlgorithm.Sha256, accounts, "server");
     }
 

@@ -54,8 +54,19 @@ internal sealed class JwtValidator(JwtRules rules, SigningKeys keys, TimeProvide
 #pragma warning disable CS0618 // With keys at hand, the asynchronous form never waits either.
         TokenValidationResult result = _handler.ValidateToken(text, parameters);
 #pragma warning restore CS0618
-        return result.IsValid ? Identify(token) : Explain(result.Exception, token);
+        try
+        {
+            return result.IsValid ? Identify(token) : Explain(result.Exception, token);
+        }
+        catch (Exception error) when (IsMalformed(error))
+        {
+            // Claims are decoded only when they are read.
+            return SaslOutcome.Fail("the claims of the token are malformed", "Have the provider send UTF-8 JSON");
+        }
     }
+
+    private static bool IsMalformed(Exception error) => error
+        is ArgumentException or SecurityTokenException or JsonException or FormatException or InvalidOperationException;
 
     /// <summary>A claim by its name, or else by a path with dots.</summary>
     private static JsonElement ClaimOf(JsonElement claims, string path)
@@ -94,8 +105,7 @@ internal sealed class JwtValidator(JwtRules rules, SigningKeys keys, TimeProvide
                     ? token
                     : null;
         }
-        catch (Exception error) when (error is ArgumentException or SecurityTokenException or JsonException
-            or FormatException or InvalidOperationException)
+        catch (Exception error) when (IsMalformed(error))
         {
             return null;
         }
