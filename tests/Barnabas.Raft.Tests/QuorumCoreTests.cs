@@ -167,6 +167,10 @@ public sealed class QuorumCoreTests(ITestOutputHelper output)
         }
     }
 
+    [Fact]
+    public void The_wait_for_a_voter_that_does_not_know_the_new_ones_ends() =>
+        Play(voters: 3, observers: 2, isDynamic: true, seed: 1907668844000018);
+
     // Runs show the usual transitions; what takes a rare coincidence is played here.
     [Fact]
     public void The_table_of_transitions_is_what_runs_show()
@@ -202,7 +206,9 @@ public sealed class QuorumCoreTests(ITestOutputHelper output)
         quorum.Heal();
         int committed = quorum.Audit.Committed.Count;
 
-        bool goesOn = quorum.Run(TimeSpan.FromSeconds(12), () => quorum.Audit.Committed.Count > committed + 20);
+        bool GoesOn() => quorum.Run(TimeSpan.FromSeconds(12), () => quorum.Audit.Committed.Count > committed + 20);
+
+        bool goesOn = GoesOn() || (WaitsForOutdatedVoter(quorum) && GoesOn());
 
         Assert.True(goesOn, $"nothing more was committed after healing: {quorum}");
         committed = quorum.Audit.Committed.Count;
@@ -211,6 +217,13 @@ public sealed class QuorumCoreTests(ITestOutputHelper output)
         Assert.True(isEven, $"somebody did not catch up after healing: {quorum}");
         quorum.Audit.CheckAll();
     }
+
+    /// <summary>
+    /// A voter that does not know a new one answers it, but never tells it the end of its log. After its start the new
+    /// one waits 16 s for that: see <see cref="VoterSurvey"/>.
+    /// </summary>
+    private static bool WaitsForOutdatedVoter(SimulatedQuorum quorum) => quorum.Replicas.Any(waiting =>
+        waiting.Core.Unheard(quorum.Now).Any(id => !quorum.Replicas[id.Value - 1].Voters.Contains(waiting.Key)));
 
     private static int EpochOf(QuorumRole role) => Bring(role).Core.Epoch;
 
