@@ -29,6 +29,17 @@ public sealed class IdleSpinTests
     }
 
     [Fact]
+    public void A_reactor_that_sends_files_does_not_poll()
+    {
+        for (int fetch = 0; fetch < 100; fetch++)
+        {
+            Sleep(1, Fitting);
+            _spin.SentFile();
+            Assert.False(_spin.IsWorthwhile);
+        }
+    }
+
+    [Fact]
     public void Looks_that_find_nothing_end_it_for_many_sleeps()
     {
         Sleep(8, Fitting);

@@ -131,6 +131,7 @@ internal sealed unsafe class EpollConnection : EpollTarget, IConnection
             return SendCopy(file, position, count);
         }
 
+        _reactor.NoteFileSent();
         nint sent;
         do
         {

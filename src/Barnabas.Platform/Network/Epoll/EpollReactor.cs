@@ -107,6 +107,9 @@ internal sealed class EpollReactor : IReactor, IDisposable
     /// <summary>Settles the connection after the events of this turn.</summary>
     public void NoteAttention(EpollConnection connection) => _attention.Enqueue(connection);
 
+    /// <summary>See <see cref="IdleSpin.SentFile"/>.</summary>
+    public void NoteFileSent() => _spin.SentFile();
+
     public void Report(Exception fault) => _turns.Report(fault);
 
     /// <summary>Begins to serve a connected socket. Takes ownership of the socket in any case.</summary>

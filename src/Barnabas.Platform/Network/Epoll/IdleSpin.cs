@@ -49,6 +49,12 @@ internal struct IdleSpin
         }
     }
 
+    /// <summary>
+    /// A file was sent. The client's next request comes when it has read that, and polling until then would nearly
+    /// double the CPU of a fetch.
+    /// </summary>
+    public void SentFile() => _promise = Math.Min(_promise, 0);
+
     /// <summary>Records the result of a poll.</summary>
     public void Looked(bool found)
     {
