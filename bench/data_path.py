@@ -3,7 +3,8 @@
 
     cluster-busy-core     cluster-latency beside a process that keeps a core busy
     cluster-disk-writer   cluster-latency beside a process that writes to the same file system and syncs
-    cluster-disk-limit    the time to write the bytes of cluster-catch-up to twelve files, without a broker
+    cluster-disk-limit    what the disk has to do in cluster-catch-up, without a broker: after the bytes of two nodes
+                          were written, the time for two small syncs and the bytes of the third
 
 KIT is the folder of the benchmark kit (default ../shared/bench).
 """
@@ -80,16 +81,26 @@ def beside(neighbour: Neighbour) -> Callable[[KitCluster, KitSize, str, float], 
     return measure
 
 
+def write_partitions(folder: str, total_bytes: int) -> None:
+    os.mkdir(folder)
+    files = [os.open(os.path.join(folder, str(n)), os.O_WRONLY | os.O_CREAT) for n in range(PARTITIONS)]
+    for block in range(total_bytes // len(BLOCK)):
+        os.write(files[block % PARTITIONS], BLOCK)
+    for file in files:
+        os.close(file)
+
+
 def disk_limit(cluster: KitCluster, size: KitSize, _topic: str, _seconds: float) -> Figures:
     with tempfile.TemporaryDirectory(dir=folder_of(cluster)) as folder:
-        files = [os.open(os.path.join(folder, str(n)), os.O_WRONLY | os.O_CREAT) for n in range(PARTITIONS)]
+        write_partitions(os.path.join(folder, "others"), 2 * int(size.catch_up_bytes))
         began = time.monotonic()
-        for block in range(int(size.catch_up_bytes) // len(BLOCK)):
-            os.write(files[block % PARTITIONS], BLOCK)
-        took = time.monotonic() - began
-        for file in files:
-            os.close(file)
-    return {"write_s": took}
+        # Before it copies, a node removes its clean-shutdown marker and appends the metadata that it has missed.
+        with open(os.path.join(folder, "small"), "wb", buffering=0) as small:
+            for _ in range(2):
+                small.write(b"x")
+                os.fdatasync(small.fileno())
+        write_partitions(os.path.join(folder, "returning"), int(size.catch_up_bytes))
+        return {"write_s": time.monotonic() - began}
 
 
 def main() -> None:
