@@ -115,7 +115,8 @@ internal sealed class ReplicaServices
         int helpers = threads - 1;
         SharedWork shared = new(
             helpers <= FlusherThreads ? flusher : seams.Scheduler.CreateBlockingMailbox("recovery", helpers), threads);
-        BackgroundRecovery background = new(metadata, seams.Scheduler, threads, mailbox, node.Events, seams.Time);
+        BackgroundRecovery background =
+            new(metadata, Reports, seams.Scheduler, threads, mailbox, node.Events, seams.Time);
         return (new(metadata, Directories, shared, background, upkeep.RecoveryWait, seams.Time), background);
     }
 

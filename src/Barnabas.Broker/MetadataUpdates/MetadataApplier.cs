@@ -148,7 +148,7 @@ internal sealed class MetadataApplier(
     private void ApplyPartition(string topic, Uuid topicId, int number, PartitionImage state)
     {
         TopicPartition id = new(topic, number);
-        if (recovery.IsPending(id))
+        if (recovery.Postpones(id, topicId, state))
         {
             return;
         }

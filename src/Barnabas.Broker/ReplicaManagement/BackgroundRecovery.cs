@@ -1,15 +1,17 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
 /// <summary>
 /// Recovers logs on threads of their own while the broker serves its other partitions. Until a log is open, the broker
-/// behaves as if it had no replica of that name, and reports none to the controller, which waits for that (I-49). Only
-/// from the metadata mailbox, except for <see cref="Remaining"/>.
+/// behaves as if it had no replica of that name, and elections that compare logs wait for it (I-52). Only from the
+/// metadata mailbox, except for <see cref="Remaining"/>.
 /// </summary>
 internal sealed class BackgroundRecovery(
     IReplicaMetadata metadata,
+    ReplicaLogReports reports,
     IScheduler scheduler,
     int threads,
     IMailbox mailbox,
@@ -19,7 +21,8 @@ internal sealed class BackgroundRecovery(
     /// <summary>Logs are opened in batches, because each batch sends all reports to the controller again.</summary>
     private static readonly TimeSpan OpenInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly HashSet<TopicPartition> _pending = [];
+    /// <summary>The logs that are not open yet, with their topic ids.</summary>
+    private readonly Dictionary<TopicPartition, Uuid> _pending = [];
 
     /// <summary>Each thread holds one of them while it recovers a log.</summary>
     private readonly List<Lock> _working = [];
@@ -41,15 +44,30 @@ internal sealed class BackgroundRecovery(
     /// <summary>The number of logs that are not open yet. From any thread.</summary>
     public int Remaining => _remaining;
 
-    /// <summary>True while the files of this name must not be opened, created or deleted.</summary>
-    public bool IsPending(TopicPartition id) => _pending.Count > 0 && _pending.Contains(id);
+    /// <summary>
+    /// True if an order must wait, because the files of this name must not be opened, created or deleted yet.
+    /// </summary>
+    public bool Postpones(TopicPartition id, Uuid topicId, PartitionImage state)
+    {
+        if (!_pending.TryGetValue(id, out Uuid stored))
+        {
+            return false;
+        }
+
+        if (stored == topicId)
+        {
+            reports.UpdateRecovering(new TopicIdPartition(topicId, id.Partition), state);
+        }
+
+        return true;
+    }
 
     /// <summary>Recovers the logs in the given order. Called at most once.</summary>
     public void Start(List<StoredReplica> replicas)
     {
         foreach (StoredReplica replica in replicas)
         {
-            _pending.Add(replica.Id);
+            _pending.Add(replica.Id, replica.TopicId);
             _waiting.Enqueue(replica);
         }
 
@@ -125,7 +143,12 @@ internal sealed class BackgroundRecovery(
         List<(StoredReplica Replica, bool IsOpen)> finished = OpenRecovered();
         if (finished.Count > 0)
         {
-            finished.ForEach(one => _pending.Remove(one.Replica.Id));
+            foreach ((StoredReplica replica, _) in finished)
+            {
+                _pending.Remove(replica.Id);
+                reports.Remove(new TopicIdPartition(replica.TopicId, replica.Id.Partition));
+            }
+
             Finished?.Invoke(finished);
             _remaining = _pending.Count;
         }

@@ -34,6 +34,19 @@ internal sealed class ReplicaLogReports
         _hasChanged = true;
     }
 
+    /// <summary>For a replica whose log is not open yet.</summary>
+    public void UpdateRecovering(TopicIdPartition id, PartitionImage state)
+    {
+        if (state.HasLeader || state.Replicas.Length == 1)
+        {
+            Remove(id);
+            return;
+        }
+
+        _reports[id] = new ReplicaLog(state.LeaderEpoch, ReplicaLogState.Recovering).ToMessage(id);
+        _hasChanged = true;
+    }
+
     /// <summary>Null if the partition has a leader.</summary>
     public BrokerHeartbeatRequest.ReplicaLog? Find(TopicIdPartition id) => _reports.GetValueOrDefault(id);
 

@@ -107,6 +107,18 @@ public sealed class TwoBrokerTests
         Assert.NotNull(led.FindLaggards(now + TimeSpan.FromSeconds(31)));
     }
 
+    /// <summary>If the leader died before, a lone successor could not serve the last records.</summary>
+    [Fact]
+    public void A_follower_learns_the_high_watermark_soon_after_the_acknowledgement()
+    {
+        CreateTopic(partitions: 1, replicas: [1, 2]);
+        Partition follower = _brokers[1].Gauges.Partitions.First(static one => one.Id.Topic == "t");
+
+        Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0));
+
+        Assert.True(_world.RunUntil(() => follower.Log.HighWatermark.Value == 1, TimeSpan.FromMilliseconds(25)));
+    }
+
     [Fact]
     public void The_number_of_fetchers_can_change_at_run_time()
     {

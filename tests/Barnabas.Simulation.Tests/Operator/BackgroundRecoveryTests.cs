@@ -80,6 +80,11 @@ public sealed class BackgroundRecoveryTests
 
         Assert.True(Second.IsReady && Third.IsReady);
         Assert.False(Partition.HasLeader);
+        ElectLeadersRequest unclean = new() { ElectionType = 1, TopicPartitions = null, TimeoutMs = 5000 };
+        Assert.StartsWith(
+            "Broker 2 is still recovering its log",
+            _client.Ask<ElectLeadersResponse>(Controller, unclean, 2)
+                .ReplicaElectionResults[0].PartitionResult[0].ErrorMessage);
 
         _world.RunFor(Recovery);
         Assert.Equal(2, Partition.Leader.Value);

@@ -90,6 +90,13 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
             return (ErrorCode.ElectionNotNeeded, null);
         }
 
+        if (!isPreferred && UncleanRecovery.FindRecovering(step, new(topic.Id, partition), image) is { } recovering)
+        {
+            return (
+                ErrorCode.EligibleLeadersNotAvailable,
+                $"Broker {recovering} is still recovering its log, which may be the best one. Try again later.");
+        }
+
         Election election = isPreferred ? Election.Preferred : Election.Unclean;
         if ((Elections.Change(step, topic, partition, image, election).ToRecord()
             ?? (isPreferred ? null : StartEmpty(step, topic, partition, image))) is { } record)

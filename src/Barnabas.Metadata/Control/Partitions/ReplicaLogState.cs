@@ -14,4 +14,7 @@ public enum ReplicaLogState
 
     /// <summary>The disk was replaced, or the folder was removed.</summary>
     Lost = 3,
+
+    /// <summary>The log is being recovered; another report will follow.</summary>
+    Recovering = 4,
 }

@@ -115,19 +115,12 @@ public static class UncleanRecovery
     }
 
     /// <summary>A running broker that has lost its replica; null if there is none.</summary>
-    internal static BrokerId? FindLost(ControllerStep step, TopicIdPartition id, PartitionImage partition)
-    {
-        foreach (BrokerId replica in partition.Replicas)
-        {
-            if (Elections.IsActive(step, replica)
-                && ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Lost or ReplicaLogState.Missing })
-            {
-                return replica;
-            }
-        }
+    internal static BrokerId? FindLost(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
+        FindRunning(step, id, partition, static state => state is ReplicaLogState.Lost or ReplicaLogState.Missing);
 
-        return null;
-    }
+    /// <summary>A running broker that does not know yet what its log contains; null if there is none.</summary>
+    internal static BrokerId? FindRecovering(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
+        FindRunning(step, id, partition, static state => state == ReplicaLogState.Recovering);
 
     /// <summary>What a broker has reported for the current leader epoch; null if nothing.</summary>
     internal static ReplicaLog? ReportOf(
@@ -138,6 +131,22 @@ public static class UncleanRecovery
         && log.CurrentLeaderEpoch == partition.LeaderEpoch
             ? log
             : null;
+
+    private static BrokerId? FindRunning(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<ReplicaLogState, bool> matches)
+    {
+        foreach (BrokerId replica in partition.Replicas)
+        {
+            if (Elections.IsActive(step, replica)
+                && ReportOf(step, id, partition, replica) is { } report
+                && matches(report.State))
+            {
+                return replica;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>A replica that a reassignment has just added is empty whatever the partition contained.</summary>
     private static bool HasRecordsOrIsOld(
