@@ -79,6 +79,9 @@ internal sealed class ClusterOperator(
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
+    /// <summary>See <see cref="ClusterSettings.RaiseThrottles"/>.</summary>
+    public void RaiseThrottles() => InTurn(settings.RaiseThrottles);
+
     private bool Reassign()
     {
         (string topic, int partitions) = ClusterSimulation.Topics[random.Next(ClusterSimulation.Topics.Count)];

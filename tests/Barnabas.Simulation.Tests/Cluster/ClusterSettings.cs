@@ -14,6 +14,8 @@ internal sealed class ClusterSettings
 {
     private const sbyte Upgrade = 1;
     private const sbyte SafeDowngrade = 2;
+    private const string LowRate = "10000";
+    private const string HighRate = "1000000";
 
     private static readonly ConfigResource Produced = ConfigResource.Topic("t");
 
@@ -41,8 +43,8 @@ internal sealed class ClusterSettings
             (Produced, "internal.segment.bytes", ["300", "1000000"]),
             (Produced, "leader.replication.throttled.replicas", ["", "*"]),
             (Produced, "follower.replication.throttled.replicas", ["", "*"]),
-            (ConfigResource.AllBrokers, "leader.replication.throttled.rate", ["10000", "1000000"]),
-            (ConfigResource.AllBrokers, "follower.replication.throttled.rate", ["10000", "1000000"]),
+            (ConfigResource.AllBrokers, "leader.replication.throttled.rate", [LowRate, HighRate]),
+            (ConfigResource.AllBrokers, "follower.replication.throttled.rate", [LowRate, HighRate]),
         ];
         if (plan.TableExpires)
         {
@@ -82,6 +84,17 @@ internal sealed class ClusterSettings
         }
 
         Send();
+    }
+
+    /// <summary>A replica never catches up under a throttle that is lower than the rate of the producers.</summary>
+    public void RaiseThrottles()
+    {
+        if (_wanted.TryGetValue(ConfigResource.AllBrokers, out SortedDictionary<string, string>? rates)
+            && rates.ContainsValue(LowRate))
+        {
+            rates.Keys.ToList().ForEach(name => rates[name] = HighRate);
+            Send();
+        }
     }
 
     public void ChangeFeature()

@@ -85,12 +85,29 @@ internal sealed class ClusterSimulation
         }
 
         _faults.Heal();
-        if (_cluster.Settle(_cluster.IsWhole, "recover") && _users.Finish(_operator)
-            && _shares?.Finish(_users) != false)
+        if (Recover() && _users.Finish(_operator) && _shares?.Finish(_users) != false)
         {
             _users.Audit();
             CompareReplicas();
         }
+    }
+
+    /// <summary>If replicas are still behind after a third of the time, the operator raises the throttles.</summary>
+    private bool Recover()
+    {
+        TimeSpan patience = SimulatedCluster.RecoversWithin / 3;
+        var healed = _world.Now;
+        return _cluster.Settle(
+            () =>
+            {
+                if (_world.Now - healed >= patience)
+                {
+                    _operator.RaiseThrottles();
+                }
+
+                return _cluster.IsWhole();
+            },
+            "recover");
     }
 
     private void CompareReplicas()
