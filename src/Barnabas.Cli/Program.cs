@@ -30,6 +30,7 @@ internal static class Program
             MetadataQuorumCommand.Create(),
             MetadataShellCommand.Create(),
             MigrationCommand.Create(),
+            ZooKeeperCommand.Create(),
             ConsoleProducerCommand.Create(),
             ConsoleConsumerCommand.Create(),
             ConsoleShareConsumerCommand.Create(),

@@ -30,6 +30,10 @@ def before_the_copy(cluster, quorum):
     refuse("there is no Kafka cluster in this tree", "migration", "check", "--zookeeper",
            connect.removesuffix("/kafka"))
     refuse("password.encoder.secret is not set", "migration", "check", "--zookeeper", connect)
+    with cluster.ensemble.client() as client:
+        client.create("/cluster/barnabas/retention-paused", makepath=True)
+    refuse("retention is paused", "migration", "check", "--config", broker.properties)
+    succeed("zookeeper", "resume-retention", "--config", broker.properties)
     succeed("migration", "check", "--config", broker.properties)
     refuse("is a broker", "migration", "status", "--bootstrap-controller", broker.address)
     refuse("from 3.6 to 3.9", "storage", "format", "-t", "bWlzdGFrZW4tY2x1c3Rlcg", "-c", controller.properties,

@@ -28,11 +28,14 @@ internal sealed class ZooKeeperBroker
     private readonly ControlRequestQueue _requests;
     private readonly CachedTopics _topics;
     private readonly LastQuorum _lastQuorum;
+    private readonly QuorumLeftovers _leftovers;
+    private readonly RetentionPause _pause;
     private readonly ActionTimer _retry;
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
     private long _usedSession;
     private bool _startedUnderQuorum;
+    private bool _startedPaused;
 
     public ZooKeeperBroker(
         NodeServices node, NodeStorage storage, ZooKeeperMetadataSource source, NodeFailure failure, Action whenReady)
@@ -43,6 +46,11 @@ internal sealed class ZooKeeperBroker
         _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
         _lastQuorum = new LastQuorum(_directories);
         source.LastQuorum = _lastQuorum;
+        _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
+        _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
+        {
+            Changed = _replicas.Services.Configs.SetRetentionPaused,
+        };
         CopiedTopicIds ids = new(source.Session, _replicas.Ordered, _replicas.Services.Local.Disputed, source.Mailbox);
         _requests = new ControlRequestQueue(
             source.Brokers, source.Entities, ids, source.Images, source.Mailbox, node.Events)
@@ -79,7 +87,14 @@ internal sealed class ZooKeeperBroker
     ];
 
     /// <summary>A session has begun.</summary>
-    public void OnSession() => _source.Start(() =>
+    public void OnSession()
+    {
+        // First, so that a pause is in force before a configuration of this tree is.
+        _pause.Watch();
+        _source.Start(OnEntities);
+    }
+
+    private void OnEntities()
     {
         // That of a session that ended while it was reading is called in the next one, too.
         if (Runtime.IsClosing || _usedSession == _source.Session.Key!.Id)
@@ -96,7 +111,7 @@ internal sealed class ZooKeeperBroker
         {
             _registration.RegisterAgain();
         }
-    });
+    }
 
     /// <summary>Before the registration, so that these are the replicas that an earlier process had.</summary>
     private void ReadTopics()
@@ -105,7 +120,7 @@ internal sealed class ZooKeeperBroker
         string[] paths =
         [
             .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
-            ZnodePaths.Restored,
+            ZnodePaths.Restored, ZnodePaths.RolledBack,
         ];
         ZnodeTree traces = new();
         TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
@@ -121,8 +136,7 @@ internal sealed class ZooKeeperBroker
     {
         if (problem is not null)
         {
-            _source.Problems.Set(Topics, $"The topics cannot be read from ZooKeeper: {problem}", logsChanges: false);
-            _source.Mailbox.Arm(_retry, RetryInterval);
+            Retry($"The topics cannot be read from ZooKeeper: {problem}");
         }
         else if (_shared.Authorizer is not null && _source.Entities.MalformedAcls is { } malformed)
         {
@@ -135,7 +149,48 @@ internal sealed class ZooKeeperBroker
                 + $"{unreadable}. Set password.encoder.old.secret, or correct the value with 'barnabas configs "
                 + "--zookeeper'.");
         }
-        else if (!Runtime.IsClosing && !_failure.HasFailed)
+        else if (_replicas.Stamp.IsRestored(tree) || MayLackChangesOfQuorum(tree))
+        {
+            _pause.Begin(written =>
+            {
+                if (written.IsOk)
+                {
+                    Start(tree);
+                }
+                else
+                {
+                    Retry($"ZooKeeper may have outdated limits of retention, which cannot be paused: {written}");
+                }
+            });
+        }
+        else
+        {
+            Start(tree);
+        }
+    }
+
+    /// <summary>
+    /// After KRaft mode the stamp does not cover all that the broker has seen. Only the quorum can tell that the tree
+    /// has it: by a complete rollback, or by ending the pause.
+    /// </summary>
+    private bool MayLackChangesOfQuorum(ZnodeTree tree)
+    {
+        bool isUnderQuorum = ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
+        // A broker that is started in KRaft mode before the copy is refused, and has seen nothing.
+        bool wasRefused = _replicas.Stamp.IsStored && _lastQuorum.ControllerEpoch < 0;
+        return _leftovers.HasRunInKRaftMode
+            && (isUnderQuorum || !(wasRefused || tree.Contains(ZnodePaths.RolledBack)));
+    }
+
+    private void Retry(string problem)
+    {
+        _source.Problems.Set(Topics, problem, logsChanges: false);
+        _source.Mailbox.Arm(_retry, RetryInterval);
+    }
+
+    private void Start(ZnodeTree tree)
+    {
+        if (!Runtime.IsClosing && !_failure.HasFailed)
         {
             _source.Problems.Clear(Topics);
             OpenLogs(tree);
@@ -153,19 +208,7 @@ internal sealed class ZooKeeperBroker
 
         _startedUnderQuorum = contents.Controller is { IsKRaft: true };
         bool isRestored = _replicas.Stamp.IsRestored(tree);
-        if (QuorumLeftovers.FindLastCopy(_directories, isRestored, _startedUnderQuorum) is { } copy)
-        {
-            _source.Entities.KeepAllRecords(
-                contents.Topics.Keys,
-                "This broker has run in KRaft mode, and ZooKeeper seems to be from an earlier backup. It deletes and "
-                + "compacts no records, and a new migration waits. Repeat the later changes of retention, which are "
-                + $"in {copy}. Then stop the broker and move that folder out of the log directory");
-        }
-        else
-        {
-            QuorumLeftovers.Remove(_directories, _node.Seams.Disk, _node.Seams.Time.UnixMilliseconds, _node.Events);
-        }
-
+        _startedPaused = _pause.IsPaused;
         _replicas.Services.Applier.Open();
         if (isRestored)
         {
@@ -262,7 +305,7 @@ internal sealed class ZooKeeperBroker
             // The quorum would copy a wrong topic id, ISR or retention, and take it for the truth.
             MayJoinQuorum = () => _startedUnderQuorum || !(_replicas.Ordered.HasIdConflicts
                 || _replicas.Supervision.HasDoubts
-                || _source.Entities.HasOutdatedLimits),
+                || _pause.IsPaused),
             Stopped = OnStopped,
         };
     }
@@ -298,6 +341,7 @@ internal sealed class ZooKeeperBroker
     private void OnUpdated()
     {
         _lastQuorum.Update(_source.Brokers.Controller);
+        _leftovers.Remove(mayBeLastCopy: _startedPaused && !_source.Brokers.Controller.IsKRaft);
         _registration?.OnUpdated(ClusterView.IsAlive(_source.Image, _node.Self));
         _replicas.Marks.OnChanged();
     }

@@ -62,7 +62,7 @@ internal sealed class ZooKeeperReplicas
             node.Self,
             source.Problems);
         _reports = new QuorumReports(node.Self, Orders, Supervision, Services.Reports);
-        source.Entities.Retention = new RetentionMemory(directories);
+        source.Entities.ConfigsChanged = Stamp.Renew;
         source.StoredTopicId = topic => Logs.IdOfOpen(topic) is { IsZero: false } id ? id : null;
         source.IsrAccepted = (id, state) => Ordered.ApplyIsr(
             id, state.LeaderEpoch, state.PartitionEpoch, state.Isr, source.Brokers.Controller.IsKRaft);

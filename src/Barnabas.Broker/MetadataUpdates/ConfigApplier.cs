@@ -52,6 +52,16 @@ internal sealed class ConfigApplier(
         Cordon(NodeKeys.CordonedLogDirs.In(values));
     }
 
+    /// <summary>See <see cref="LogServices.IsRetentionPaused"/>.</summary>
+    public void SetRetentionPaused(bool isPaused)
+    {
+        logServices.IsRetentionPaused = isPaused;
+        if (!isPaused)
+        {
+            fetchers.OnRetentionResumed();
+        }
+    }
+
     /// <summary>Warns about the values in these configurations that cannot be parsed.</summary>
     public void ReportInvalid(MetadataImage image, IEnumerable<ConfigResource> resources)
     {

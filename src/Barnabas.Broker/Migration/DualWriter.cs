@@ -78,6 +78,8 @@ internal sealed class DualWriter : IDisposable
             _context.Events.ClusterImpaired($"Migration: {request}");
         }
 
+        // After the writes above, the tree has the retention of the log.
+        writes.Delete(ZnodePaths.RetentionPaused);
         if (!writes.IsEmpty || Written is null)
         {
             MigrationZnode progress = _progress with { MetadataOffset = image.Offset, MetadataEpoch = image.Epoch };
@@ -108,12 +110,13 @@ internal sealed class DualWriter : IDisposable
 
     /// <summary>
     /// Looks for what a writer would not notice: another controller or a restore while there is nothing to write, and
-    /// requests of old tools, which it removes.
+    /// requests of old tools and a pause of retention, which it removes.
     /// </summary>
     public void Verify(Action<Finding?> done)
     {
         byte[]? progress = Tree!.Find(ZnodePaths.Migration)?.Data;
-        string[] paths = [ZnodePaths.ControllerEpoch, ZnodePaths.Migration, .. AdminZnodes.Roots];
+        string[] paths =
+            [ZnodePaths.ControllerEpoch, ZnodePaths.Migration, ZnodePaths.RetentionPaused, .. AdminZnodes.Roots];
         TreeReader.ReadSubtrees(_zooKeeper, paths, Tree, problem =>
         {
             if (problem is not null)
@@ -128,7 +131,7 @@ internal sealed class DualWriter : IDisposable
             {
                 done(new Finding(ZnodePaths.Migration, "it lacks the last write; ZooKeeper seems to be from a backup"));
             }
-            else if (AdminZnodes.In(Tree).Count > 0)
+            else if (AdminZnodes.In(Tree).Count > 0 || Tree.Contains(ZnodePaths.RetentionPaused))
             {
                 Write(Written!, done);
             }

@@ -189,7 +189,10 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         var plan = new MigrationPlan(tree, contents);
         List<Finding> obstacles =
         [
-            .. BrokerReadiness.NotRegistered(contents, _image, context.ListenerName, context.Refusals),
+            // While retention is paused, brokers do not register although they have the flag.
+            .. tree.Contains(ZnodePaths.RetentionPaused)
+                ? []
+                : BrokerReadiness.NotRegistered(contents, _image, context.ListenerName, context.Refusals),
             .. BrokerReadiness.NotRunning(contents, plan),
             .. plan.Blockers,
         ];
@@ -310,7 +313,12 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         else
         {
             _writer.WhenTold(() =>
-                Release(tree, TreeContents.Of(tree, context.Passwords), () => SetRollback(RollbackState.Done)));
+            {
+                DropClaim();
+                Run(
+                    ControllerHandover.HandBack(tree, TreeContents.Of(tree, context.Passwords)),
+                    () => SetRollback(RollbackState.Done));
+            });
         }
     }
 

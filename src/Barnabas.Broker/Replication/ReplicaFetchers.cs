@@ -75,6 +75,17 @@ internal sealed class ReplicaFetchers(
         }
     }
 
+    /// <summary>The followers take the log start offsets of their leaders, and report that.</summary>
+    public void OnRetentionResumed()
+    {
+        foreach (Partition partition in _assigned.Keys)
+        {
+            partition.Follower.OnRetentionResumed();
+        }
+
+        Resume();
+    }
+
     /// <summary>The partition was closed or deleted, or has failed.</summary>
     public void Leave(Partition partition)
     {

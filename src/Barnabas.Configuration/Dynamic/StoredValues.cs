@@ -19,9 +19,10 @@ public static class StoredValues
 
     /// <summary>
     /// The values for a topic or a layer of brokers whose configuration is unknown. They keep all records, also in
-    /// topics that have their own <c>cleanup.policy</c> and take the limits from the broker.
+    /// topics that have their own <c>cleanup.policy</c> and take the limits from the broker. No write is acknowledged
+    /// by fewer replicas than intended.
     /// </summary>
-    public static IEnumerable<(string Key, string Value)> KeepingAll(bool isBroker)
+    public static IEnumerable<(string Key, string Value)> ForUnreadable(bool isBroker)
     {
         (string log, string cleaner) = isBroker ? ("log.", "log.cleaner.") : ("", "");
         return
@@ -34,12 +35,9 @@ public static class StoredValues
             ($"{cleaner}min.compaction.lag.ms", Never),
             ($"{cleaner}max.compaction.lag.ms", Never),
             ("unclean.leader.election.enable", "false"),
+            ("min.insync.replicas", AllReplicas),
         ];
     }
-
-    /// <summary>Like <see cref="KeepingAll"/>, and no write is acknowledged by fewer replicas than intended.</summary>
-    public static IEnumerable<(string Key, string Value)> ForUnreadable(bool isBroker) =>
-        [.. KeepingAll(isBroker), ("min.insync.replicas", AllReplicas)];
 
     /// <summary>
     /// Like <see cref="BrokerConfigs.Follow"/>, but a value that is invalid or refused gives way to a safe one. The

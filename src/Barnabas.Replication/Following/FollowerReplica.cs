@@ -12,6 +12,9 @@ public sealed class FollowerReplica
     private readonly Replica _replica;
     private volatile bool _hasCaughtUp;
 
+    /// <summary>The leader's log start offset, as it was last reported while retention was paused.</summary>
+    private (LeaderEpoch Epoch, Offset Start)? _deferred;
+
     internal FollowerReplica(Replica replica) => _replica = replica;
 
     /// <summary>True once the log has had everything that a leader had committed.</summary>
@@ -41,7 +44,7 @@ public sealed class FollowerReplica
             if (result.Error != ErrorCode.None && !isLate)
             {
                 // Deleted records free space on a full disk.
-                log.AdvanceLogStartOffset(Offset.Min(answer.LogStartOffset, log.HighWatermark));
+                FollowLogStart(answer.LogStartOffset, epoch);
                 return result;
             }
 
@@ -50,7 +53,7 @@ public sealed class FollowerReplica
                 log.UpdateHighWatermark(answer.HighWatermark);
             }
 
-            log.AdvanceLogStartOffset(Offset.Min(answer.LogStartOffset, log.HighWatermark));
+            FollowLogStart(answer.LogStartOffset, epoch);
             if (!_hasCaughtUp && log.LogEndOffset >= answer.HighWatermark)
             {
                 _hasCaughtUp = true;
@@ -59,6 +62,18 @@ public sealed class FollowerReplica
 
         _replica.NotifyWaiters();
         return result;
+    }
+
+    /// <summary>Takes the log start offset from the time of the pause, which the leader does not repeat.</summary>
+    public void OnRetentionResumed()
+    {
+        using (_replica.Enter())
+        {
+            if (_deferred is { } deferred && Follows(deferred.Epoch))
+            {
+                FollowLogStart(deferred.Start, deferred.Epoch);
+            }
+        }
     }
 
     /// <summary>
@@ -90,13 +105,32 @@ public sealed class FollowerReplica
 
     /// <summary>
     /// Deletes the whole log and continues at <paramref name="leaderStart"/>, because the leader has nothing before it.
-    /// Blocks on the device.
+    /// While retention is paused, the records are copied first. Blocks on the device.
     /// </summary>
     public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs)
     {
+        PartitionLog log = _replica.Log;
+        bool keepsCopy = log.IsRetentionPaused && log.LogStartOffset < log.HighWatermark && IsCurrent(log, asked);
+        ErrorCode error = keepsCopy ? log.KeepCopy(log.LogStartOffset, nowMs) : ErrorCode.None;
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
         lock (this)
         {
-            return Change(asked, log => log.TruncateFullyAndStartAt(leaderStart, nowMs));
+            return Change(asked, current => current.TruncateFullyAndStartAt(leaderStart, nowMs));
+        }
+    }
+
+    /// <summary>A leader that does not know of a pause may have deleted records that are still wanted.</summary>
+    private void FollowLogStart(Offset leaderStart, LeaderEpoch epoch)
+    {
+        PartitionLog log = _replica.Log;
+        _deferred = log.IsRetentionPaused ? (epoch, leaderStart) : null;
+        if (_deferred is null)
+        {
+            log.AdvanceLogStartOffset(Offset.Min(leaderStart, log.HighWatermark));
         }
     }
 

@@ -67,6 +67,12 @@ internal sealed class CleanerThread : WorkItem
     private TimeSpan Step()
     {
         LogCleanerOptions options = _cleaner.Options;
+        if (_cleaner.Services.IsRetentionPaused)
+        {
+            End();
+            return options.Backoff;
+        }
+
         _dirty ??= _number < options.Threads ? _cleaner.Take() : null;
         if (_dirty is null)
         {

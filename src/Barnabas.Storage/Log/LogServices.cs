@@ -13,6 +13,17 @@ public sealed record LogServices(
     CompressionCodecs Codecs,
     RecordScratchPool ScratchPool)
 {
+    private volatile bool _isRetentionPaused;
+
+    /// <summary>
+    /// While true, no log is compacted or loses segments for their age or size. Can be changed from any thread.
+    /// </summary>
+    public bool IsRetentionPaused
+    {
+        get => _isRetentionPaused;
+        set => _isRetentionPaused = value;
+    }
+
     /// <summary>
     /// <c>producer.id.expiration.ms</c>: after how much inactivity a producer is forgotten. Kafka's default is a day.
     /// Can be changed at any time, from any thread.

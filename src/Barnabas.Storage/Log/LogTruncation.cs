@@ -107,18 +107,18 @@ internal static class LogTruncation
     /// Applies the retention settings. Takes the gate only briefly, because appends need it. One caller at a time.
     /// </summary>
     public static RetentionResult DeleteOldSegments(
-        LogState log, LogFlusher flusher, IEntropy entropy, long nowMs)
+        LogState log, LogFlusher flusher, LogServices services, long nowMs)
     {
         RetentionResult result;
         long[] snapshots = [];
-        ReadTimestamps(log, nowMs);
+        ReadTimestamps(log, services, nowMs);
         lock (log.Gate)
         {
             Complete(log);
-            result = Decide(log, nowMs, static segment => segment.LargestTimestamp());
+            result = Decide(log, services, nowMs, static segment => segment.LargestTimestamp());
             if (result.Segments > 0)
             {
-                snapshots = Take(log, flusher, entropy, result.Segments, nowMs);
+                snapshots = Take(log, flusher, services.Entropy, result.Segments, nowMs);
             }
         }
 
@@ -154,11 +154,11 @@ internal static class LogTruncation
     /// After a restart the timestamps of segments must be read, and their indexes perhaps rebuilt. A trial run without
     /// the gate does that; sealed segments keep the result.
     /// </summary>
-    private static void ReadTimestamps(LogState log, long nowMs)
+    private static void ReadTimestamps(LogState log, LogServices services, long nowMs)
     {
         try
         {
-            Decide(log, nowMs, static segment => segment.MaxTimestampSnapshot() is >= 0 and long known
+            Decide(log, services, nowMs, static segment => segment.MaxTimestampSnapshot() is >= 0 and long known
                 ? known
                 : segment.Files.LastModifiedMs());
         }
@@ -168,7 +168,8 @@ internal static class LogTruncation
         }
     }
 
-    private static RetentionResult Decide(LogState log, long nowMs, Func<Segment, long> largestTimestamp)
+    private static RetentionResult Decide(
+        LogState log, LogServices services, long nowMs, Func<Segment, long> largestTimestamp)
     {
         Segment[] segments = log.Contents.Segments.All;
         var summaries = new SegmentSummary[segments.Length];
@@ -182,7 +183,7 @@ internal static class LogTruncation
         return Retention.Decide(
             summaries,
             index => largestTimestamp(FirstWithRecords(segments.AsSpan(index))),
-            log.Config,
+            services.IsRetentionPaused ? log.Config with { CleanupDelete = false } : log.Config,
             log.Marks.LogStart,
             log.Marks.HighWatermark,
             nowMs);

@@ -88,6 +88,9 @@ public sealed class PartitionLog
     /// <summary>The current configuration; see <see cref="Configure"/>.</summary>
     public LogConfig Config => _state.Config;
 
+    /// <inheritdoc cref="LogServices.IsRetentionPaused"/>
+    public bool IsRetentionPaused => _services.IsRetentionPaused;
+
     /// <summary>The first offset of the log. Increases with retention and DeleteRecords.</summary>
     public Offset LogStartOffset => _state.Marks.LogStart;
 
@@ -458,7 +461,7 @@ public sealed class PartitionLog
     {
         RetentionResult result = default;
         Guarded(log => result = log._flusher.WhileNothingIsFlushed(() =>
-            LogTruncation.DeleteOldSegments(log._state, log._flusher, log._services.Entropy, nowMs)));
+            LogTruncation.DeleteOldSegments(log._state, log._flusher, log._services, nowMs)));
         return result;
     }
 

@@ -20,6 +20,7 @@ public static class ControllerHandover
         plan.Delete(ZnodePaths.Controller);
         plan.Put(ZnodePaths.Controller, controller.Encode());
         plan.Put(ZnodePaths.Migration, migration.Encode());
+        plan.Delete(ZnodePaths.RolledBack);
         return plan.ToMultis([]).Single();
     }
 
@@ -36,6 +37,16 @@ public static class ControllerHandover
         plan.Delete(ZnodePaths.Controller);
         plan.Delete(ZnodePaths.Migration);
         return [.. removals, plan.ToMultis([]).Single()];
+    }
+
+    /// <summary>Like <see cref="Release"/>, for a tree that has all the metadata of the quorum.</summary>
+    public static List<List<ZnodeOperation>> HandBack(ZnodeTree tree, TreeContents contents)
+    {
+        List<List<ZnodeOperation>> multis = Release(tree, contents);
+        var plan = new WritePlan(tree);
+        plan.Put(ZnodePaths.RolledBack, null);
+        multis[^1].AddRange(plan.ToMultis([]).Single());
+        return multis;
     }
 
     /// <summary>The multis that remove requests, unless a controller was elected since the epoch was read.</summary>

@@ -32,6 +32,14 @@ public sealed class MigrationPlan
                 "a reassignment that an old tool has started is not complete; wait until the znode is gone"));
         }
 
+        if (tree.Contains(ZnodePaths.RetentionPaused))
+        {
+            Blockers.Add(new Finding(
+                ZnodePaths.RetentionPaused,
+                "retention is paused, because the tree may have older limits than the cluster had; repeat the lost "
+                + "changes of configurations, and run 'barnabas zookeeper resume-retention'"));
+        }
+
         AddNotes();
     }
 

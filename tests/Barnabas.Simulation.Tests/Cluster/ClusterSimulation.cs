@@ -1,3 +1,5 @@
+using Barnabas.ZooKeeper;
+
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>
@@ -94,6 +96,11 @@ internal sealed class ClusterSimulation
         _faults.Heal();
         if (Recover() && _users.Finish(_operator) && _shares?.Finish(_users) != false)
         {
+            if (_cluster.Ensemble?.Store.Get(ZnodePaths.RetentionPaused) is not null)
+            {
+                Findings.Add("retention is paused although ZooKeeper has lost nothing");
+            }
+
             _users.Audit();
             CompareReplicas();
         }

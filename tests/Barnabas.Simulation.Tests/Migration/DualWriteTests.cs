@@ -300,6 +300,8 @@ public sealed class DualWriteTests
             broker.Start();
         }
 
+        rig.Pause();
+        rig.Cluster.Tree.Delete(ZnodePaths.RetentionPaused);
         rig.Cluster.World.RunFor(TimeSpan.FromSeconds(10));
         Assert.Equal(MigrationPhases.Waiting, rig.Quorum.Ask(MigrationAction.Status).MigrationPhase);
         rig.Cluster.Tree.Delete(ZnodePaths.Controller);

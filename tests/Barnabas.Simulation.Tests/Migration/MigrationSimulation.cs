@@ -53,6 +53,8 @@ internal sealed class MigrationSimulation
             ZnodePaths.ClusterId, new ClusterIdZnode(SimulatedBroker.ClusterId).Encode(), default);
     }
 
+    private bool IsRetentionPaused => _cluster.Ensemble!.Store.Get(ZnodePaths.RetentionPaused) is not null;
+
     public ClusterResult Run()
     {
         try
@@ -98,6 +100,7 @@ internal sealed class MigrationSimulation
 
         if (_users.Finish(_operator))
         {
+            Assert.True(_cluster.Tree is null || !IsRetentionPaused, "retention is paused without a reason");
             _users.Audit();
             _recreated.Audit();
             _world.RunFor(TimeSpan.FromSeconds(2));
@@ -203,8 +206,7 @@ internal sealed class MigrationSimulation
         }
 
         _quorum.WaitFor(MigrationPhases.RolledBack);
-        _brokers.With(BrokerFile.KRaft).ForEach(broker => _brokers.Restart(broker, BrokerFile.Original));
-        RemoveFlag();
+        RemoveFlag(ReturnFromKRaftMode());
         _mistakes.AfterRollback();
         _brokerMistakes.AfterRollback();
     }
@@ -235,19 +237,33 @@ internal sealed class MigrationSimulation
         _quorum.AssertSameMetadata();
         _listener?.Invoke("the controllers are lost");
         _quorum.Stop();
-        _brokers.With(BrokerFile.KRaft).ForEach(broker => _brokers.Restart(broker, BrokerFile.Original));
+        bool hasReturned = ReturnFromKRaftMode();
         _world.RunFor(_random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5)));
         _listener?.Invoke("rollback --without-quorum");
         _quorum.ReleaseTree();
-        RemoveFlag();
+        RemoveFlag(hasReturned);
     }
 
-    private void RemoveFlag()
+    private bool ReturnFromKRaftMode()
+    {
+        List<SimulatedBroker> converted = _brokers.With(BrokerFile.KRaft);
+        converted.ForEach(broker => _brokers.Restart(broker, BrokerFile.Original));
+        return converted.Count > 0;
+    }
+
+    /// <param name="mustBePaused">A broker has returned from a quorum that has not handed the tree back.</param>
+    private void RemoveFlag(bool mustBePaused)
     {
         List<SimulatedBroker> flagged = _brokers.With(BrokerFile.Migrating);
         flagged.ForEach(broker => _brokers.Configure(broker, BrokerFile.Original));
         flagged.ForEach(broker => Roll(broker, BrokerFile.Original));
         _brokers.AwaitWhole("the rollback");
+        Assert.Equal(mustBePaused, IsRetentionPaused);
+        if (mustBePaused)
+        {
+            _listener?.Invoke("zookeeper resume-retention");
+            _cluster.Ensemble!.Store.Delete(ZnodePaths.RetentionPaused);
+        }
     }
 
     private void Roll(SimulatedBroker broker, BrokerFile file)

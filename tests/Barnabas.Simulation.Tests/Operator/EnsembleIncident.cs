@@ -71,6 +71,12 @@ internal sealed class EnsembleIncident(OperatorSimulation run, SimulatedRandom r
         }
 
         Start();
+        _machines.Await(() => _tree.Get(ZnodePaths.RetentionPaused) is not null, "pause retention");
+        if (random.OneIn(2))
+        {
+            _machines.Tell("retention is resumed");
+            _tree.Delete(ZnodePaths.RetentionPaused);
+        }
     }
 
     /// <summary>

@@ -40,22 +40,135 @@ public sealed class RestoredRetentionTests
         AssertKept(rig, 1);
     }
 
-    [Theory]
-    [InlineData("leader.replication.throttled.replicas", "0:1")]
-    [InlineData("unclean.leader.election.enable", "true")]
-    public void A_change_of_another_key_does_not_confirm_the_retention(string key, string value)
+    [Fact]
+    public void Only_the_command_ends_the_pause()
     {
         BrokerRig rig = new BrokerRig(1, Checks).Start();
         RestoreShortRetention(rig);
 
-        Set(rig, key, value);
+        Set(rig, "retention.ms", "20001");
         AssertKept(rig, 1);
         rig.Close(1);
         AssertKept(rig.Start(), 1);
+        Assert.Contains(rig[1].Problems, NamesCommand);
 
-        Set(rig, "retention.ms", "20001");
-        rig.World.RunFor(Minute);
+        Resume(rig);
         Assert.Equal(1, rig.Offset(1, -2));
+        Assert.DoesNotContain(rig[1].Problems, NamesCommand);
+    }
+
+    [Fact]
+    public void The_pause_ends_only_when_the_broker_has_the_corrected_retention()
+    {
+        BrokerRig rig = new BrokerRig(1, Checks).Start();
+        RestoreShortRetention(rig);
+        AssertKept(rig, 1);
+
+        // Without a change notice.
+        rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), """{"version":1,"config":{"retention.ms":"-1"}}""");
+        Resume(rig);
+
+        AssertKept(rig, 1);
+        Assert.DoesNotContain(rig[1].Problems, NamesCommand);
+    }
+
+    /// <summary>Broker 2 has the only replica, and knows nothing of the change.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_that_was_down_since_the_backup_obeys_the_one_that_saw_the_change(bool isOtherStillRunning)
+    {
+        BrokerRig rig = new BrokerRig(2, Checks).Start();
+        rig.CreateTopic(1, [2]);
+        rig.Configure(ShortRetention);
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
+        rig.Close(2);
+        rig.World.RunFor(Minute);
+        EnsembleBackup backup = Backup(rig);
+        Set(rig, "retention.ms", "-1");
+        if (isOtherStillRunning)
+        {
+            Restore(rig, backup);
+            rig.World.RunFor(Minute);
+        }
+        else
+        {
+            rig[1].Stop(SimulatedEnd.Kill);
+            Restore(rig, backup);
+            rig.Start(1);
+        }
+
+        rig.Start(2);
+
+        AssertKept(rig, 2);
+    }
+
+    [Fact]
+    public void A_write_of_the_znode_before_the_start_does_not_hide_the_restore()
+    {
+        BrokerRig rig = new BrokerRig(1, Checks).Start();
+
+        RestoreShortRetention(rig, () => rig.Configure(ShortRetention));
+
+        AssertKept(rig, 1);
+    }
+
+    [Fact]
+    public void No_log_is_compacted_during_the_pause()
+    {
+        BrokerRig rig = new BrokerRig(1, $"{Checks}log.cleaner.backoff.ms=500\n").Start();
+        rig.CreateTopic(1, [1]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Configure("""{"version":1,"config":{"segment.ms":"1"}}""");
+        rig.World.RunFor(Minute);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        long before = rig.LogBytes(1);
+
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        // Compaction drops the records, which have no key.
+        Set(rig, "cleanup.policy", "compact");
+        rig.World.RunFor(Minute);
+        Assert.Equal(before, rig.LogBytes(1));
+
+        Resume(rig);
+        Assert.True(rig.LogBytes(1) < before);
+    }
+
+    [Fact]
+    public void A_follower_takes_the_log_start_of_its_leader_only_after_the_pause()
+    {
+        BrokerRig rig = new BrokerRig(2, Checks).Start();
+        rig.CreateTopic(1, [1, 2]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        rig.World.RunFor(Minute);
+        DeleteRecordsRequest request = new() { TimeoutMs = 5000 };
+        request.Topics.Add(new() { Name = BrokerRig.Topic, Partitions = [new() { Offset = 1 }] });
+        ErrorCode Delete() =>
+            (ErrorCode)rig.Ask<DeleteRecordsResponse>(1, request, 2).Topics[0].Partitions[0].ErrorCode;
+
+        Assert.Equal(ErrorCode.RequestTimedOut, Delete());
+        Resume(rig);
+        Assert.Equal(ErrorCode.None, Delete());
+    }
+
+    [Fact]
+    public void A_follower_that_is_behind_the_start_of_its_leader_keeps_a_copy_during_the_pause()
+    {
+        BrokerRig rig = new BrokerRig(2, Checks).Start();
+        rig.CreateTopic(1, [1, 2]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.World.RunFor(Minute);
+        rig.Close(2);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Configure(ShortRetention);
+        rig.World.RunFor(Minute);
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+
+        rig.Start(2);
+
+        rig.Await(() => rig.State.Isr.Length == 2);
+        Assert.Contains(rig.FoldersOf(2), static name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -72,7 +185,7 @@ public sealed class RestoredRetentionTests
     }
 
     [Fact]
-    public void A_migration_waits_until_the_retention_is_set_again()
+    public void A_migration_waits_until_retention_is_resumed()
     {
         DualWriteRig rig = new();
         RestoreShortRetention(rig.Cluster);
@@ -86,16 +199,22 @@ public sealed class RestoredRetentionTests
         }
 
         rig.Cluster.World.RunFor(TimeSpan.FromSeconds(20));
-        Assert.Equal(MigrationPhases.Waiting, rig.Quorum.Ask(MigrationAction.Status).MigrationPhase);
+        UpdateFeaturesResponse status = rig.Quorum.Ask(MigrationAction.Status);
+        Assert.Equal(MigrationPhases.Waiting, status.MigrationPhase);
+        Assert.True(NamesCommand(Assert.Single(status.Findings).Text));
 
-        Set(rig.Cluster, "retention.ms", "-1");
+        Resume(rig.Cluster);
         rig.Quorum.WaitFor(MigrationPhases.DualWrite);
     }
 
-    [Fact]
-    public void A_broker_that_returns_from_a_lost_quorum_keeps_all_records_while_it_has_the_metadata_log()
+    /// <summary>Only broker 2 has seen the change, in KRaft mode.</summary>
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, null)]
+    [InlineData(true, "/metadata")]
+    public void A_broker_that_returns_from_a_lost_quorum_keeps_its_records_and_the_metadata_log(
+        bool isBackupFromDualWrite, string? metadataDirectory)
     {
-        const string Copy = $"{SimulatedBroker.FirstDirectory}/__cluster_metadata-0";
         DualWriteRig rig = new();
         BrokerRig cluster = rig.Cluster;
         string original = cluster[2].Quorum;
@@ -103,32 +222,86 @@ public sealed class RestoredRetentionTests
         cluster.Configure(ShortRetention);
         EnsembleBackup backup = Backup(cluster);
         rig.Migrate().Stop(2);
+        cluster[2].MetadataDirectory = metadataDirectory;
+        cluster[2].Format(null);
         rig.Start(2, inKRaftMode: true);
         rig.AwaitInSync(1);
-        Set(cluster, "retention.ms", "-1");
+        rig.Stop(1);
+        backup = isBackupFromDualWrite ? Backup(cluster) : backup;
+        Set(cluster, "retention.ms", "-1", broker: 2);
         Assert.Equal(ErrorCode.None, cluster.Produce(2));
-        cluster.Close(1, 2);
+        rig.Stop(2);
         rig.Quorum.Stop();
         Restore(cluster, backup);
         rig.Configure(2, inKRaftMode: false);
-        Array.ForEach(cluster.Brokers, broker => broker.Quorum = $"{original}\n{Checks}");
+        (cluster[2].Quorum, cluster[2].MetadataDirectory) = ($"{original}\n{Checks}", null);
 
-        AssertKept(cluster.Start(), 2);
-        cluster.AwaitLine(2, Copy);
-        cluster.Close(2);
-        cluster.Start(2);
-        Set(cluster, "leader.replication.throttled.replicas", "0:2");
-        AssertKept(cluster, 2);
-
-        cluster.Close(2);
-        cluster[2].Node.Disk.Restore(Copy, null);
-        cluster.Start(2);
+        cluster[2].Start();
         cluster.World.RunFor(Minute);
+        if (isBackupFromDualWrite)
+        {
+            rig.Quorum.ReleaseTree();
+        }
+
+        AssertKept(cluster, 2);
+        Assert.Contains(cluster[2].Problems, NamesCommand);
+        Assert.Single(MetadataLogs(cluster[2], metadataDirectory));
+        Resume(cluster);
+        cluster.Close(2);
+        cluster.Start(2);
         Assert.Equal(1, cluster.Offset(2, -2));
+        Assert.Null(cluster.Tree.Get(ZnodePaths.RetentionPaused));
+        Assert.Single(MetadataLogs(cluster[2], metadataDirectory));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rollback_by_the_quorum_leaves_no_pause(bool isBrokerDown)
+    {
+        DualWriteRig rig = new();
+        string original = rig.Cluster[2].Quorum;
+        rig.WithTopic().Migrate().Stop(2);
+        rig.Start(2, inKRaftMode: true);
+        rig.AwaitInSync(2);
+        rig.Stop(2);
+        rig.Configure(2, inKRaftMode: false);
+        if (!isBrokerDown)
+        {
+            rig.Cluster.Start(2);
+            rig.Cluster.World.RunFor(Minute);
+        }
+
+        Assert.Equal(0, rig.Quorum.Ask(MigrationAction.Rollback).ErrorCode);
+        rig.Quorum.WaitFor(MigrationPhases.RolledBack);
+        if (isBrokerDown)
+        {
+            rig.Cluster[2].Quorum = original;
+            rig.Cluster.Start(2);
+        }
+
+        rig.Cluster.World.RunFor(Minute);
+        Assert.Null(rig.Cluster.Tree.Get(ZnodePaths.RetentionPaused));
+        Assert.DoesNotContain(rig.Cluster.Brokers.SelectMany(static broker => broker.Events), NamesCommand);
+        Assert.Empty(MetadataLogs(rig.Cluster[2], null));
+    }
+
+    private static bool NamesCommand(string text) =>
+        text.Contains("barnabas zookeeper resume-retention", StringComparison.Ordinal);
+
+    private static IEnumerable<string> MetadataLogs(SimulatedBroker broker, string? directory) =>
+        broker.Node.Disk.List(directory ?? SimulatedBroker.FirstDirectory).Where(static name =>
+            name.StartsWith("__cluster_metadata-0", StringComparison.Ordinal)
+            && !name.EndsWith("-delete", StringComparison.Ordinal));
+
+    private static void Resume(BrokerRig rig)
+    {
+        rig.Tree.Delete(ZnodePaths.RetentionPaused);
+        rig.World.RunFor(Minute);
     }
 
     /// <summary>Broker 1 has the only replica. Its record was written after the retention had been lifted.</summary>
-    private static void RestoreShortRetention(BrokerRig rig)
+    private static void RestoreShortRetention(BrokerRig rig, Action? beforeStart = null)
     {
         rig.CreateTopic(1, [1]);
         rig.Configure(ShortRetention);
@@ -137,10 +310,11 @@ public sealed class RestoredRetentionTests
         Assert.Equal(ErrorCode.None, rig.Produce(1));
         rig.Close([.. rig.Brokers.Select(static broker => broker.Id)]);
         Restore(rig, backup);
+        beforeStart?.Invoke();
         rig.Start().World.RunFor(TimeSpan.FromSeconds(5));
     }
 
-    private static void Set(BrokerRig rig, string key, string value)
+    private static void Set(BrokerRig rig, string key, string value, int broker = 1)
     {
         bool isBroker = key.StartsWith("log.", StringComparison.Ordinal);
         IncrementalAlterConfigsRequest request = new();
@@ -150,7 +324,7 @@ public sealed class RestoredRetentionTests
             ResourceName = isBroker ? "" : BrokerRig.Topic,
             Configs = [new() { Name = key, Value = value }],
         });
-        Assert.Equal(0, rig.Ask<IncrementalAlterConfigsResponse>(1, request, 1).Responses[0].ErrorCode);
+        Assert.Equal(0, rig.Ask<IncrementalAlterConfigsResponse>(broker, request, 1).Responses[0].ErrorCode);
         rig.World.RunFor(TimeSpan.FromSeconds(1));
     }
 

@@ -172,40 +172,6 @@ public sealed class StoredMetadataTests
         Assert.Equal($"{long.MaxValue}", response.Results[0].Configs[0].Value);
     }
 
-    [Theory]
-    [InlineData(2, "t", "retention.ms")]
-    [InlineData(4, "", "log.retention.ms")]
-    public void A_retention_from_a_backup_deletes_nothing_until_it_is_set_again(sbyte type, string name, string key)
-    {
-        BrokerRig rig = new BrokerRig(
-            1, "log.retention.ms=20000\nlog.retention.check.interval.ms=500\nlog.initial.task.delay.ms=500\n").Start();
-        void Set(string value)
-        {
-            IncrementalAlterConfigsRequest request = new();
-            request.Resources.Add(
-                new() { ResourceType = type, ResourceName = name, Configs = [new() { Name = key, Value = value }] });
-            Assert.Equal(0, rig.Ask<IncrementalAlterConfigsResponse>(1, request, 1).Responses[0].ErrorCode);
-        }
-
-        rig.CreateTopic(1, [1]);
-        EnsembleBackup backup = rig.Tree.Backup() with { Zxid = 1L << 32 };
-        Set("-1");
-        rig.Produce(1);
-        rig.Close(1);
-        rig.Tree.Restore(backup);
-        rig.World.RunFor(TimeSpan.FromMinutes(1));
-
-        rig.Start(1);
-        rig.Close(1);
-        rig.Start().World.RunFor(TimeSpan.FromSeconds(10));
-        Assert.Equal((0, 1), (rig.Offset(1, -2), rig.Offset(1, -1)));
-        rig.AwaitLine(1, "older limits of retention");
-
-        Set("20000");
-        rig.World.RunFor(TimeSpan.FromSeconds(10));
-        Assert.Equal(1, rig.Offset(1, -2));
-    }
-
     [Fact]
     public void Producer_ids_are_not_repeated_when_their_znode_is_from_a_backup()
     {

@@ -4,50 +4,66 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// The copy of the metadata log that a broker has made in KRaft mode, before it went back to ZooKeeper mode. It would
-/// contradict the new quorum of a later migration, and can be fetched again from the same quorum. If the
-/// broker has come back to a restored tree without a quorum, it may be the last copy of the metadata, and is kept.
+/// What a broker has left in its log directories in KRaft mode, before it went back to ZooKeeper mode: the
+/// <see cref="AppliedRecordFiles"/>, and its copy of the metadata log unless that is elsewhere. Both would contradict
+/// the new quorum of a later migration. On the metadata mailbox; blocks.
 /// </summary>
-internal static class QuorumLeftovers
+internal sealed class QuorumLeftovers(LogDirectories directories, IDisk disk, TimeProvider time, IBrokerEvents events)
 {
     private static readonly TopicPartition Log = new(InternalTopics.ClusterMetadata, 0);
 
-    /// <summary>The folder of the copy if it must be kept, as in each later start without a quorum. Blocks.</summary>
-    public static string? FindLastCopy(LogDirectories directories, bool isRestored, bool hasQuorum)
+    private bool _isRemoved;
+
+    /// <summary>True if the broker has run in KRaft mode since it last had a controller in ZooKeeper mode.</summary>
+    public bool HasRunInKRaftMode =>
+        directories.All.Any(directory => !directory.WasClosedByKafka && HasAppliedRecord(directory));
+
+    /// <summary>Only the first call has an effect.</summary>
+    /// <param name="mayBeLastCopy">The copy of the metadata log is set aside instead.</param>
+    public void Remove(bool mayBeLastCopy)
     {
-        MirroredFile mark = new(directories, ".barnabas-kept-metadata");
-        bool isMarked = mark.Read().Count > 0;
-        LogDirectory? home = (isRestored || isMarked) && !hasQuorum
-            ? directories.All.FirstOrDefault(static directory => directory.Contains(Log))
-            : null;
-        string? folder = home is null ? null : $"{home.Path}/{Log.Topic}-0";
-        if (isMarked != (folder is not null))
+        if (_isRemoved)
         {
-            mark.Write(folder is null ? [] : [folder]);
+            return;
         }
 
-        return folder;
-    }
-
-    /// <summary>Blocks.</summary>
-    public static void Remove(LogDirectories directories, IDisk disk, long nowMs, IBrokerEvents events)
-    {
+        _isRemoved = true;
         foreach (LogDirectory directory in directories.All)
         {
-            if (directory.Contains(Log))
+            if (directory.Contains(Log) && !mayBeLastCopy)
             {
-                directory.Delete([Log], nowMs);
+                directory.Delete([Log], time.UnixMilliseconds);
                 events.ClusterChanged($"The copy of the KRaft metadata log in {directory.Path} was removed");
+            }
+            else if (directory.Contains(Log) && directory.SetAside(Log) is { } aside)
+            {
+                events.ClusterImpaired($"The copy of the KRaft metadata log was set aside as {aside}. It may have "
+                    + "changes that ZooKeeper lacks; 'barnabas dump-log --cluster-metadata-decoder' reads it");
             }
 
             try
             {
-                disk.DeleteFile($"{directory.Path}/{AppliedRecordFiles.Name}");
+                disk.DeleteFile(AppliedRecordPath(directory));
             }
             catch (DiskException)
             {
                 // A failing disk is reported by those who need it.
             }
+        }
+    }
+
+    private static string AppliedRecordPath(LogDirectory directory) => $"{directory.Path}/{AppliedRecordFiles.Name}";
+
+    private bool HasAppliedRecord(LogDirectory directory)
+    {
+        try
+        {
+            return disk.FileExists(AppliedRecordPath(directory));
+        }
+        catch (DiskException)
+        {
+            // The other directories have the file too.
+            return false;
         }
     }
 }

@@ -68,6 +68,9 @@ internal sealed class TreeStamp
     /// <summary>False while the old znode is the only durable evidence of a restore.</summary>
     public required Func<bool> MayRenew { get; init; }
 
+    /// <summary>True if an earlier process has left a stamp in the log directories.</summary>
+    public bool IsStored => _stored > 0;
+
     /// <summary>True if the tree at the start lacks what the last process, or another broker since, has seen.</summary>
     public bool IsRestored(ZnodeTree tree) =>
         _stored > 0 && StampIn(tree) < Math.Max(_stored, AnnouncementIn(tree));
@@ -94,6 +97,15 @@ internal sealed class TreeStamp
         if (_whenWritten is null)
         {
             _znode.OnChanged();
+        }
+    }
+
+    /// <summary>Writes the znode again, unless the first write is still to come.</summary>
+    public void Renew()
+    {
+        if (_epoch >= 0)
+        {
+            Renew(_epoch);
         }
     }
 

@@ -14,7 +14,6 @@ namespace Barnabas.Broker;
 internal sealed class TreeEntities
 {
     private const string Reading = "reading";
-    private const string Limits = "limits";
     private const string Malformed = "znode ";
 
     /// <summary>Reading everything is cheaper than reading more notices than this, and then their entities.</summary>
@@ -37,7 +36,6 @@ internal sealed class TreeEntities
     private bool _isAllStale = true;
     private bool _isWatching;
     private bool _isReading;
-    private bool _keepsAllRecords;
 
     public TreeEntities(
         TreeSession session,
@@ -58,13 +56,8 @@ internal sealed class TreeEntities
         session.Ended += () => (_isAllStale, _isWatching, _isReading) = (true, false, false);
     }
 
-    /// <summary>Set before the first read.</summary>
-    public RetentionMemory? Retention { get; set; }
-
-    /// <summary>True while this broker keeps records that the limits in the tree would delete.</summary>
-    public bool HasOutdatedLimits => _keepsAllRecords || Retention?.Outdated.Any(path =>
-        !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs)
-        || _images.Image.Topics.TryGet(ZnodePaths.NameOf(path), out _)) == true;
+    /// <summary>Called when the image has got other configurations.</summary>
+    public Action? ConfigsChanged { get; set; }
 
     /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
     public string? MalformedAcls => _malformed.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
@@ -83,25 +76,12 @@ internal sealed class TreeEntities
         Read();
     }
 
-    /// <summary>From now on, no configuration lets this process delete or compact records.</summary>
-    public void KeepAllRecords(IEnumerable<string> topics, string reason)
+    /// <summary>Like <see cref="Refresh"/>, for all entities.</summary>
+    public void RefreshAll(Action whenDone)
     {
-        _keepsAllRecords = true;
-        _problems.Set(Limits, reason);
-        List<IRecordMessage> records = [.. OverrideAll(topics.Select(ZnodePaths.TopicConfig))];
-        _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+        _isAllStale = true;
+        Refresh([], whenDone);
     }
-
-    /// <param name="values">The values for a layer of brokers if it is given true, else for a topic.</param>
-    private static IEnumerable<IRecordMessage> Override(
-        ConfigResource resource, Func<bool, IEnumerable<(string Key, string Value)>> values) =>
-        values(resource.Type == ConfigResourceType.Broker)
-            .Select(config => ImageRecords.ConfigChange(resource, config.Key, config.Value).Message);
-
-    /// <summary>Topics without a configuration inherit from the layer of this broker.</summary>
-    private IEnumerable<IRecordMessage> OverrideAll(IEnumerable<string> paths) => paths
-        .Append(ZnodePaths.Child(ZnodePaths.BrokerConfigs, $"{_self}"))
-        .SelectMany(path => ResourceOf(path) is { } resource ? Override(resource, StoredValues.KeepingAll) : []);
 
     private void Watch(string folder) => _session.Current?.GetChildren(folder, OnNotices, _watch);
 
@@ -246,7 +226,8 @@ internal sealed class TreeEntities
             if (UnknownConfig(tree, problem.Path) is { } resource)
             {
                 // With the defaults, retention could delete what this configuration keeps (I-76).
-                records.AddRange(Override(resource, StoredValues.ForUnreadable));
+                records.AddRange(StoredValues.ForUnreadable(resource.Type == ConfigResourceType.Broker)
+                    .Select(config => ImageRecords.ConfigChange(resource, config.Key, config.Value).Message));
             }
 
             if (ResourceOf(problem.Path) is not null)
@@ -257,21 +238,15 @@ internal sealed class TreeEntities
             _malformed[problem.Path] = $"A znode is malformed: {problem}. {effect}";
         }
 
-        IEnumerable<string> configs = (paths ?? EntityPaths.In(tree)).Where(path => ResourceOf(path) is not null);
-        foreach ((string path, string keys) in Retention?.OnRead(tree, configs, isComplete: paths is null) ?? [])
-        {
-            records.AddRange(ResourceOf(path) is { } resource ? Override(resource, StoredValues.KeepingAll) : []);
-            _malformed[path] = $"{path} has older limits of retention or compaction than this broker has seen, and "
-                + "seems to be from a backup. This broker deletes no records by them, and a migration waits, until "
-                + $"'barnabas configs' changes each of these keys: {keys}. To keep a value of the backup, set another "
-                + "one first. Until then 'configs --describe' shows the values that keep all records";
-        }
-
-        records.AddRange(_keepsAllRecords ? OverrideAll(configs) : []);
         _problems.Replace(Malformed, _malformed);
         if (records.Count > 0 || paths is null)
         {
             _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+        }
+
+        if (records.Exists(static record => record is ConfigRecord))
+        {
+            ConfigsChanged?.Invoke();
         }
     }
 

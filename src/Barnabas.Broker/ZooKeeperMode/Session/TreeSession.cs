@@ -25,6 +25,7 @@ internal sealed class TreeSession(
     private ActionTimer? _retry;
     private bool _isBehind;
     private bool _hasLostData;
+    private bool _hasPausedRetention;
     private bool _isStopped;
 
     /// <summary>Called for each new session, when <see cref="Current"/> can be used.</summary>
@@ -85,6 +86,7 @@ internal sealed class TreeSession(
 
     private void OnConnected(ZooKeeperState state)
     {
+        _hasPausedRetention = false;
         if (problems.Clear(Connection) || state.SessionId != Key?.Id)
         {
             events.ClusterChanged($"Connected to ZooKeeper at {state.Server}, session 0x{state.SessionId:x}");
@@ -134,6 +136,12 @@ internal sealed class TreeSession(
         }
         else if (Objection(found.IsOk ? stored : null) is { } objection)
         {
+            if (_hasLostData && !_hasPausedRetention && found.IsOk && stored.Value?.Id == clusterId)
+            {
+                // This broker keeps its configurations, but one that starts now would take those of the tree.
+                _unchecked!.EnsurePath(ZnodePaths.RetentionPaused, written => _hasPausedRetention = written.IsOk);
+            }
+
             Refused?.Invoke(objection);
             Retry(objection);
         }

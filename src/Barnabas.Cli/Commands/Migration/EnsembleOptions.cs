@@ -5,7 +5,7 @@ using Barnabas.ZooKeeper;
 
 namespace Barnabas.Cli;
 
-/// <summary>The options of the subcommands of <c>barnabas migration</c> that connect to ZooKeeper.</summary>
+/// <summary>The options of <c>barnabas migration</c> and <c>zookeeper</c> for a connection to ZooKeeper.</summary>
 internal sealed class EnsembleOptions
 {
     public Option<string?> Connect { get; } =

@@ -119,6 +119,14 @@ internal sealed class MigrationCommand
         MigrationRequests requests = Requests(parsed, messages);
         UpdateFeaturesResponse status =
             await requests.AskAsync(MigrationAction.Rollback, cancellation).ConfigureAwait(false);
+        foreach (UpdateFeaturesResponse.MigrationBroker broker in
+            status.MigrationBrokers.Where(static one => one.State == "fenced"))
+        {
+            messages.Warning($"Broker {broker.BrokerId} is down, and will not learn which topics were deleted since it "
+                + "stopped. Start it in ZooKeeper mode. If one of its topics was created again meanwhile, its log "
+                + "names the topic, whose old folders you must move away.");
+        }
+
         MonotonicTime deadline = TimeProvider.System.Monotonic + requests.Timeout;
         while (status.MigrationPhase == MigrationPhases.RollingBack && TimeProvider.System.Monotonic < deadline)
         {

@@ -85,7 +85,8 @@ public sealed class TreeReader
             [
                 ZnodePaths.ClusterId, ZnodePaths.Controller, ZnodePaths.ControllerEpoch, ZnodePaths.ProducerIdBlock,
                 ZnodePaths.Feature, ZnodePaths.Migration, ZnodePaths.ReassignPartitions,
-                ZnodePaths.PreferredReplicaElection, ZnodePaths.MigrationCopy,
+                ZnodePaths.PreferredReplicaElection, ZnodePaths.MigrationCopy, ZnodePaths.RetentionPaused,
+                ZnodePaths.RolledBack,
             ];
             foreach (string path in paths)
             {

@@ -50,6 +50,12 @@ public static class ZnodePaths
     /// <summary>Written by the first broker that notices a restore of the ensemble.</summary>
     public const string Restored = Extensions + "/restored";
 
+    /// <summary>Exists while the limits of retention in the tree may be outdated. Its data mean nothing.</summary>
+    public const string RetentionPaused = Extensions + "/retention-paused";
+
+    /// <summary>Exists if the last quorum has written all its metadata to the tree before it released it.</summary>
+    public const string RolledBack = Extensions + "/rolled-back";
+
     /// <summary>The path of a new sequential node that reports a failed log directory.</summary>
     public const string NewLogDirEvent = LogDirEvents + "/log_dir_event_";
 

@@ -1,0 +1,117 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Pauses retention and compaction while <see cref="ZnodePaths.RetentionPaused"/> exists (I-78). A broker creates it if
+/// the tree may be older than metadata that it has seen. The operator removes it, or a quorum that has written its own
+/// metadata to the tree. On the metadata mailbox.
+/// </summary>
+internal sealed class RetentionPause
+{
+    private const string Subject = "retention";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A running quorum ends a pause sooner, and then there is nothing to warn of.</summary>
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(5);
+
+    private readonly TreeSession _session;
+    private readonly TreeEntities _entities;
+    private readonly ZooKeeperProblems _problems;
+    private readonly IMailbox _mailbox;
+    private readonly IBrokerEvents _events;
+    private readonly Action<WatchEvent> _watch;
+    private readonly ActionTimer _retry;
+    private readonly ActionTimer _warning;
+
+    /// <summary>Counts the reads of the znode, so that an earlier absence does not end a later pause.</summary>
+    private long _observations;
+
+    public RetentionPause(
+        TreeSession session, TreeEntities entities, ZooKeeperProblems problems, IMailbox mailbox, IBrokerEvents events)
+    {
+        (_session, _entities, _problems, _mailbox, _events) = (session, entities, problems, mailbox, events);
+        _watch = _ => Watch();
+        _retry = new ActionTimer(Watch);
+        _warning = new ActionTimer(Warn);
+        session.Ended += () =>
+        {
+            mailbox.Disarm(_retry);
+            mailbox.Disarm(_warning);
+        };
+    }
+
+    public required Action<bool> Changed { get; init; }
+
+    public bool IsPaused { get; private set; }
+
+    /// <summary>To be called in each session.</summary>
+    public void Watch() => _session.Current?.Exists(ZnodePaths.RetentionPaused, OnFound, _watch);
+
+    /// <summary>Creates the znode. If that succeeds, this broker has paused when it is called back.</summary>
+    public void Begin(Action<ZooKeeperResult> done) =>
+        _session.Current!.EnsurePath(ZnodePaths.RetentionPaused, result =>
+        {
+            if (result.IsOk)
+            {
+                Pause();
+                Watch();
+            }
+
+            done(result);
+        });
+
+    private void OnFound(ZooKeeperResult found)
+    {
+        if (found.Error != ZooKeeperError.NoNode)
+        {
+            Pause();
+            if (!found.IsOk)
+            {
+                _mailbox.Arm(_retry, RetryInterval);
+            }
+        }
+        else if (IsPaused)
+        {
+            // The corrected configurations were written first, but their notices may still be on the way.
+            long observation = ++_observations;
+            _entities.RefreshAll(() =>
+            {
+                if (observation == _observations)
+                {
+                    Resume();
+                }
+            });
+        }
+    }
+
+    private void Pause()
+    {
+        _observations++;
+        IsPaused = true;
+        Changed(true);
+        if (!_warning.IsArmed)
+        {
+            _mailbox.Arm(_warning, WarningDelay);
+        }
+    }
+
+    private void Resume()
+    {
+        IsPaused = false;
+        Changed(false);
+        _mailbox.Disarm(_warning);
+        if (_problems.Clear(Subject))
+        {
+            _events.ClusterChanged("Retention and compaction are resumed");
+        }
+    }
+
+    private void Warn() => _problems.Set(
+        Subject,
+        "Retention and compaction are paused, so the disks fill up: ZooKeeper may have older limits than the cluster "
+        + "had, because it is from a backup or a KRaft quorum was lost. Repeat the lost changes with 'barnabas "
+        + "configs', and then run 'barnabas zookeeper resume-retention'");
+}

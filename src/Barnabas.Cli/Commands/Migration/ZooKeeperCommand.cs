@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Cli;
+
+/// <summary><c>barnabas zookeeper</c>: the steps after a restore of the ensemble or the loss of a quorum.</summary>
+internal static class ZooKeeperCommand
+{
+    public static Command Create() =>
+        new("zookeeper", "Recover a cluster in ZooKeeper mode after a restore of the ensemble") { ResumeRetention() };
+
+    private static Command ResumeRetention()
+    {
+        EnsembleOptions ensemble = new();
+        Option<OutputFormat> output = SharedOptions.Output();
+        Command command = new(
+            "resume-retention", "Let the brokers delete and compact records again, by the configurations in the tree")
+        {
+            ensemble.Connect, ensemble.Config, output,
+        };
+        command.Runs(
+            (parsed, messages, _) => Task.FromResult(ensemble.WithTree(parsed, (link, tree, contents) =>
+            {
+                bool hasChanged = TryResume(link);
+                foreach (Finding absent in BrokerReadiness.NotRunning(contents, new MigrationPlan(tree, contents)))
+                {
+                    messages.Warning($"{absent.Subject} is not running, and may pause retention when it starts.");
+                }
+
+                Print(hasChanged, parsed.GetValue(output));
+                return 0;
+            })),
+            output);
+        return command;
+    }
+
+    /// <summary>False if retention is not paused.</summary>
+    private static bool TryResume(ZooKeeperLink link)
+    {
+        ZooKeeperResult result = link.Wait<ZooKeeperResult>(
+            done => link.Calls.Delete(ZnodePaths.RetentionPaused, ZnodeStat.AnyVersion, done));
+        return result.IsOk || result.Error == ZooKeeperError.NoNode
+            ? result.IsOk
+            : throw new CommandFailure($"Cannot write to ZooKeeper: {result}");
+    }
+
+    private static void Print(bool hasChanged, OutputFormat format) => Console.Out.WriteLine(format == OutputFormat.Json
+        ? JsonText.Of(json =>
+        {
+            json.WriteStartObject();
+            json.WriteBoolean("changed", hasChanged);
+            json.WriteEndObject();
+        })
+        : hasChanged ? "Retention and compaction are resumed." : "Retention is not paused.");
+}
