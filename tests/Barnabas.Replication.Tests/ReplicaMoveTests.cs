@@ -124,6 +124,25 @@ public sealed class ReplicaMoveTests
     }
 
     [Fact]
+    public void Damage_to_the_log_ends_the_move_with_its_reason()
+    {
+        World world = new(new SimulatedDisk(5));
+        world.Append(40);
+        ReplicaMove move = world.Begin();
+        Assert.Equal(MoveStep.Copied, Copy(move, steps: 1));
+        foreach (string name in world.Disk.List($"{Here}/orders-0").Where(static name => name.EndsWith(".log")))
+        {
+            using IDiskFile file = world.Disk.Open($"{Here}/orders-0/{name}", FileOpening.ReadWrite);
+            file.SetLength(0);
+        }
+
+        Assert.Equal(MoveStep.Failed, Copy(move, steps: 100));
+        Assert.NotNull(move.Failure);
+        // Therefore the copy is set aside, not deleted.
+        Assert.True(move.Source.HasLostRecords);
+    }
+
+    [Fact]
     public void A_full_disk_ends_the_move_and_not_the_partition()
     {
         World world = new(new SimulatedDisk(5));

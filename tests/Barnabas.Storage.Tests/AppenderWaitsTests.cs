@@ -88,7 +88,7 @@ public sealed class AppenderWaitsTests
             log.AdvanceLogStartOffset(new Offset(4));
         }
 
-        test.Simulated.FailNext(SimulatedDiskCall.Names, DiskError.NoSpace);
+        test.Simulated.FailNext(SimulatedDiskCall.Names, DiskError.NoSpace, below: log.Identity.Directory);
         log.DeleteOldSegments(TestLog.Now);
         Assert.Equal(ErrorCode.None, log.Flush());
         Assert.Equal(Offset.Zero, log.Flusher.DurableBase);

@@ -106,6 +106,8 @@ public sealed class RecoveryAtScaleTests
 
         Assert.True(test.Directory.Close(1));
         test.Disk.DeleteFile(log.Contents.Segments.All[240].Path);
+        // As after Apache Kafka. With the positions, the start notices the loss.
+        test.Disk.DeleteFile($"{TestLog.Root}/{ValidatedPositions.Name}");
         test = test.Restart();
         log = test.Open();
 

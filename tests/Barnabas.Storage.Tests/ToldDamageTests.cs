@@ -101,6 +101,7 @@ public sealed class ToldDamageTests
         test.Directory.Close(1);
         Segment missing = test.Open().Contents.Segments.All[1];
         test.Disk.DeleteFile(missing.Path);
+        ForgetPositions(test);
         test = test.Restart();
         Reopen(test);
         Assert.Empty(_lost);
@@ -119,6 +120,7 @@ public sealed class ToldDamageTests
         test.Directory.Close(1);
         Segment[] segments = test.Open().Contents.Segments.All;
         Resize(test.Disk, segments[1].Path, segments[1].Size - 1);
+        ForgetPositions(test);
         test = test.Restart();
         Reopen(test);
         test.Directory.FindGaps();
@@ -193,6 +195,10 @@ public sealed class ToldDamageTests
 
         return test;
     }
+
+    /// <summary>As after Apache Kafka or a power failure. With them, the start notices the loss.</summary>
+    private static void ForgetPositions(TestLog test) =>
+        test.Disk.DeleteFile($"{TestLog.Root}/{ValidatedPositions.Name}");
 
     private static void Resize(IDisk disk, string path, long length)
     {

@@ -252,13 +252,21 @@ internal sealed class ReplicaLogs(
         && !state.Isr.Contains(metadata.Self)
         && !state.Elr.Contains(metadata.Self);
 
-    /// <summary>A follower whose log only lacks its end copies that again, as in Apache Kafka.</summary>
+    /// <summary>
+    /// A follower whose log only lacks its end copies that again, as in Apache Kafka. One that lacks older segments
+    /// copies the whole log. The only replica is served without them, because no other disk has them (I-56).
+    /// </summary>
     private LogOpenResult OpenIn(
         LogDirectory directory, TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
     {
         TopicIdPartition key = new(topicId, id.Partition);
         LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
         _damaged.Remove(key);
+        if (result.LacksSealedSegments && state.Replicas.Length == 1)
+        {
+            result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds);
+        }
+
         if (result is not { Error: ErrorCode.KafkaStorageError, IsTransient: false }
             || directory.OfflineReason is not null
             || !directory.Contains(id))
@@ -270,15 +278,35 @@ internal sealed class ReplicaLogs(
         {
             _damaged.Add(key);
         }
+        else if (result.LacksSealedSegments)
+        {
+            return CopyAgain(directory, id, topicId, config, result);
+        }
         else if (directory.OpenWithoutEnd(id, topicId, config, time.UnixMilliseconds) is { Log: { } log } opened)
         {
-            _lost.AddShortened(id, topicId);
+            _lost.AddIncomplete(id, topicId, "the end of the log is gone");
             events.ClusterImpaired($"The replica of {id} is copied from its leader again, beginning at offset "
                 + $"{log.LogEndOffset}: {result.Message}");
             return opened;
         }
 
         return result;
+    }
+
+    private LogOpenResult CopyAgain(
+        LogDirectory directory, TopicPartition id, Uuid topicId, LogConfig config, LogOpenResult damage)
+    {
+        if (directory.SetAside(id) is not { } aside)
+        {
+            // Unless the directory has failed, the disk is full.
+            return damage with { IsTransient = directory.OfflineReason is null };
+        }
+
+        _lost.AddIncomplete(id, topicId, "segments of the log are gone");
+        events.ClusterImpaired($"The replica of {id} is copied from its leader again: {damage.Message}. The rest of it "
+            + $"is kept as {aside}; delete that when the replica is in sync. To make room, lower the retention of the "
+            + "topic instead of deleting files");
+        return directory.Open(id, topicId, config, time.UnixMilliseconds);
     }
 
     private void Assign(TopicIdPartition id, PartitionImage state, Uuid directory)

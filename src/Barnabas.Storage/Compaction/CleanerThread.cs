@@ -129,7 +129,7 @@ internal sealed class CleanerThread : WorkItem
         }
 
         _began = _cleaner.Time.Monotonic;
-        dirty.Directory.BeginCompaction();
+        dirty.Directory.BeginCompaction(dirty.Log);
         _compaction = new LogCompaction(
             dirty.Log, dirty.Dirtiness, _memory, _cleaner.Services, _cleaner.Time.UnixMilliseconds, dirty.ReplicatedTo);
         return _compaction.Run().GetEnumerator();

@@ -23,6 +23,9 @@ internal sealed class DirectoryCheckpoints(
     private readonly Lock _validating = new();
     private readonly HighWatermarkText _highWatermarks = new();
     private readonly ValidatedPositionsFile _positionsFile = new(disk, found.Path, session);
+
+    // Logs that are not open yet, and are validated beyond their recovery point whatever their position says.
+    private readonly HashSet<TopicPartition> _distrusted = [];
     private bool _hasStaleEntries;
     private bool _hasStaleCleanerEntries;
     private bool _isMarked = !found.KafkaRanHere;
@@ -35,7 +38,8 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_positions)
         {
-            opening = opening with { Validated = found.Validated.Logs.GetValueOrDefault(partition) };
+            ValidatedPosition? last = found.Validated.Logs.GetValueOrDefault(partition);
+            opening = opening with { LastPosition = last, Validated = _distrusted.Contains(partition) ? null : last };
         }
 
         lock (_offsets)
@@ -81,7 +85,7 @@ internal sealed class DirectoryCheckpoints(
     }
 
     /// <summary>See <see cref="LogDirectory.RequireValidation"/>.</summary>
-    public void DropValidatedPosition(TopicPartition partition)
+    public void DistrustValidatedPosition(TopicPartition partition)
     {
         lock (_offsets)
         {
@@ -90,8 +94,7 @@ internal sealed class DirectoryCheckpoints(
                 if (found.Validated.Logs.GetValueOrDefault(partition)?.EndOffset
                     > found.RecoveryPoints.GetValueOrDefault(partition))
                 {
-                    found.Validated.Logs.Remove(partition);
-                    _positionsFile.RequireReplacement();
+                    _distrusted.Add(partition);
                 }
             }
         }
@@ -102,6 +105,7 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_positions)
         {
+            _distrusted.Remove(partition);
             if (found.Validated.Logs.Remove(partition))
             {
                 _positionsFile.RequireReplacement();
@@ -311,6 +315,26 @@ internal sealed class DirectoryCheckpoints(
     }
 
     /// <summary>
+    /// Writes the <see cref="SealedSegments"/> of a log. To be called before it removes or replaces their files,
+    /// because a start would take them for lost: when they have left its list, or when it is marked as being compacted.
+    /// </summary>
+    public void WriteSealedSegments(PartitionLog log)
+    {
+        lock (_positions)
+        {
+            try
+            {
+                WritePositions([log]);
+            }
+            catch (DiskException failure) when (failure.IsTransient)
+            {
+                // Retention must work on a full disk.
+                _positionsFile.Delete();
+            }
+        }
+    }
+
+    /// <summary>
     /// The last <see cref="WriteValidatedPositions"/>. It replaces the file: with a clean-shutdown marker the positions
     /// count after a power failure, too, which may take appended ones and leave outdated ones.
     /// </summary>
@@ -483,7 +507,13 @@ internal sealed class DirectoryCheckpoints(
         {
             if (log.LastValidated is { } position)
             {
-                yield return new(log.Partition, position);
+                // As they are now, so that no write brings back the segments of an earlier time. The quorum repairs
+                // the start of the metadata log with a snapshot.
+                SealedSegments? segments = log.Identity.TopicId == Uuid.MetadataTopic
+                    ? null
+                    : SealedSegments.Below(position.SegmentBase, log.Contents.Segments.All, log.IsBeingCompacted);
+                yield return new(
+                    log.Partition, segments == position.Sealed ? position : position with { Sealed = segments });
             }
         }
     }

@@ -235,18 +235,12 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>Opens a log even if it ends before its checkpoints say. No byte of it is removed. Blocks.</summary>
-    public LogOpenResult OpenWithoutEnd(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs)
-    {
-        LogIdentity identity = new(partition, topicId, $"{Path}/{PartitionDirectoryName.Of(partition)}");
-        LogOpenResult opened = _opener.Open(identity, config, nowMs, acceptsLoss: true);
-        if (opened.Log is not null)
-        {
-            CheckpointOffsets();
-            CheckpointHighWatermarks();
-        }
+    public LogOpenResult OpenWithoutEnd(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
+        OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.Any);
 
-        return opened;
-    }
+    /// <summary>Opens a log that <see cref="LogOpenResult.LacksSealedSegments"/>, and reports the loss. Blocks.</summary>
+    public LogOpenResult OpenWithoutSegments(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
+        OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.SealedSegments);
 
     /// <summary>Opens a log that <see cref="Recover"/> has returned, once.</summary>
     public LogOpenResult Open(RecoveredLog recovered, LogConfig config) => _opener.Open(recovered, config);
@@ -424,7 +418,7 @@ public sealed class LogDirectory : IDisposable
     {
         if (!WasCleanShutdown)
         {
-            _checkpoints.DropValidatedPosition(partition);
+            _checkpoints.DistrustValidatedPosition(partition);
         }
     }
 
@@ -546,6 +540,21 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Releases the lock without closing the logs, like the end of the process.</summary>
     public void Dispose() => _lock.Dispose();
 
+    private LogOpenResult OpenIncomplete(
+        TopicPartition partition, Uuid topicId, LogConfig config, long nowMs, AcceptedLoss accepted)
+    {
+        LogIdentity identity = new(partition, topicId, $"{Path}/{PartitionDirectoryName.Of(partition)}");
+        LogOpenResult opened = _opener.Open(identity, config, nowMs, accepted);
+        if (opened.Log is { } log)
+        {
+            CheckpointOffsets();
+            CheckpointHighWatermarks();
+            WriteValidatedPositions([log]);
+        }
+
+        return opened;
+    }
+
     /// <summary>See <see cref="DirectoryLogs.Compacted"/>.</summary>
     internal IReadOnlyList<PartitionLog> CompactedLogs => _logs.Compacted;
 
@@ -562,7 +571,11 @@ public sealed class LogDirectory : IDisposable
     /// To be called before a compaction replaces segments. It leaves gaps, which recovery expects only below the
     /// recovery point on the disk. Blocks.
     /// </summary>
-    internal void BeginCompaction() => _checkpoints.WriteRecoveryPoints();
+    internal void BeginCompaction(PartitionLog log)
+    {
+        _checkpoints.WriteRecoveryPoints();
+        _checkpoints.WriteSealedSegments(log);
+    }
 
     /// <summary>Records that a log is compacted up to an offset. Blocks; throws <see cref="DiskException"/>.</summary>
     internal void EndCompaction(PartitionLog log, Offset cleanedTo)

@@ -33,6 +33,9 @@ internal sealed class LogHost(
     public void ForgetLogStart(TopicPartition partition, Action setBounds) =>
         checkpoints.ForgetLogStart(partition, setBounds);
 
+    /// <inheritdoc cref="DirectoryCheckpoints.WriteSealedSegments"/>
+    public void WriteSealedSegments(PartitionLog log) => checkpoints.WriteSealedSegments(log);
+
     /// <summary>Reports bytes within a log that are not a valid batch.</summary>
     public void OnDamage(TopicPartition partition, string what) => health.OnDamage(partition, what);
 

@@ -11,6 +11,9 @@ public sealed record LogOpenResult(PartitionLog? Log, ErrorCode Error, string? M
     /// <summary>The failure is transient, such as a full disk or too many open files.</summary>
     public bool IsTransient { get; init; }
 
+    /// <inheritdoc cref="LogDamagedException.LacksSealedSegments"/>
+    public bool LacksSealedSegments { get; init; }
+
     internal static LogOpenResult Opened(PartitionLog log) => new(log, ErrorCode.None, null);
 
     internal static LogOpenResult Failed(ErrorCode error, string message) => new(null, error, message);

@@ -18,22 +18,22 @@ internal sealed class LogOpener(
     private readonly SegmentGaps _gaps = new(services.Disk);
 
     /// <summary>The damage that <see cref="Recover"/> has found, until the log is opened.</summary>
-    private readonly ConcurrentDictionary<TopicPartition, (Uuid TopicId, string Message)> _damaged = new();
+    private readonly ConcurrentDictionary<TopicPartition, (Uuid TopicId, LogOpenResult Result)> _damaged = new();
 
     private bool WasCleanShutdown => found.Marker is not null;
 
     /// <summary>See <see cref="LogDirectory.TailTruncated"/>.</summary>
     public event Action<TopicPartition, string>? TailTruncated;
 
-    /// <param name="acceptsLoss">The log may end before its checkpoints say; still no byte of it is removed.</param>
-    public LogOpenResult Open(LogIdentity identity, LogConfig config, long nowMs, bool acceptsLoss = false)
+    public LogOpenResult Open(
+        LogIdentity identity, LogConfig config, long nowMs, AcceptedLoss accepted = AcceptedLoss.None)
     {
-        if (TakeDamage(identity) is { } damage && !acceptsLoss)
+        if (TakeDamage(identity) is { } damage && accepted == AcceptedLoss.None)
         {
-            return LogOpenResult.Failed(ErrorCode.KafkaStorageError, damage);
+            return damage;
         }
 
-        return Guard(() => TryRecover(identity, config, nowMs, out string? mismatch, acceptsLoss) is { } recovered
+        return Guard(() => TryRecover(identity, config, nowMs, out string? mismatch, accepted) is { } recovered
             ? Add(recovered, config)
             : LogOpenResult.Failed(ErrorCode.InconsistentTopicId, mismatch!))!;
     }
@@ -44,12 +44,12 @@ internal sealed class LogOpener(
         RecoveredLog? recovered = null;
         LogOpenResult? failed = Guard(() =>
         {
-            recovered = TryRecover(identity, config, nowMs, out _);
+            recovered = TryRecover(identity, config, nowMs, out _, AcceptedLoss.None);
             return null;
         });
-        if (failed is { IsTransient: false, Message: { } damage })
+        if (failed is { IsTransient: false })
         {
-            _damaged[identity.Partition] = (identity.TopicId, damage);
+            _damaged[identity.Partition] = (identity.TopicId, failed);
         }
 
         return recovered;
@@ -61,12 +61,12 @@ internal sealed class LogOpener(
     public void FindGaps() => _gaps.CheckSome();
 
     /// <summary>Null unless <see cref="Recover"/> has failed on the files that are still there.</summary>
-    private string? TakeDamage(in LogIdentity identity) =>
+    private LogOpenResult? TakeDamage(in LogIdentity identity) =>
         !identity.IsFuture
-        && _damaged.TryRemove(identity.Partition, out (Uuid TopicId, string Message) damage)
+        && _damaged.TryRemove(identity.Partition, out (Uuid TopicId, LogOpenResult Result) damage)
         && damage.TopicId == identity.TopicId
         && logs.IsUnopened(identity.Partition)
-            ? damage.Message
+            ? damage.Result
             : null;
 
     /// <summary>Turns the failures of a step into its result.</summary>
@@ -83,7 +83,8 @@ internal sealed class LogOpener(
         }
         catch (LogDamagedException damage)
         {
-            return LogOpenResult.Failed(ErrorCode.KafkaStorageError, damage.Message);
+            LogOpenResult failed = LogOpenResult.Failed(ErrorCode.KafkaStorageError, damage.Message);
+            return failed with { LacksSealedSegments = damage.LacksSealedSegments };
         }
         catch (DiskException failure)
         {
@@ -95,7 +96,7 @@ internal sealed class LogOpener(
 
     /// <summary>Null if the files belong to another topic; <paramref name="mismatch"/> then says which.</summary>
     private RecoveredLog? TryRecover(
-        in LogIdentity identity, LogConfig config, long nowMs, out string? mismatch, bool acceptsLoss = false)
+        in LogIdentity identity, LogConfig config, long nowMs, out string? mismatch, AcceptedLoss accepted)
     {
         (TopicPartition partition, Uuid topicId, string path, bool isFuture) = identity;
         bool isNew = (isFuture || !logs.IsUnopened(partition)) && !services.Disk.DirectoryExists(path);
@@ -116,6 +117,7 @@ internal sealed class LogOpener(
                 CleanShutdown = WasCleanShutdown,
                 KafkaRanHere = found.KafkaRanHere,
                 MustBeComplete = topicId == Uuid.MetadataTopic,
+                MayLackSealedSegments = accepted != AcceptedLoss.None,
                 NowMs = nowMs,
             },
             partition);
@@ -125,7 +127,7 @@ internal sealed class LogOpener(
             opening = opening with { CleanShutdown = false, Validated = null };
         }
 
-        if (acceptsLoss)
+        if (accepted == AcceptedLoss.Any)
         {
             opening = opening with
             {
@@ -230,6 +232,11 @@ internal sealed class LogOpener(
         if (report.Reason is not null)
         {
             checkpoints.DoubtLastBroker();
+        }
+
+        if (report.MissingSegments is { } missing)
+        {
+            log.OnLoss(missing);
         }
 
         if (report.WasValidated)

@@ -12,8 +12,9 @@ namespace Barnabas.Storage;
 /// </summary>
 /// <remarks>
 /// Text: <c>1 bootId session</c>, then for each log <c>topic partition segmentBase position endOffset lastBatchPosition
-/// lastBatchCrc hasProducers</c>, then the CRC-32C of all previous lines. More sections of such lines may follow, each
-/// with a checksum of everything before it. A last section that is unfinished is ignored, a malformed file as a whole.
+/// lastBatchCrc hasProducers [firstBase sealedBytes]</c>, then the CRC-32C of all previous lines. More sections of such
+/// lines may follow, each with a checksum of everything before it. A last section that is unfinished is ignored, a
+/// malformed file as a whole.
 /// </remarks>
 internal sealed record ValidatedPositions(
     string BootId, Uuid Session, Dictionary<TopicPartition, ValidatedPosition> Logs)
@@ -49,7 +50,13 @@ internal sealed record ValidatedPositions(
 
             text.Append(culture, $"{partition.Topic} {partition.Partition} {log.SegmentBase.Value} {log.Position} ");
             text.Append(culture, $"{log.EndOffset.Value} {log.LastBatchPosition} {log.LastBatchCrc} ");
-            text.Append(log.HasProducers ? "1\n" : "0\n");
+            text.Append(log.HasProducers ? '1' : '0');
+            if (log.Sealed is { } segments)
+            {
+                text.Append(culture, $" {segments.FirstBase.Value} {segments.Bytes}");
+            }
+
+            text.Append('\n');
         }
 
         byte[] last = TakePiece(text, ref crc);
@@ -130,15 +137,28 @@ internal sealed record ValidatedPositions(
             || !line.TryRead(out long end)
             || !line.TryRead(out int lastBatch, NumberStyles.AllowLeadingSign)
             || !line.TryRead(out uint lastCrc)
-            || !line.TryRead(out int hasProducers)
-            || !line.IsAtEnd)
+            || !line.TryRead(out int hasProducers))
         {
             return null;
+        }
+
+        SealedSegments? segments = null;
+        if (!line.IsAtEnd)
+        {
+            if (!line.TryRead(out long firstBase) || !line.TryRead(out long bytes) || !line.IsAtEnd)
+            {
+                return null;
+            }
+
+            segments = new SealedSegments(new Offset(firstBase), bytes);
         }
 
         return (
             new TopicPartition(topic, number),
             new ValidatedPosition(
-                new Offset(segmentBase), position, new Offset(end), lastBatch, lastCrc, hasProducers != 0));
+                new Offset(segmentBase), position, new Offset(end), lastBatch, lastCrc, hasProducers != 0)
+            {
+                Sealed = segments,
+            });
     }
 }

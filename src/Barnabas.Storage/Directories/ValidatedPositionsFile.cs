@@ -21,6 +21,12 @@ internal sealed class ValidatedPositionsFile(IDisk disk, string directory, Uuid 
 
     public void RequireReplacement() => IsComplete = false;
 
+    public void Delete()
+    {
+        IsComplete = false;
+        disk.DeleteFile(_path);
+    }
+
     public void Replace(IEnumerable<KeyValuePair<TopicPartition, ValidatedPosition>> positions)
     {
         (IsComplete, _length, _crc) = (false, 0, 0);

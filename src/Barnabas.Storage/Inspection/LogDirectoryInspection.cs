@@ -16,6 +16,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     private Dictionary<TopicPartition, Offset> _logStarts = [];
     private Dictionary<TopicPartition, Offset> _cleaned = [];
     private ValidatedPositions _validated = ValidatedPositions.None;
+    private ValidatedPositions _atClose = ValidatedPositions.None;
     private IDirectoryLock? _held;
     private bool _isClean;
 
@@ -191,6 +192,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
             // Apache Kafka's controllers append to the metadata without removing the marker of a clean stop.
             IsClosed = _isClean && partition.Topic != PartitionReport.ClusterMetadata,
             Validated = _validated.Logs.GetValueOrDefault(partition),
+            SealedAtClose = _atClose.Logs.GetValueOrDefault(partition)?.Sealed,
             CleanedTo = _cleaned.GetValueOrDefault(partition),
             Progress = (read, total) => Progress?.Invoke(partition, read, total),
         }.Run();
@@ -227,8 +229,11 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     {
         // Reading the file would bring it into the cache, and the next start would trust it.
         string file = $"{path}/{ValidatedPositions.Name}";
-        byte[] content = ValidatedPositions.IsCached(disk, path) ? AtomicFile.Read(disk, file) : [];
-        var found = ValidatedPositions.Parse(content);
+        byte[]? marker = AtomicFile.TryRead(disk, $"{path}/{CleanShutdownMarker.Name}");
+        Uuid session = (marker is null ? null : CleanShutdownMarker.Parse(marker))?.Session ?? Uuid.Zero;
+        bool mayRead = !session.IsZero || ValidatedPositions.IsCached(disk, path);
+        var found = ValidatedPositions.Parse(mayRead ? AtomicFile.TryRead(disk, file) : []);
+        _atClose = !session.IsZero && found.Session == session ? found : ValidatedPositions.None;
         _validated = found.BootId.Length > 0 && found.BootId == disk.BootId ? found : ValidatedPositions.None;
     }
 

@@ -25,6 +25,9 @@ internal sealed class PartitionInspection(
     /// <summary>See <see cref="LogOpening.Validated"/>.</summary>
     public ValidatedPosition? Validated { get; init; }
 
+    /// <summary>What the log had when this software closed it; null if that is unknown.</summary>
+    public SealedSegments? SealedAtClose { get; init; }
+
     /// <summary>Up to where the log was compacted, from the checkpoint; zero if it is not there.</summary>
     public Offset CleanedTo { get; init; }
 
@@ -72,6 +75,11 @@ internal sealed class PartitionInspection(
                 FindingKind.Damage,
                 files.Directory,
                 $"the log ends at offset {end}, but was flushed up to {recoveryPoint}"));
+        }
+
+        if (files.Segments.Count > 0 && SealedAtClose?.FindMissingStart(first, logStart) is { } missing)
+        {
+            _findings.Add(new Finding(FindingKind.Damage, files.Directory, missing));
         }
 
         Progress?.Invoke(total, total);

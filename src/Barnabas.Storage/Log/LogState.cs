@@ -67,6 +67,9 @@ internal sealed class LogState(
         }
     }
 
+    /// <inheritdoc cref="DirectoryCheckpoints.WriteSealedSegments"/>
+    public void WriteSealedSegments() => Host.WriteSealedSegments(owner);
+
     /// <summary>Sets the offsets after a truncation or deletion. Under the gate.</summary>
     public void SetBounds(Offset logStart, Offset logEnd)
     {

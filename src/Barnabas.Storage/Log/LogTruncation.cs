@@ -123,8 +123,10 @@ internal static class LogTruncation
         }
 
         // Includes segments that an earlier call could not rename, for example because the disk was full.
-        if (log.Contents.Segments.RemoveTaken(nowMs + log.Config.FileDeleteDelayMs))
+        if (log.Contents.Segments.HasTaken)
         {
+            log.WriteSealedSegments();
+            log.Contents.Segments.RemoveTaken(nowMs + log.Config.FileDeleteDelayMs);
             flusher.NamesChanged();
         }
 

@@ -42,6 +42,9 @@ internal sealed class SegmentStore
         }
     }
 
+    /// <summary>True if <see cref="RemoveTaken"/> has something to do.</summary>
+    public bool HasTaken => Volatile.Read(ref _taken).Length > 0;
+
     public long SizeInBytes
     {
         get
@@ -107,22 +110,19 @@ internal sealed class SegmentStore
     }
 
     /// <summary>
-    /// Renames the files of removed segments, so that they are deleted later. May be called without the gate. Returns
-    /// false if there was nothing to do.
+    /// Renames the files of removed segments, so that they are deleted later. May be called without the gate.
     /// </summary>
-    public bool RemoveTaken(long dueMs)
+    public void RemoveTaken(long dueMs)
     {
         // Locks this object, because a separate lock for each partition would cost memory for a rare case.
         lock (this)
         {
-            bool isAny = _taken.Length > 0;
             foreach (Segment segment in _taken)
             {
                 Delete(segment, dueMs);
             }
 
             _taken = [];
-            return isAny;
         }
     }
 

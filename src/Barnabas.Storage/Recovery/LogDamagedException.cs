@@ -4,4 +4,8 @@ namespace Barnabas.Storage;
 /// A log is damaged below the recovery point. Truncating it would lose acknowledged records, so the partition stays
 /// offline until the operator decides.
 /// </summary>
-public sealed class LogDamagedException(string message) : Exception(message);
+public sealed class LogDamagedException(string message) : Exception(message)
+{
+    /// <summary>Records before the active segment are gone. The rest of the log was not checked.</summary>
+    public bool LacksSealedSegments { get; init; }
+}

@@ -45,6 +45,15 @@ internal sealed record LogOpening
     public ValidatedPosition? Validated { get; init; }
 
     /// <summary>
+    /// The last position of the log, even if its records must be validated again. Its <see cref="SealedSegments"/> must
+    /// still be there.
+    /// </summary>
+    public ValidatedPosition? LastPosition { get; init; }
+
+    /// <summary>Missing <see cref="SealedSegments"/> are only reported.</summary>
+    public bool MayLackSealedSegments { get; init; }
+
+    /// <summary>
     /// Damage to committed records below <see cref="Validated"/> is treated like damage to synced ones. For the
     /// metadata log: a voter must not forget them (I-42), and a broker sets aside the partitions that it does not know.
     /// </summary>

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Kernel;
 using Barnabas.Records;
 
@@ -15,6 +16,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
 {
     private readonly LeaderEpochCache _epochs = new();
     private readonly List<Segment> _segments = [];
+    private readonly Dictionary<Offset, Segment> _sealed = [];
     private EpochEntry[] _epochsOnDisk = [];
     private Offset _endOffset;
 
@@ -33,9 +35,10 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         {
             // The position is from before the truncation. It may match by chance, because the same batches may have
             // been appended again, in another epoch.
-            opening = opening with { Validated = null };
+            opening = opening with { Validated = null, LastPosition = null };
         }
 
+        string? missing = FindMissingSegments(files.Segments);
         bool epochsKnown = files.HasEpochs
             && LoadEpochs()
             && (opening.CleanShutdown || EpochsReachStart(files.Segments));
@@ -82,6 +85,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             ScanHasMarkers = _scanHasMarkers,
         }.Load(snapshots, files.TransactionIndexes);
 
+        RecoveryReport report = Report(mayBeTruncated: files.HasTruncationMark);
         Offset recoveryPoint = opening.CleanShutdown ? _endOffset : Offset.Min(opening.RecoveryPoint, _endOffset);
         return new OpenedLog(
             new LogContents(store, _epochs, producers, snapshots),
@@ -91,7 +95,32 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             _epochsOnDisk,
             opening.IsNew,
             opening.CleanShutdown && !opening.IsNew,
-            Report(mayBeTruncated: files.HasTruncationMark));
+            missing is null ? report : report with { MissingSegments = missing });
+    }
+
+    /// <summary>Throws if records before the active segment are gone, unless that is accepted.</summary>
+    private string? FindMissingSegments(List<Offset> bases)
+    {
+        // Apache Kafka deletes segments without updating the position.
+        if (opening is not { LastPosition: { Sealed: { } expected } last, KafkaRanHere: false } || bases.Count == 0)
+        {
+            return null;
+        }
+
+        string? missing = expected.FindMissingStart(bases[0], opening.LogStartOffset);
+        // Without the last segment, the log lacks its end, which is noticed later.
+        if (bases[0] == expected.FirstBase && bases.IndexOf(last.SegmentBase) is >= 0 and int count)
+        {
+            long lacking = expected.Bytes - bases.Take(count).Sum(baseOffset => (long)OpenSealed(baseOffset).Size);
+            missing = lacking > 0
+                ? $"{lacking} bytes before offset {last.SegmentBase} are missing: a segment file was deleted or "
+                    + "truncated"
+                : null;
+        }
+
+        return missing is null || opening.MayLackSealedSegments
+            ? missing
+            : throw new LogDamagedException($"{opening.Directory}: {missing}") { LacksSealedSegments = true };
     }
 
     /// <summary>Completes or removes what was interrupted, and returns the remaining files.</summary>
@@ -194,7 +223,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         int first = FirstToScan(files.Segments, epochsKnown);
         for (int i = 0; i < first; i++)
         {
-            _segments.Add(OpenUnread(files.Segments[i]));
+            _segments.Add(OpenSealed(files.Segments[i]));
         }
 
         if (first > 0 && !opening.CleanShutdown && files.Segments[first] == opening.RecoveryPoint)
@@ -525,6 +554,10 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             disk, opening.Directory, host.OpenSegments, offset, opening.Config, opening.NowMs, jitterMs: 0));
         _endOffset = offset;
     }
+
+    /// <summary>Opens the file only once, although its size is needed twice.</summary>
+    private Segment OpenSealed(Offset baseOffset) =>
+        CollectionsMarshal.GetValueRefOrAddDefault(_sealed, baseOffset, out _) ??= OpenUnread(baseOffset);
 
     private Segment OpenUnread(Offset baseOffset) => OpenUnread(baseOffset, out _);
 

@@ -27,6 +27,9 @@ public sealed record RecoveryReport(long BytesValidated, long BytesCut, string? 
     /// </summary>
     public bool WasValidated { get; init; }
 
+    /// <summary>Describes records before the active segment that are gone; null if there are none.</summary>
+    public string? MissingSegments { get; init; }
+
     /// <summary>A message for the operator: what is lost and why.</summary>
     public override string ToString() => ProvenEndOffset > EndOffset
         ? $"Offsets {EndOffset} to {ProvenEndOffset.Value - 1} are missing: {Reason}"

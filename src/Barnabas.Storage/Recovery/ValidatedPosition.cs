@@ -23,6 +23,9 @@ internal sealed record ValidatedPosition(
     uint LastBatchCrc,
     bool HasProducers)
 {
+    /// <summary>Null if there were none, or if an earlier release has written the position.</summary>
+    public SealedSegments? Sealed { get; init; }
+
     /// <summary>True if the last batch is still in the file of the segment.</summary>
     public bool IsIn(IDiskFile file)
     {

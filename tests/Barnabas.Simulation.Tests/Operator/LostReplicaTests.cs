@@ -14,6 +14,9 @@ public sealed class LostReplicaTests
 {
     private const string Folder = $"{SimulatedBroker.FirstDirectory}/t-0";
 
+    /// <summary>The size of a segment that has room for one record.</summary>
+    private const int OneRecord = 100;
+
     private readonly SimulatedWorld _world = new(1);
     private readonly List<SimulatedBroker> _nodes = [];
     private ScriptedClient? _client;
@@ -136,8 +139,91 @@ public sealed class LostReplicaTests
         Assert.Equal(2, Partition.Isr.Length);
     }
 
+    [Theory]
+    [InlineData(0, false, null)]
+    [InlineData(0, true, null)]
+    [InlineData(1, false, null)]
+    [InlineData(1, true, null)]
+    [InlineData(0, false, "3.6")]
+    public void A_follower_without_an_old_segment_copies_the_log_before_it_is_in_sync(
+        int segment, bool isKilled, string? release)
+    {
+        Begin(replicas: [2, 3], release, segmentBytes: OneRecord);
+        Wait();
+        if (isKilled)
+        {
+            _nodes[2].Stop(SimulatedEnd.Kill);
+        }
+        else
+        {
+            Stop(3);
+        }
+
+        _nodes[2].Node.Disk.DeleteFile(SegmentPath(segment));
+        Start(3);
+        Wait();
+        Assert.Equal(2, Partition.Isr.Length);
+        Stop(2);
+        Start(2);
+
+        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
+        Assert.Contains(_nodes[2].Node.Disk.List(SimulatedBroker.FirstDirectory), static n => n.Contains("-stray"));
+    }
+
+    [Fact]
+    public void The_last_leader_without_its_oldest_segment_waits_for_the_other_replica()
+    {
+        Begin(replicas: [2, 3], segmentBytes: OneRecord);
+        Stop(3);
+        Stop(2);
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
+        Start(2);
+        Start(3);
+        if (!Partition.HasLeader)
+        {
+            ElectUncleanly();
+        }
+
+        Wait();
+        Assert.Equal(2, Partition.Isr.Length);
+        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
+    }
+
+    [Fact]
+    public void An_unclean_election_serves_replicas_that_all_lack_their_oldest_segment()
+    {
+        Begin(replicas: [2, 3], segmentBytes: OneRecord);
+        Stop(3);
+        Stop(2);
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
+        _nodes[2].Node.Disk.DeleteFile(SegmentPath(0));
+        Start(2);
+        Start(3);
+        ElectUncleanly();
+
+        Assert.Equal(2, Partition.Isr.Length);
+        Assert.Equal([2, 2], [CountRecords(2), CountRecords(3)]);
+    }
+
+    [Fact]
+    public void The_only_replica_is_served_without_its_oldest_segment()
+    {
+        Begin(replicas: [2], segmentBytes: OneRecord);
+        Stop(2);
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
+        Start(2);
+
+        Assert.Contains("offsets 0 to 0 are missing", _nodes[1].ToldDamage);
+        Assert.Equal(3, Produce(2));
+    }
+
+    private static string SegmentPath(int baseOffset) => $"{Folder}/{baseOffset:D20}.log";
+
+    private int CountRecords(int broker) =>
+        StoredLog.Read(_nodes[broker - 1].Node.Disk.TakeSnapshot(Folder)!).Count();
+
     /// <summary>Starts the cluster, and writes three records.</summary>
-    private void Begin(List<int> replicas, string? release = null)
+    private void Begin(List<int> replicas, string? release = null, int? segmentBytes = null)
     {
         for (int id = 1; id <= 3; id++)
         {
@@ -149,13 +235,13 @@ public sealed class LostReplicaTests
         _client = new ScriptedClient(_world);
         _nodes.ForEach(static node => node.Start());
         Wait();
-        CreateTopic(replicas);
+        CreateTopic(replicas, segmentBytes);
         Assert.Equal([0, 1, 2], Enumerable.Range(0, 3).Select(_ => Produce(replicas[0])).ToList());
     }
 
-    private void CreateTopic(List<int> replicas)
+    private void CreateTopic(List<int> replicas, int? segmentBytes = null)
     {
-        _client!.CreateTopic(_nodes[0], "t", replicas);
+        _client!.CreateTopic(_nodes[0], "t", replicas, segmentBytes);
         Wait();
     }
 

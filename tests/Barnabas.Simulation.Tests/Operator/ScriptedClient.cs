@@ -9,10 +9,15 @@ internal sealed class ScriptedClient(SimulatedWorld world)
 {
     private readonly NodeSeams _seams = world.AddNode("client").Start();
 
-    public void CreateTopic(SimulatedBroker node, string name, List<int> replicas)
+    public void CreateTopic(SimulatedBroker node, string name, List<int> replicas, int? segmentBytes = null)
     {
         CreateTopicsRequest.CreatableTopic topic = new() { Name = name, NumPartitions = -1, ReplicationFactor = -1 };
         topic.Assignments.Add(new() { BrokerIds = replicas });
+        if (segmentBytes is not null)
+        {
+            topic.Configs.Add(new() { Name = "internal.segment.bytes", Value = $"{segmentBytes}" });
+        }
+
         CreateTopicsRequest request = new() { TimeoutMs = 5000, Topics = [topic] };
         Assert.Equal(0, Ask<CreateTopicsResponse>(node, request, 7).Topics[0].ErrorCode);
     }

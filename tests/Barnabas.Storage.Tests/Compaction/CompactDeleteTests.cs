@@ -48,6 +48,17 @@ public sealed class CompactDeleteTests
     }
 
     [Fact]
+    public void A_compaction_just_before_a_kill_is_no_loss()
+    {
+        CompactedTopic topic = Filled();
+        long before = topic.Log.SizeInBytes;
+        topic.Test.Directory.WriteValidatedPositions();
+        topic.Compact();
+
+        Assert.InRange(topic.Test.Restart().Open().SizeInBytes, 1, before - 1);
+    }
+
+    [Fact]
     public void A_topic_that_is_not_compacted_any_more_has_lost_nothing()
     {
         CompactedTopic topic = Filled();

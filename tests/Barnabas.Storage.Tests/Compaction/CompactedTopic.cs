@@ -91,6 +91,7 @@ internal sealed class CompactedTopic
             Assert.True(bytes >= 0);
         }
 
+        Log.IsBeingCompacted = false;
         if (compaction.IsComplete)
         {
             Test.Directory.EndCompaction(Log, compaction.CleanedTo);
@@ -115,7 +116,9 @@ internal sealed class CompactedTopic
             return null;
         }
 
-        Test.Directory.BeginCompaction();
+        // As the cleaner does.
+        Log.IsBeingCompacted = true;
+        Test.Directory.BeginCompaction(Log);
         var memory = new CompactionMemory(mapBytes, 0.9, bufferSize, Test.Services.Entropy);
         return new LogCompaction(Log, dirtiness, memory, Test.Services, now, ReplicatedTo);
     }

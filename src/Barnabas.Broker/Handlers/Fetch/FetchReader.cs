@@ -64,7 +64,7 @@ internal readonly record struct FetchReader
         }
 
         // Bytes before the limit, so that none is missed; see AppendedBytes. The limit before the marks: a high
-        // watermark in the response may be older than its records, but never newer.
+        // watermark in the response may be newer than its records, but never older.
         item.SeenSegment = log.ActiveSegmentBase;
         long appended = log.AppendedBytes;
         Offset limit = partition.ReadLimit(Isolation);

@@ -1,0 +1,132 @@
+using Barnabas.Kernel;
+using Barnabas.Simulation;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>A start tells segment files that were deleted from outside from those that the log has removed.</summary>
+public sealed class MissingSegmentsTests
+{
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(1, false)]
+    public void A_log_without_a_segment_is_not_opened_until_the_loss_is_accepted(int index, bool isClean)
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        Stop(test, isClean);
+        test.Disk.DeleteFile(segments[index].Path);
+        string expected = index == 0
+            ? $"offsets 0 to {segments[1].BaseOffset.Value - 1} are missing"
+            : $"{segments[1].Size} bytes before offset {segments[^1].BaseOffset} are missing";
+
+        // A restart does not forget it.
+        for (int start = 0; start < 2; start++)
+        {
+            test = test.Restart();
+            test.Directory.RequireValidation(TestLog.Partition);
+            LogOpenResult refused = Open(test);
+            Assert.True(refused.LacksSealedSegments);
+            Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+            Stop(test, isClean);
+        }
+
+        test = test.Restart();
+        PartitionLog log =
+            test.Directory.OpenWithoutSegments(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now).Log!;
+        Assert.True(log.HasLostRecords);
+        Assert.Equal(new Offset(40), log.LogEndOffset);
+        Assert.False(test.Restart().Open().HasLostRecords);
+    }
+
+    [Fact]
+    public void Accepting_missing_segments_does_not_accept_a_missing_end()
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        Stop(test, isClean: true);
+        test.Disk.DeleteFile(segments[0].Path);
+        test.Disk.DeleteFile(segments[^1].Path);
+        test = test.Restart();
+
+        Assert.True(Open(test).LacksSealedSegments);
+        Assert.Null(test.Directory.OpenWithoutSegments(TestLog.Partition, TestLog.TopicId, test.Config, 0).Log);
+    }
+
+    [Fact]
+    public void Fsck_names_the_oldest_offsets_that_are_gone()
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        Stop(test, isClean: true);
+        test.Disk.DeleteFile(segments[0].Path);
+
+        PartitionReport report = Assert.Single(new LogDirectoryInspection(test.Disk, TestLog.Root).Run());
+        Finding damage = Assert.Single(report.Findings, static finding => finding.Kind == FindingKind.Damage);
+        Assert.StartsWith($"offsets 0 to {segments[1].BaseOffset.Value - 1} ", damage.What, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Retention_just_before_a_kill_is_no_loss(bool isDiskFull)
+    {
+        TestLog test = Filled();
+        PartitionLog log = test.Open();
+        test.Directory.WriteValidatedPositions();
+        log.Configure(test.Config with { RetentionBytes = 1000, FileDeleteDelayMs = 0 });
+        if (isDiskFull)
+        {
+            test.Simulated.FailNext(SimulatedDiskCall.Write, DiskError.NoSpace);
+        }
+
+        Assert.NotEqual(0, log.DeleteOldSegments(TestLog.Now).Segments);
+        test.Directory.RemoveDeleted(TestLog.Now);
+
+        PartitionLog reopened = test.Restart().Open();
+        Assert.Equal(log.LogStartOffset, reopened.LogStartOffset);
+        Assert.False(reopened.HasLostRecords);
+    }
+
+    [Fact]
+    public void Segments_below_the_start_offset_are_not_missed()
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        test.Open().AdvanceLogStartOffset(segments[1].BaseOffset);
+        Stop(test, isClean: true);
+        test.Disk.DeleteFile(segments[0].Path);
+
+        Assert.False(test.Restart().Open().HasLostRecords);
+    }
+
+    private static TestLog Filled()
+    {
+        var test = new TestLog(config: LogConfig.Default with { SegmentBytes = 1000 });
+        PartitionLog log = test.Open();
+        for (int i = 0; i < 40; i++)
+        {
+            log.Append(TestLog.Batch());
+        }
+
+        log.UpdateHighWatermark(log.LogEndOffset);
+        test.Directory.CheckpointHighWatermarks();
+        return test;
+    }
+
+    private static void Stop(TestLog test, bool isClean)
+    {
+        if (isClean)
+        {
+            Assert.True(test.Directory.Close(1));
+        }
+        else
+        {
+            test.Directory.WriteValidatedPositions();
+        }
+    }
+
+    private static LogOpenResult Open(TestLog test) =>
+        test.Directory.Open(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now);
+}
