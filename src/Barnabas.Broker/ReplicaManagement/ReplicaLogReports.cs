@@ -33,11 +33,7 @@ internal sealed class ReplicaLogReports(
         }
 
         ReplicaLog log = isUnreadable
-            ? new ReplicaLog(state.LeaderEpoch, ReplicaLogState.Unreadable)
-            {
-                StoredBytes = directories.All.Max(directory => directory.StoredBytes(partition.Id)),
-                UnreadableSince = partition.IsOnline ? -1 : unreadable.Since(partition),
-            }
+            ? DescribeUnreadable(partition, state.LeaderEpoch)
             : Describe(partition, state.LeaderEpoch, lost);
         _reports[id] = log.ToMessage(id);
         _hasChanged = true;
@@ -92,6 +88,30 @@ internal sealed class ReplicaLogReports(
         && partition.OfflineReason != TieredTopics.OfflineReason
         && (!metadata.IsImageAuthoritative
             || (metadata.HasDirectoryAssignment && state.DirectoryOf(metadata.Self) != DirectoryId.Unassigned));
+
+    private ReplicaLog DescribeUnreadable(Partition partition, LeaderEpoch epoch)
+    {
+        ReplicaLog report = new(epoch, ReplicaLogState.Unreadable)
+        {
+            StoredBytes = directories.All.Max(directory => directory.StoredBytes(partition.Id)),
+        };
+        if (!partition.IsOnline)
+        {
+            return report with { UnreadableSince = unreadable.Since(partition) };
+        }
+
+        // It has failed while it was open, so this process knows where it ends.
+        PartitionLog log = partition.Log;
+        lock (log.Gate)
+        {
+            return report with
+            {
+                LastEpoch = log.LeaderEpochs.EpochAt(new Offset(log.LogEndOffset.Value - 1)),
+                HighWatermark = log.HighWatermark,
+                LogEnd = log.LogEndOffset,
+            };
+        }
+    }
 
     private ReplicaLog Describe(Partition partition, LeaderEpoch epoch, LostReplica? lost)
     {

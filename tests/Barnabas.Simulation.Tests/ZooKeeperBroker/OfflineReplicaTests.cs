@@ -135,6 +135,33 @@ public sealed class OfflineReplicaTests
         Assert.Equal(2 * oneRecord, rig.LogBytes(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_crash_a_failed_replica_is_awaited_only_if_it_is_ahead(bool isAhead)
+    {
+        BrokerRig rig = new BrokerRig(2, directories: 2).Start();
+        rig.CreateTopic(1, [2, 1]);
+        Assert.Equal((ErrorCode.None, ErrorCode.None), (rig.Produce(2), rig.Produce(2)));
+        SimulatedSnapshot? behind = rig[2].Node.Disk.TakeSnapshot(Folder);
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
+        rig[1].Node.Disk.FailNext(SimulatedDiskCall.Write, below: Data);
+        rig.Await(() => rig.Produce(2) == ErrorCode.None && rig.State.Isr.Length == 1);
+        long end = rig.Offset(2, -1);
+
+        rig[2].Stop(SimulatedEnd.Kill);
+        if (isAhead)
+        {
+            rig[2].Node.Disk.Restore(Folder, behind);
+        }
+
+        rig.Start(2);
+        rig.World.RunFor(TimeSpan.FromSeconds(40));
+
+        Assert.Equal(isAhead ? -1 : 2, rig.Leader);
+        Assert.True(isAhead || rig.Offset(2, -1) == end);
+    }
+
     [Fact]
     public void A_directory_that_fails_while_the_partition_has_no_leader_needs_one_unclean_election()
     {

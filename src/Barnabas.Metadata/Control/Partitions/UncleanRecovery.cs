@@ -152,7 +152,8 @@ public static class UncleanRecovery
         ReportOf(step, id, partition, replica) is not { State: ReplicaLogState.Online or ReplicaLogState.Lost }
         && !IsNotAwaited(step, id, partition, replica)
         && !IsCovered(step, id, partition, replica)
-        && !IsCoveredInZooKeeperMode(step, id, partition, replica);
+        && !IsCoveredInZooKeeperMode(step, id, partition, replica)
+        && !HasFailedBehind(step, id, partition, replica);
 
     private static BrokerId? FindRunning(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<ReplicaLogState, bool> matches)
@@ -177,6 +178,14 @@ public static class UncleanRecovery
 
     private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
+
+    /// <summary>True if a log has failed while it was open, and would not win the comparison anyway.</summary>
+    private static bool HasFailedBehind(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable } failed
+        && failed.LastEpoch != LeaderEpoch.None
+        && partition.Replicas.Any(other =>
+            ReportOf(step, id, partition, other) is { State: ReplicaLogState.Online } log && !failed.IsAheadOf(log));
 
     /// <summary>The same as <see cref="IsCovered"/>. After a restore the epochs in the tree prove nothing.</summary>
     private static bool IsCoveredInZooKeeperMode(
