@@ -16,7 +16,7 @@ internal sealed class SecuredLink
     private readonly ITlsProvider _provider;
     private readonly ITlsEvents _events;
     private readonly string? _advertisedHost;
-    private readonly StaticStores _static;
+    private readonly TlsValues _static;
     private readonly Counter _handshakes = new();
     private readonly Counter _failures = new();
     private volatile TlsParameters _parameters;
@@ -38,8 +38,9 @@ internal sealed class SecuredLink
         _provider = seams.Tls ?? throw new TlsException("this platform has no TLS");
         _advertisedHost = configuration.AdvertisedListeners.Concat(configuration.AdvertisedControllerListeners)
             .FirstOrDefault(one => one.Name == link.Name)?.Host;
-        _static = new(TlsValues.Of(link, BrokerConfigs.Of(configuration)), seams.Disk);
-        (_parameters, _fingerprint) = (_static.Parameters, _static.Fingerprint);
+        _static = TlsValues.Of(link, BrokerConfigs.Of(configuration));
+        TlsFiles files = new(_static, seams.Disk);
+        (_parameters, _fingerprint) = (files.Parse(), files.Fingerprint);
         Server = link.Serves && link.Name != TlsLink.Metrics ? Open(configuration, _parameters) : null;
         Client = link.Connects ? Open(configuration, AsClient(_parameters)) : null;
         Announce();
@@ -87,8 +88,7 @@ internal sealed class SecuredLink
     /// Takes over changed values and files if they are valid. Existing connections stay. Dynamic values wait for
     /// <see cref="OnLoaded"/>, because those of a snapshot may have been replaced or deleted since.
     /// </summary>
-    public void Refresh(BrokerConfigs configs) =>
-        Apply(AtStart is null ? _static.Reload().Values : ValuesOf(configs));
+    public void Refresh(BrokerConfigs configs) => Apply(AtStart is null ? _static : ValuesOf(configs));
 
     /// <summary>The dynamic values are up to date. They apply exactly, and what follows is a change.</summary>
     public void OnLoaded(BrokerConfigs configs)
@@ -135,12 +135,23 @@ internal sealed class SecuredLink
         }
     }
 
-    /// <summary>False if the TLS library refuses the stores, for example for a short key.</summary>
+    /// <summary>
+    /// Installs the stores of the configuration file as they are now; false if they cannot be used. An earlier content
+    /// is never installed, because it may have an authority that was removed since.
+    /// </summary>
     private bool TryInstallStatic()
     {
         try
         {
-            Install(_static.Reload().Parameters, _static.Fingerprint);
+            TlsFiles files = new(_static, _seams.Disk);
+            if (files.Fingerprint != _fingerprint)
+            {
+                TlsParameters parameters = files.Parse();
+                // Throws if the library refuses them, also for the metrics, which have no endpoint here.
+                _ = TryBetweenNodes(parameters, parameters);
+                Install(parameters, files.Fingerprint);
+            }
+
             return true;
         }
         catch (TlsException)

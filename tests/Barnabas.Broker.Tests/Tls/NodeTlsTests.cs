@@ -183,6 +183,23 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         File.WriteAllText($"{_folder}/key", "half written");
         tls.Follow(BrokerConfigs.Of(_configuration));
         Assert.Equal("CN=old", Assert.Single(tls.Status.Single().Parameters.Trusted!).Subject);
+        Assert.Contains("keeps its former TLS configuration", _problems.Last());
+    }
+
+    [Fact]
+    public void The_fallback_to_the_file_never_installs_an_earlier_content_of_its_stores()
+    {
+        Write(Old, Old, New);
+        (string, string) key = ("ssl.keystore.location", $"{_folder}/absent");
+        NodeTls tls = Open("ssl.client.auth=required", key, ("ssl.truststore.location", $"{_folder}/absent"));
+        Write(Old, Old);
+        File.Delete($"{_folder}/key");
+        tls.Follow(Stored(key));
+        Assert.Empty(tls.Status.Single().Parameters.Trusted!);
+
+        Write(Old, Old);
+        tls.Follow(Stored(key));
+        Assert.Equal("CN=old", Assert.Single(tls.Status.Single().Parameters.Trusted!).Subject);
     }
 
     [Theory]
