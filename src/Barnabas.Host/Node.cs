@@ -75,7 +75,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         StateMetrics.AddFreeSpace(
             metrics, _seams.Seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
         ShareDeliveryMetrics.AddTo(metrics, _broker);
-        TlsMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
+        TlsMetrics.AddTo(metrics, () => _broker.Tls, _seams.Seams.Time);
         CleanerMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
