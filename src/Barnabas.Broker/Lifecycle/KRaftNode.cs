@@ -65,7 +65,8 @@ internal sealed class KRaftNode : IClusterNode
             return;
         }
 
-        _shared.Authorizer?.OnLoaded();
+        // Before the logs are opened, which takes long after a crash.
+        Runtime.LoadSecurity();
         if (_node.Configuration.Roles.HasFlag(ProcessRoles.Broker))
         {
             StartBroker();

@@ -73,11 +73,17 @@ internal sealed class NodeRuntime
         Post(first);
     }
 
+    /// <summary>The metadata are up to date, and decide from now on who gets in and may do what.</summary>
+    public void LoadSecurity()
+    {
+        _node.Tls.OnLoaded();
+        _shared.Authorizer?.OnLoaded();
+    }
+
     /// <summary>The logs are open: starts the coordinators, opens the listeners, and registers the broker.</summary>
     public void StartBroker(BrokerServer broker)
     {
         Broker = broker;
-        _node.Tls.OnLoaded();
         broker.StartCoordinators();
         if (!TryListen(broker.Handlers, isController: false))
         {
@@ -99,7 +105,6 @@ internal sealed class NodeRuntime
     /// <summary>For a node that is only a controller, whose listeners are open.</summary>
     public void StartWithoutBroker()
     {
-        _node.Tls.OnLoaded();
         // The metadata log needs checkpoints, and its deleted segments must be removed.
         StartHousekeeping();
         Endpoints = [.. _listeners!.Endpoints];

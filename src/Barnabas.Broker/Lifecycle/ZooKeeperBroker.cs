@@ -234,7 +234,7 @@ internal sealed class ZooKeeperBroker
 
     private void StartBroker()
     {
-        _shared.Authorizer?.OnLoaded();
+        Runtime.LoadSecurity();
         BrokerServer broker = new(_node, _shared, _source, _replicas.Services);
         RequestDispatcher table = broker.Handlers;
         FormerBrokers former = new(_source.Image);
