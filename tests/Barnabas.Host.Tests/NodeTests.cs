@@ -86,6 +86,19 @@ public sealed class NodeTests : IDisposable
         Assert.Contains(file, refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_key_store_that_no_dynamic_value_replaces_is_named()
+    {
+        Format(VoterSet.ParseDynamic("1@localhost:19393:JEXY6aqzQY-32P5TStzaFg", "CONTROLLER"));
+        Node node = NewNode(
+            "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=PLAINTEXT\n"
+            + "ssl.keystore.location=/absent");
+        NodeOpenException refusal = Assert.Throws<NodeOpenException>(() => node.Open(new TaskCompletionSource().Task));
+        node.Close(TimeSpan.FromMinutes(1));
+        Assert.Equal("TLS of listener PLAINTEXT: ssl.keystore.location=/absent does not exist", refusal.Message);
+        Assert.True(File.Exists(Path.Combine(_folder, ".kafka_cleanshutdown")));
+    }
+
     public void Dispose()
     {
         _loggers.Dispose();

@@ -140,7 +140,7 @@ public sealed class BrokerNode
     /// </summary>
     /// <param name="bind">Throws <see cref="NetworkException"/> if no listener can have this address.</param>
     public IReadOnlyList<string> CheckSettings(Action<IPEndPoint> bind) =>
-        StartCheck.OfSettings(_node, OpeningSteps, bind);
+        StartCheck.OfSettings(_node, [.. OpeningSteps, _node.Tls.CheckStaticStores], bind);
 
     /// <summary>
     /// The reasons for which <see cref="Open"/> would refuse the directories or the metadata in them. Blocks. Changes
@@ -153,6 +153,7 @@ public sealed class BrokerNode
     /// served: <paramref name="whenReady"/> is called on a mailbox when they are, <paramref name="whenFailed"/> if the
     /// node has to stop. Throws <see cref="LogDirectoryException"/> if the directories cannot be used,
     /// <see cref="TlsException"/> if the certificates cannot, and <see cref="SaslException"/> for the settings of SASL.
+    /// Unusable certificates of a broker's listener go to <paramref name="whenFailed"/>, if no dynamic ones are found.
     /// </summary>
     public void Open(Action whenReady, Action<string> whenFailed)
     {

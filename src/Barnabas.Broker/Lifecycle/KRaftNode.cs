@@ -60,13 +60,12 @@ internal sealed class KRaftNode : IClusterNode
 
     private void OnCaughtUp()
     {
-        if (Runtime.IsClosing || _controller?.TryStartMigration(_failure.Fail) == false)
+        // Security comes before the logs are opened, which takes long after a crash.
+        if (Runtime.IsClosing || !Runtime.TryLoadSecurity() || _controller?.TryStartMigration(_failure.Fail) == false)
         {
             return;
         }
 
-        // Before the logs are opened, which takes long after a crash.
-        Runtime.LoadSecurity();
         if (_node.Configuration.Roles.HasFlag(ProcessRoles.Broker))
         {
             StartBroker();

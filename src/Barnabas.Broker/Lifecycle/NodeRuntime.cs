@@ -74,10 +74,21 @@ internal sealed class NodeRuntime
     }
 
     /// <summary>The metadata are up to date, and decide from now on who gets in and may do what.</summary>
-    public void LoadSecurity()
+    /// <returns>False if the node has failed.</returns>
+    public bool TryLoadSecurity()
     {
-        _node.Tls.OnLoaded();
+        try
+        {
+            _node.Tls.OnLoaded();
+        }
+        catch (TlsException failure)
+        {
+            _failure.Fail(failure.Message);
+            return false;
+        }
+
         _shared.Authorizer?.OnLoaded();
+        return true;
     }
 
     /// <summary>The logs are open: starts the coordinators, opens the listeners, and registers the broker.</summary>

@@ -234,7 +234,11 @@ internal sealed class ZooKeeperBroker
 
     private void StartBroker()
     {
-        Runtime.LoadSecurity();
+        if (!Runtime.TryLoadSecurity())
+        {
+            return;
+        }
+
         BrokerServer broker = new(_node, _shared, _source, _replicas.Services);
         RequestDispatcher table = broker.Handlers;
         FormerBrokers former = new(_source.Image);

@@ -20,7 +20,10 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
 
     public IEnumerable<TlsStatus> Status => _links.Values.Select(static link => link.Status);
 
-    /// <summary>Reads the files. Called once, before anything else.</summary>
+    /// <summary>
+    /// Reads the files. Called once, before anything else. Those of a listener that is not needed to load the metadata
+    /// may be unusable until <see cref="OnLoaded"/>.
+    /// </summary>
     /// <exception cref="TlsException">The settings or the files cannot be used.</exception>
     public void Open()
     {
@@ -63,14 +66,33 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
         }
     }
 
+    /// <summary>For a check of the configuration file, which does not know the dynamic values.</summary>
+    /// <exception cref="TlsException">A listener cannot start without dynamic values.</exception>
+    public void CheckStaticStores()
+    {
+        if (_links.Values.FirstOrDefault(static link => link.StaticProblem is not null) is { } waiting)
+        {
+            throw Failure(waiting.Link, waiting.StaticProblem!);
+        }
+    }
+
     /// <summary>The dynamic configuration is up to date. What follows is a change, and is checked as one.</summary>
+    /// <exception cref="TlsException">A listener has no usable stores, so the node must stop.</exception>
     public void OnLoaded()
     {
         lock (_lock)
         {
-            foreach (SecuredLink link in _links.Values)
+            // Those that can fail come last, because the others may be serving already.
+            foreach (SecuredLink link in _links.Values.OrderBy(static link => link.StaticProblem is not null))
             {
-                link.OnLoaded(_configs!);
+                try
+                {
+                    link.OnLoaded(_configs!);
+                }
+                catch (TlsException failure)
+                {
+                    throw Failure(link.Link, failure.Message);
+                }
             }
         }
     }
@@ -111,6 +133,8 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
         }
     }
 
+    private static TlsException Failure(TlsLink link, string reason) => new($"TLS of {link}: {reason}");
+
     private SecuredLink OpenLink(TlsLink link)
     {
         try
@@ -119,7 +143,7 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
         }
         catch (TlsException failure)
         {
-            throw new TlsException($"TLS of {link}: {failure.Message}");
+            throw Failure(link, failure.Message);
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed class SecuredLink
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromDays(1);
 
-    private readonly TlsLink _link;
+    private readonly NodeConfiguration _configuration;
     private readonly NodeSeams _seams;
     private readonly ITlsProvider _provider;
     private readonly ITlsEvents _events;
@@ -29,26 +29,52 @@ internal sealed class SecuredLink
     private string[] _warnings = [];
     private MonotonicTime? _nextWarning;
 
-    /// <exception cref="TlsException">The settings or the files cannot be used.</exception>
+    /// <exception cref="TlsException">The settings or the files cannot be used, and the link cannot wait.</exception>
     public SecuredLink(TlsLink link, NodeConfiguration configuration, NodeSeams seams, ITlsEvents events)
     {
-        _link = link;
+        Link = link;
+        _configuration = configuration;
         _seams = seams;
         _events = events;
         _provider = seams.Tls ?? throw new TlsException("this platform has no TLS");
         _advertisedHost = configuration.AdvertisedListeners.Concat(configuration.AdvertisedControllerListeners)
             .FirstOrDefault(one => one.Name == link.Name)?.Host;
         _static = TlsValues.Of(link, BrokerConfigs.Of(configuration));
-        TlsFiles files = new(_static, seams.Disk);
-        (_parameters, _fingerprint) = (files.Parse(), files.Fingerprint);
-        Server = link.Serves && link.Name != TlsLink.Metrics ? Open(configuration, _parameters) : null;
-        Client = link.Connects ? Open(configuration, AsClient(_parameters)) : null;
-        Announce();
+        try
+        {
+            TlsFiles files = new(_static, seams.Disk);
+            (_parameters, _fingerprint) = (files.Parse(), files.Fingerprint);
+        }
+        catch (TlsException failure) when (!IsUsedWhileLoading)
+        {
+            StaticProblem = failure.Message;
+            (_parameters, _fingerprint) = (new TlsParameters { IsServer = true, Trusted = [] }, "no stores");
+        }
+
+        Client = link.Connects ? Open(AsClient(_parameters)) : null;
+        if (StaticProblem is null)
+        {
+            Server = OpenServer(_parameters);
+            Announce();
+        }
+        else
+        {
+            events.TlsProblem($"TLS of {link}: {StaticProblem}. The node will stop when it has read the metadata, "
+                + "unless a dynamic value replaces this.");
+        }
     }
 
-    public ITlsEndpoint? Server { get; }
+    public TlsLink Link { get; }
+
+    public ITlsEndpoint? Server { get; private set; }
 
     public ITlsEndpoint? Client { get; }
+
+    /// <summary>
+    /// Why the values of the configuration file cannot be used, while the link waits for the dynamic ones. Meanwhile it
+    /// has no <see cref="Server"/>, and its <see cref="Client"/> trusts nobody.
+    /// </summary>
+    public string? StaticProblem { get; private set; }
 
     /// <summary>
     /// The dynamic values with which the node has started; null while it loads them. Until then they are no change:
@@ -56,7 +82,11 @@ internal sealed class SecuredLink
     /// </summary>
     public IReadOnlyDictionary<string, string>? AtStart { get; private set; }
 
-    public TlsStatus Status => new(_link.Name, _parameters, _handshakes.Value, _failures.Value, _refusal is not null);
+    public TlsStatus Status => new(Link.Name, _parameters, _handshakes.Value, _failures.Value, _refusal is not null);
+
+    private bool IsUsedWhileLoading =>
+        Link.Name is TlsLink.Metrics or TlsLink.ZooKeeper
+        || _configuration.ControllerListenerNames.Contains(Link.Name);
 
     /// <summary>Why <see cref="Refresh"/> would refuse the values that differ from the present ones.</summary>
     public string? ProblemOf(BrokerConfigs present, BrokerConfigs proposed)
@@ -65,7 +95,7 @@ internal sealed class SecuredLink
         TlsValues before = ValuesOf(present);
         if (values.Ignored.Except(before.Ignored).Select(static one => one.Key).FirstOrDefault() is { } name)
         {
-            return $"{name} cannot be updated dynamically for the existing {_link}: set it in the configuration file "
+            return $"{name} cannot be updated dynamically for the existing {Link}: set it in the configuration file "
                 + "and restart the node";
         }
 
@@ -80,7 +110,7 @@ internal sealed class SecuredLink
         }
         catch (TlsException failure)
         {
-            return $"The TLS configuration of {_link} is refused: {failure.Message}";
+            return $"The TLS configuration of {Link} is refused: {failure.Message}";
         }
     }
 
@@ -88,12 +118,26 @@ internal sealed class SecuredLink
     /// Takes over changed values and files if they are valid. Existing connections stay. Dynamic values wait for
     /// <see cref="OnLoaded"/>, because those of a snapshot may have been replaced or deleted since.
     /// </summary>
-    public void Refresh(BrokerConfigs configs) => Apply(AtStart is null ? _static : ValuesOf(configs));
+    public void Refresh(BrokerConfigs configs)
+    {
+        if (StaticProblem is null)
+        {
+            Apply(AtStart is null ? _static : ValuesOf(configs));
+        }
+    }
 
     /// <summary>The dynamic values are up to date. They apply exactly, and what follows is a change.</summary>
+    /// <exception cref="TlsException">Neither they nor those of the configuration file can be used.</exception>
     public void OnLoaded(BrokerConfigs configs)
     {
-        Apply(ValuesOf(configs));
+        TlsValues values = ValuesOf(configs);
+        if (StaticProblem is not null)
+        {
+            TlsParameters first = new TlsFiles(values, _seams.Disk).Parse();
+            (Server, _parameters, StaticProblem) = (OpenServer(first), first, null);
+        }
+
+        Apply(values);
         AtStart = configs.DynamicOwn;
     }
 
@@ -110,7 +154,7 @@ internal sealed class SecuredLink
                 Announce();
                 if (files.RulesProblem is { } problem)
                 {
-                    _events.TlsProblem($"The {_link} refuses all client certificates, because of the dynamic value "
+                    _events.TlsProblem($"The {Link} refuses all client certificates, because of the dynamic value "
                         + $"{problem}. Delete it through another listener.");
                 }
             }
@@ -176,7 +220,7 @@ internal sealed class SecuredLink
             consequence = "uses the TLS configuration of its file";
         }
 
-        string message = $"The {_link} {consequence}: {reason}.";
+        string message = $"The {Link} {consequence}: {reason}.";
         if (message != _refusal)
         {
             _refusal = message;
@@ -187,15 +231,18 @@ internal sealed class SecuredLink
     private static TlsParameters AsClient(TlsParameters server) =>
         server with { IsServer = false, ClientAuth = TlsClientAuth.None, MapUser = null };
 
-    private TlsValues ValuesOf(BrokerConfigs configs) => TlsValues.Of(_link, configs, AtStart ?? configs.DynamicOwn);
+    private TlsValues ValuesOf(BrokerConfigs configs) => TlsValues.Of(Link, configs, AtStart ?? configs.DynamicOwn);
 
-    private ITlsEndpoint Open(NodeConfiguration configuration, TlsParameters parameters)
+    private ITlsEndpoint? OpenServer(TlsParameters parameters) =>
+        Link.Serves && Link.Name != TlsLink.Metrics ? Open(parameters) : null;
+
+    private ITlsEndpoint Open(TlsParameters parameters)
     {
-        HandshakeLog log = new(_link, isOutgoing: !parameters.IsServer, _seams.Time, _events.TlsProblem);
-        TlsEndpointOptions options = new($"tls-{(parameters.IsServer ? "" : "to-")}{_link.Name}")
+        HandshakeLog log = new(Link, isOutgoing: !parameters.IsServer, _seams.Time, _events.TlsProblem);
+        TlsEndpointOptions options = new($"tls-{(parameters.IsServer ? "" : "to-")}{Link.Name}")
         {
-            HandshakeTimeout = TimeSpan.FromMilliseconds(TlsKeys.HandshakeTimeoutMs.In(configuration.Values)),
-            HandshakesMax = TlsKeys.HandshakesMax.In(configuration.Values),
+            HandshakeTimeout = TimeSpan.FromMilliseconds(TlsKeys.HandshakeTimeoutMs.In(_configuration.Values)),
+            HandshakesMax = TlsKeys.HandshakesMax.In(_configuration.Values),
             Handshakes = _handshakes,
             Failed = (peer, failure) =>
             {
@@ -230,7 +277,7 @@ internal sealed class SecuredLink
         }
 
         // Other nodes still have the former configuration. What fails already must not prevent its repair.
-        if (_link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is null
+        if (Link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is null
             && (failure ?? TryBetweenNodes(_parameters, next) ?? TryBetweenNodes(next, _parameters)) is { } broken)
         {
             throw new TlsException($"nodes could not connect to each other any more, because {broken}; to change the "
@@ -254,11 +301,11 @@ internal sealed class SecuredLink
         string trusted = _parameters.Trusted is { Count: var count }
             ? $"{count} certificate{(count == 1 ? "" : "s")}"
             : "the authorities of the system";
-        _events.TlsConfigured($"TLS of {_link} uses {own}, and trusts {trusted}");
-        if (_link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is { } failure)
+        _events.TlsConfigured($"TLS of {Link} uses {own}, and trusts {trusted}");
+        if (Link is { Serves: true, Connects: true } && TryBetweenNodes(_parameters, _parameters) is { } failure)
         {
             _events.TlsProblem(
-                $"Nodes with this node's TLS settings cannot connect to its {_link}: for them, {failure}.");
+                $"Nodes with this node's TLS settings cannot connect to its {Link}: for them, {failure}.");
         }
 
         WarnOfExpiry();
@@ -294,7 +341,7 @@ internal sealed class SecuredLink
             .OfType<string>())
         {
             _nextWarning = _seams.Time.Monotonic + WarningInterval;
-            _events.TlsProblem($"TLS of {_link}: {problem}. Replace the key store; no restart is needed.");
+            _events.TlsProblem($"TLS of {Link}: {problem}. Replace the key store; no restart is needed.");
         }
     }
 }

@@ -118,7 +118,7 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
     }
 
     [Fact]
-    public void A_stored_authority_replaces_that_of_the_file_on_a_listener_that_is_open_already()
+    public void A_stored_authority_replaces_that_of_the_file()
     {
         File.WriteAllText($"{_folder}/new-key", New.Issue("CN=other", Begin, End, "localhost").ToPem());
         File.WriteAllText($"{_folder}/new-trust", New.CertificatePem);
@@ -233,6 +233,47 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         tls.Follow(Stored(("ssl.keystore.location", $"{_folder}/absent")));
         tls.OnLoaded();
         Assert.Equal("CN=old", Assert.Single(tls.Status.Single().Parameters.Trusted!).Subject);
+    }
+
+    [Theory]
+    [InlineData("key")]
+    [InlineData("trust")]
+    public void A_store_of_the_file_may_be_missing_if_a_stored_value_replaces_it(string store)
+    {
+        Open("ssl.client.auth=required");
+        File.Move($"{_folder}/{store}", $"{_folder}/moved");
+        NodeTls tls = new(_configuration, _platform.Seams, this);
+        tls.Open();
+        tls.Follow(Stored(($"ssl.{store}store.location", $"{_folder}/moved")));
+        Assert.Empty(tls.Status.Single().Parameters.Trusted!);
+        Assert.NotNull(tls.ConnectorFor("A"));
+        Assert.Contains("does not exist", Assert.Throws<TlsException>(tls.CheckStaticStores).Message);
+
+        tls.OnLoaded();
+        Assert.NotSame(this, tls.Secure(_configuration.Listeners[0], IPAddress.Loopback, this));
+        TlsParameters parameters = tls.Status.Single().Parameters;
+        Assert.Equal(
+            ("CN=node", "CN=old", TlsClientAuth.Required),
+            (parameters.Certificate!.Subject, Assert.Single(parameters.Trusted!).Subject, parameters.ClientAuth));
+        Assert.Contains("unless a dynamic value replaces this", Assert.Single(_problems));
+    }
+
+    [Theory]
+    [InlineData("A:SSL,CONTROLLER:PLAINTEXT", "A", true)]
+    [InlineData("A:PLAINTEXT,CONTROLLER:SSL", "CONTROLLER", false)]
+    public void A_missing_store_ends_the_start_as_soon_as_it_is_needed(string protocols, string listener, bool waits)
+    {
+        Open($"listener.security.protocol.map={protocols}");
+        File.Delete($"{_folder}/key");
+        NodeTls tls = new(_configuration, _platform.Seams, this);
+        if (waits)
+        {
+            tls.Open();
+        }
+
+        Assert.Equal(
+            $"TLS of listener {listener}: ssl.keystore.location={_folder}/key does not exist",
+            Assert.Throws<TlsException>(waits ? tls.OnLoaded : new Action(tls.Open)).Message);
     }
 
     [Fact]
@@ -388,9 +429,9 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
             """)).Configuration!;
         NodeTls tls = new(_configuration, _platform.Seams, this);
         tls.Open();
-        tls.Secure(_configuration.Listeners[0], IPAddress.Loopback, this);
         tls.Follow(Stored(stored));
         tls.OnLoaded();
+        tls.Secure(_configuration.Listeners[0], IPAddress.Loopback, this);
         return tls;
     }
 
