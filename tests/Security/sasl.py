@@ -80,22 +80,22 @@ class OneNode:
         expect(node.kcat("PLAIN", "alice", "-P", "-t", "alices", "-p", "0", text="hello\n").returncode, 0, "kcat")
 
     def cases(self):
-        """Properties, the user of the Kerberos library, and the topics that are seen; None if it is refused."""
+        """Properties, and the topics that are seen; None if it is refused."""
         world = self.world
-        cases = [(world.token_client(self.token, mechanism), "", "alices") for mechanism in SCRAM]
-        cases += [(world.token_client(self.forged), "", None), (world.client("OAUTHBEARER", "carol"), "", "shared")]
+        cases = [(world.token_client(self.token, mechanism), "alices") for mechanism in SCRAM]
+        cases += [(world.token_client(self.forged), None), (world.client("OAUTHBEARER", "carol"), "shared")]
         for mechanism in world.mechanisms:
-            cases.append((world.client(mechanism, "alice"), "alice", "alices"))
-            cases.append((world.client(mechanism, *wrong_login(mechanism)), "mallory", None))
+            cases.append((world.client(mechanism, "alice"), "alices"))
+            cases.append((world.client(mechanism, *wrong_login(mechanism)), None))
         if world.realm:
-            cases.append((world.client("GSSAPI", "robot"), "robot", "robots"))
-            cases.append((world.client("GSSAPI", "alice", sasl_kerberos_service_name="other"), "alice", None))
+            cases.append((world.client("GSSAPI", "robot"), "robots"))
+            cases.append((world.client("GSSAPI", "alice", sasl_kerberos_service_name="other"), None))
         return cases
 
     def java(self):
         cases = self.cases()
         done = subprocess.run(
-            kafka(os.path.join(HERE, "SaslClients.java"), self.node.address, *(path for path, _, _ in cases)),
+            kafka(os.path.join(HERE, "SaslClients.java"), self.node.address, *(path for path, _ in cases)),
             env={**environment("kafka"), "KAFKA_OPTS": self.world.java_options},
             capture_output=True,
             text=True,
@@ -109,7 +109,7 @@ class OneNode:
             "refused KrbException",
             "refused Asn1Exception",
         )
-        for path, _, topics in cases:
+        for path, topics in cases:
             assert results.get(path) in ([topics] if topics else refusals), (
                 f"{pathlib.Path(path).read_text()}{results.get(path)}\n{done.stderr[-1500:]}"
             )
@@ -117,13 +117,9 @@ class OneNode:
 
     def own_client(self):
         cases = self.cases()
-        for path, user, topics in cases:
-            if user == "mallory" and "GSSAPI" in pathlib.Path(path).read_text():
-                # It retries, because the library does not tell an outdated key from a KDC that is down.
-                pathlib.Path(path).write_text(
-                    pathlib.Path(path).read_text() + "default.api.timeout.ms=2000\nrequest.timeout.ms=2000\n"
-                )
-            done = self.node.attempt("topics", "--list", client=path, env=self.world.environment(user or "alice"))
+        for path, topics in cases:
+            # The Kerberos principal of the properties applies, whomever the environment names.
+            done = self.node.attempt("topics", "--list", client=path, env=self.world.environment("alice"))
             expect(
                 done.stdout.strip() if done.returncode == 0 else None,
                 topics,

@@ -15,6 +15,18 @@ internal sealed class ClientProperties(Messages messages)
     private const string Bootstrap = "bootstrap.servers";
     private const string BootstrapControllers = "bootstrap.controllers";
 
+    /// <summary>One for the process, because the library keeps its tickets for the process.</summary>
+    private static readonly Lazy<SystemKerberos> Kerberos = new(static () =>
+    {
+        SystemKerberos library = new();
+        if (JavaSettings.OfProcess([])["java.security.krb5.conf"] is { Length: > 0 } path)
+        {
+            library.UseConfiguration(path);
+        }
+
+        return library;
+    });
+
     /// <summary>The properties whose values clients send as names.</summary>
     private static readonly string[] SentNames =
         ["client.id", "client.rack", "group.id", "group.instance.id", "group.remote.assignor", "transactional.id"];
@@ -158,6 +170,17 @@ internal sealed class ClientProperties(Messages messages)
         };
     }
 
+    /// <summary>The options of a client, which logs in as the Kerberos principal that the properties name.</summary>
+    /// <param name="from">Reads the options from properties.</param>
+    public T Read<T>(Func<IReadOnlyDictionary<string, string>, T> from)
+        where T : ClientOptions
+    {
+        Dictionary<string, string> known = new(ForClient(), StringComparer.Ordinal);
+        return OperatingSystem.IsLinux() && KerberosProperties.Take(known, static () => Kerberos.Value) is { } sasl
+            ? from(known) with { Sasl = sasl }
+            : from(known);
+    }
+
     /// <summary>As Kafka's tools: the section KafkaClient of the file that KAFKA_OPTS names.</summary>
     private static void AddLoginFromJaasFile(Dictionary<string, string> values)
     {
@@ -237,7 +260,7 @@ internal sealed class ClientProperties(Messages messages)
     /// <summary>The options of a producer with these properties.</summary>
     public ProducerOptions ForProducer()
     {
-        ProducerOptions options = ProducerOptions.From(ForClient());
+        ProducerOptions options = Read(ProducerOptions.From);
         TellIgnored(options.IgnoredProperties);
         return options with
         {
@@ -249,7 +272,7 @@ internal sealed class ClientProperties(Messages messages)
     /// <summary>The options of a consumer with these properties, which retries for ever.</summary>
     public ConsumerOptions ForConsumer()
     {
-        ConsumerOptions options = ConsumerOptions.From(ForClient());
+        ConsumerOptions options = Read(ConsumerOptions.From);
         TellIgnored(options.IgnoredProperties);
         return options with
         {
@@ -261,7 +284,7 @@ internal sealed class ClientProperties(Messages messages)
     /// <summary>The options of a share consumer whose records the command acknowledges.</summary>
     public ShareConsumerOptions ForShareConsumer()
     {
-        ShareConsumerOptions options = ShareConsumerOptions.From(ForClient());
+        ShareConsumerOptions options = Read(ShareConsumerOptions.From);
         TellIgnored(options.IgnoredProperties);
         return options with
         {
@@ -274,7 +297,7 @@ internal sealed class ClientProperties(Messages messages)
 
     public AdminOptions ForAdmin()
     {
-        AdminOptions options = AdminOptions.From(ForClient());
+        AdminOptions options = Read(AdminOptions.From);
         TellIgnored(options.IgnoredProperties);
         return options with
         {

@@ -10,6 +10,7 @@ internal sealed class OptionReader
 {
     private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
+    private readonly List<string> _ignored = [];
     // Current names of all that was given, also of those whose value needs no translation.
     private readonly HashSet<string> _given = new(StringComparer.Ordinal);
     private readonly bool _hasConfluentDefaults;
@@ -144,10 +145,13 @@ internal sealed class OptionReader
         throw new ClientOptionException(key, text, $"must be one of {string.Join(", ", names)}");
     }
 
+    /// <summary>Has <see cref="Complete"/> report a setting that was read, but has no effect.</summary>
+    public void Ignore(string name) => _ignored.Add(name);
+
     /// <summary>Returns the known properties that this client did not read, sorted by name.</summary>
     public IReadOnlyList<string> Complete()
     {
-        List<string> ignored = [];
+        List<string> ignored = [.. _ignored];
         foreach (string key in _properties.Keys)
         {
             if (_read.Contains(key))

@@ -13,9 +13,12 @@ internal static class SaslProperties
     private const string ExtensionsKey = "sasl.oauthbearer.extensions";
     private const string JaasExtension = "extension_";
 
+    public static string Mechanism(OptionReader reader) =>
+        reader.Text("sasl.mechanism") ?? reader.Text("sasl.mechanisms") ?? "GSSAPI";
+
     public static SaslCredentials Read(OptionReader reader)
     {
-        string mechanism = reader.Text("sasl.mechanism") ?? reader.Text("sasl.mechanisms") ?? "GSSAPI";
+        string mechanism = Mechanism(reader);
         string? jaas = reader.Text("sasl.jaas.config");
         string? user = reader.Text("sasl.username") ?? Option(jaas, "username");
         string? password = reader.Text("sasl.password") ?? Option(jaas, "password");
@@ -27,7 +30,7 @@ internal static class SaslProperties
 
         if (mechanism is "GSSAPI")
         {
-            return Kerberos(reader, jaas);
+            return KerberosProperties.Read(reader);
         }
 
         if (mechanism is not ("PLAIN" or "SCRAM-SHA-256" or "SCRAM-SHA-512"))
@@ -49,24 +52,6 @@ internal static class SaslProperties
             _ => SaslCredentials.ScramSha512(user, password, isToken),
         };
     }
-
-    private static SaslCredentials Kerberos(OptionReader reader, string? jaas)
-    {
-        // Only the Kerberos library can read it, and it looks nowhere else.
-        string? keytab = reader.Text("sasl.kerberos.keytab") ?? Option(jaas, "keyTab");
-        if (keytab is not null && PathOf(keytab) != PathOf(Environment.GetEnvironmentVariable("KRB5_CLIENT_KTNAME")))
-        {
-            throw new ClientOptionException(
-                "sasl.kerberos.keytab", keytab, "must be named by the environment variable KRB5_CLIENT_KTNAME");
-        }
-
-        return SaslCredentials.Kerberos(
-            reader.Text("sasl.kerberos.service.name") ?? Option(jaas, "serviceName") ?? "kafka");
-    }
-
-    // The Kerberos library permits a type before the path.
-    private static string? PathOf(string? keytab) =>
-        keytab?.StartsWith("FILE:", StringComparison.Ordinal) == true ? keytab["FILE:".Length..] : keytab;
 
     private static SaslCredentials OAuth(OptionReader reader, string? jaas)
     {
@@ -155,6 +140,6 @@ internal static class SaslProperties
         return extensions;
     }
 
-    private static string? Option(string? jaas, string name) => JaasParser.FindOptions(jaas ?? "")
+    public static string? Option(string? jaas, string name) => JaasParser.FindOptions(jaas ?? "")
         .Where(option => option.Key == name).Select(static option => option.Value).LastOrDefault();
 }

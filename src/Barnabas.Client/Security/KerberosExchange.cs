@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Security;
 using Barnabas.Kernel;
 using Barnabas.Security;
@@ -6,28 +5,42 @@ using Barnabas.Security;
 namespace Barnabas.Client;
 
 /// <summary>Runs a <see cref="GssapiClient"/> without blocking the caller while it asks for a ticket.</summary>
-internal sealed class KerberosExchange : ISaslExchange, IDisposable
+/// <param name="open">Creates the context, and may block.</param>
+internal sealed class KerberosExchange(Func<IKerberosContext> open) : ISaslExchange, IDisposable
 {
-    private readonly GssapiClient _client;
-    private readonly SaslExchange _exchange;
+    private GssapiClient? _client;
     private Task _begun = Task.CompletedTask;
-
-    public KerberosExchange(string service, string host, NetworkCredential? credential)
-    {
-        _client = new GssapiClient(new NegotiateContext($"{service}/{host}", credential));
-        _exchange = new SaslExchange(_client);
-    }
 
     public async ValueTask<byte[]> BeginAsync(CancellationToken cancellation)
     {
         // The library blocks while it asks for a ticket, and cannot be interrupted.
-        Task<byte[]> begun = Task.Run(
-            () => _exchange.BeginAsync(CancellationToken.None).AsTask(), CancellationToken.None);
+        Task<byte[]> begun = Task.Run(() => (_client = new GssapiClient(open())).Begin(), CancellationToken.None);
         _begun = begun;
-        return await begun.WaitAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            return await begun.WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (KerberosException error)
+        {
+            throw Translate(error);
+        }
     }
 
-    public byte[]? Next(ReadOnlySpan<byte> challenge) => _exchange.Next(challenge);
+    public byte[]? Next(ReadOnlySpan<byte> challenge)
+    {
+        try
+        {
+            return _client!.Respond(challenge);
+        }
+        catch (SaslException error)
+        {
+            throw SaslExchange.Translate(error);
+        }
+        catch (KerberosException error)
+        {
+            throw Translate(error);
+        }
+    }
 
     // The library may still use the context.
     public void Dispose() => _ = _begun.ContinueWith(
@@ -35,7 +48,7 @@ internal sealed class KerberosExchange : ISaslExchange, IDisposable
         {
             // Marks it as observed: nobody may wait for the ticket any more.
             _ = begun.Exception;
-            _client.Dispose();
+            _client?.Dispose();
         },
         CancellationToken.None,
         TaskContinuationOptions.ExecuteSynchronously,
@@ -51,4 +64,7 @@ internal sealed class KerberosExchange : ISaslExchange, IDisposable
             : new KafkaException(
                 ErrorCode.SaslAuthenticationFailed,
                 $"Kerberos: {status}; is there a valid ticket (kinit) or a keytab in KRB5_CLIENT_KTNAME?");
+
+    private static KafkaException Translate(KerberosException error) =>
+        SaslExchange.Translate(new SaslException($"Kerberos: {error.Message}", isRetriable: error.IsRetriable));
 }

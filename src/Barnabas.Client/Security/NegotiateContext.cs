@@ -17,6 +17,9 @@ internal sealed class NegotiateContext(string target, NetworkCredential? credent
         RequireMutualAuthentication = true,
     });
 
+    /// <summary>Null if any principal will do.</summary>
+    public TicketCacheCheck? Identity { get; init; }
+
     public bool IsEstablished => _context.IsAuthenticated;
 
     public string PeerName => target;
@@ -25,6 +28,12 @@ internal sealed class NegotiateContext(string target, NetworkCredential? credent
     {
         byte[]? message = _context.GetOutgoingBlob(token, out NegotiateAuthenticationStatusCode status);
         Check(status);
+        if (token.IsEmpty)
+        {
+            // Only now, because the library fills an empty cache from the keytab. Nothing has been sent yet.
+            Identity?.Run();
+        }
+
         return message ?? [];
     }
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using Barnabas.Kernel;
 using Barnabas.Security;
 
 namespace Barnabas.Client;
@@ -95,7 +96,11 @@ public sealed class SaslCredentials
     /// </param>
     /// <param name="credential">User and password; null for those of the environment.</param>
     public static SaslCredentials Kerberos(string service = "kafka", NetworkCredential? credential = null) =>
-        new("GSSAPI", host => new KerberosExchange(service, host, credential));
+        Kerberos(host => new NegotiateContext($"{service}/{host}", credential));
+
+    /// <param name="open">Creates the context for a login to a host. May block.</param>
+    internal static SaslCredentials Kerberos(Func<string, IKerberosContext> open) =>
+        new("GSSAPI", host => new KerberosExchange(() => open(host)));
 
     /// <param name="host">The name of the broker's host.</param>
     internal ISaslExchange Begin(string host) => _begin(host);

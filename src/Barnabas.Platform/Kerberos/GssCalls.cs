@@ -15,6 +15,9 @@ internal static unsafe class GssCalls
     /// <summary>KRB5KRB_AP_ERR_REPEAT: honest clients can send two equal authenticators.</summary>
     private const uint Replay = 0x96C7_3A22;
 
+    /// <summary>KRB5_KDC_UNREACH, KRB5_REALM_CANT_RESOLVE and KRB5KDC_ERR_SVC_UNAVAILABLE.</summary>
+    private static ReadOnlySpan<uint> KdcOutages => [0x96C7_3A9C, 0x96C7_3ADC, 0x96C7_3A1D];
+
     public static nint KerberosMechanism => Constant("gss_mech_krb5");
 
     public static void Check(uint major, uint minor)
@@ -23,7 +26,8 @@ internal static unsafe class GssCalls
         {
             string detail = minor == 0 ? "" : Explain(minor, MinorStatus);
             throw new KerberosException(
-                detail is "" or "Success" ? Explain(major, MajorStatus) : detail, isRetriable: minor == Replay);
+                detail is "" or "Success" ? Explain(major, MajorStatus) : detail,
+                isRetriable: minor == Replay || KdcOutages.Contains(minor));
         }
     }
 

@@ -243,7 +243,7 @@ internal sealed class ConsoleConsumerCommand
             properties.Set("auto.offset.reset", "earliest");
         }
 
-        ConsumerOptions options = ConsumerOptions.From(properties.ForClient());
+        ConsumerOptions options = properties.Read(ConsumerOptions.From);
         properties.TellIgnored(options.IgnoredProperties);
         return options with
         {

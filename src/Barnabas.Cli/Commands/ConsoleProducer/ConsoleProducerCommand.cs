@@ -155,7 +155,7 @@ internal sealed class ConsoleProducerCommand
             properties.Set("acks", acks);
         }
 
-        ProducerOptions options = ProducerOptions.From(properties.ForClient());
+        ProducerOptions options = properties.Read(ProducerOptions.From);
         properties.TellIgnored(options.IgnoredProperties);
         return options;
     }

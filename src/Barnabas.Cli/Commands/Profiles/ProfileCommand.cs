@@ -60,7 +60,7 @@ internal sealed class ProfileCommand
             }
 
             // Reports mistakes now, and not with each command. It may be used from any directory.
-            _ = AdminOptions.From(properties.ForClient());
+            _ = properties.Read(AdminOptions.From);
             store.Save(profile, properties.Values.Select(static one =>
                 one.Key.EndsWith(".location", StringComparison.Ordinal) && Path.Exists(one.Value)
                     ? KeyValuePair.Create(one.Key, Path.GetFullPath(one.Value))

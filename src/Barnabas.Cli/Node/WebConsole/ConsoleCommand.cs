@@ -107,7 +107,7 @@ internal sealed class ConsoleCommand
                 protocol.EndsWith("SSL", StringComparison.OrdinalIgnoreCase) ? "SSL" : "PLAINTEXT");
         }
 
-        ClientOptions client = ClientOptions.From(properties.ForClient()) with { Codecs = NativeCodecs.Create() };
+        ClientOptions client = properties.Read(ClientOptions.From) with { Codecs = NativeCodecs.Create() };
         bool hasIdentity = client.Sasl is not null || client.Tls?.ClientCertificate is not null;
         bool isLocalOnly = mechanisms.Length == 0 && (hasIdentity || !parsed.GetValue(_anonymous));
         if (isLocalOnly && !HttpServer.IsLoopback(endpoint.Host))
