@@ -5,8 +5,10 @@ namespace Barnabas.Client.Tests;
 
 public sealed class RefusedMemberTests
 {
-    [Fact]
-    public async Task A_member_joins_when_it_is_authorized()
+    [Theory]
+    [InlineData(ErrorCode.TopicAuthorizationFailed)]
+    [InlineData(ErrorCode.SaslAuthenticationFailed)]
+    public async Task A_member_joins_when_it_is_no_longer_refused(ErrorCode refusal)
     {
         await using ScriptedBroker broker = ScriptedBroker.Start(ScriptedBroker.Topic("t", 0, 1));
         TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -15,7 +17,7 @@ public sealed class RefusedMemberTests
         {
             if (Interlocked.Increment(ref heartbeats) == 1)
             {
-                return new ConsumerGroupHeartbeatResponse { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed };
+                return new ConsumerGroupHeartbeatResponse { ErrorCode = (short)refusal };
             }
 
             if (request.MemberEpoch == 1)
@@ -38,7 +40,7 @@ public sealed class RefusedMemberTests
         consumer.Subscribe("t");
         KafkaException error = await Assert.ThrowsAsync<KafkaException>(
             async () => await consumer.PollAsync(TimeSpan.FromSeconds(20)));
-        Assert.Equal((ErrorCode.TopicAuthorizationFailed, false), (error.ErrorCode, error.IsFatal));
+        Assert.Equal((refusal, false), (error.ErrorCode, error.IsFatal));
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(20));
         while (!joined.Task.IsCompleted)
         {

@@ -54,18 +54,20 @@ public sealed class ShareRefusalTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task A_member_joins_when_it_is_authorized()
+    [Theory]
+    [InlineData(ErrorCode.TopicAuthorizationFailed)]
+    [InlineData(ErrorCode.SaslAuthenticationFailed)]
+    public async Task A_member_joins_when_it_is_no_longer_refused(ErrorCode refusal)
     {
         Refuse(ErrorCode.NotLeaderOrFollower);
         int heartbeats = 0;
         _broker.On<ShareGroupHeartbeatRequest>(request => Interlocked.Increment(ref heartbeats) == 1
-            ? new ShareGroupHeartbeatResponse { ErrorCode = (short)ErrorCode.TopicAuthorizationFailed }
+            ? new ShareGroupHeartbeatResponse { ErrorCode = (short)refusal }
             : Accept(request));
         await using KafkaShareConsumer<Null, string> consumer = Consumer();
         KafkaException error = await Assert.ThrowsAsync<KafkaException>(
             async () => await consumer.PollAsync(TimeSpan.FromSeconds(20)));
-        Assert.Equal((ErrorCode.TopicAuthorizationFailed, false), (error.ErrorCode, error.IsFatal));
+        Assert.Equal((refusal, false), (error.ErrorCode, error.IsFatal));
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(20));
         while (Volatile.Read(ref _fetches) == 0)
         {

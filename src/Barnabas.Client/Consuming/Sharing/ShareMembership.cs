@@ -67,9 +67,9 @@ internal sealed class ShareMembership(string groupId, string? rack, string membe
     public GroupReaction OnResponse(ShareGroupHeartbeatResponse response)
     {
         ErrorCode error = (ErrorCode)response.ErrorCode;
-        if (error == ErrorCode.TopicAuthorizationFailed)
+        if (error is ErrorCode.TopicAuthorizationFailed or ErrorCode.SaslAuthenticationFailed)
         {
-            // The member recovers when it is authorized.
+            // The member recovers when it is authorized, or has its new credentials.
             OnNoResponse();
             _refusal = Rejected(response, isFatal: false);
             return GroupReaction.Retry;

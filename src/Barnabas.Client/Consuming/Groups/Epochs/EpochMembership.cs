@@ -145,8 +145,8 @@ internal abstract class EpochMembership<TRequest, TResponse>(ConsumerOptions opt
                 SendsAllFields = true;
                 return GroupReaction.FindCoordinator;
 
-            case ErrorCode.TopicAuthorizationFailed:
-                // The member recovers when it is authorized.
+            case ErrorCode.TopicAuthorizationFailed or ErrorCode.SaslAuthenticationFailed:
+                // The member recovers when it is authorized, or has its new credentials.
                 SendsAllFields = true;
                 _refusal = new KafkaException(error, DescribeError(error, message ?? $"{error}"));
                 return GroupReaction.Retry;
