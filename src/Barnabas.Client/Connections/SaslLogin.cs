@@ -39,9 +39,7 @@ internal static class SaslLogin
 
         ISaslExchange exchange = credentials.Begin(host);
         using IDisposable? owned = exchange as IDisposable;
-        // The application's token callback may ignore the cancellation.
-        byte[]? message =
-            await exchange.BeginAsync(cancellation).AsTask().WaitAsync(cancellation).ConfigureAwait(false);
+        byte[]? message = await BeginAsync(exchange, cancellation).ConfigureAwait(false);
         for (int round = 0; round < RoundsMax && message is not null; round++)
         {
             SaslAuthenticateResponse response = await connection.SendAsync<SaslAuthenticateResponse>(
@@ -62,5 +60,18 @@ internal static class SaslLogin
 
         throw new KafkaException(
             ErrorCode.SaslAuthenticationFailed, $"authentication did not complete within {RoundsMax} round trips");
+    }
+
+    private static async Task<byte[]> BeginAsync(ISaslExchange exchange, CancellationToken cancellation)
+    {
+        try
+        {
+            // The application's callback may ignore the cancellation.
+            return await exchange.BeginAsync(cancellation).AsTask().WaitAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException error)
+        {
+            throw new TimeoutException("timed out while getting the credentials for authentication", error);
+        }
     }
 }

@@ -79,7 +79,7 @@ public sealed class ReauthenticationTests
         await asked.Task.WaitAsync(Limit);
         _time.Advance(TimeSpan.FromSeconds(11));
         KafkaException error = await Assert.ThrowsAsync<KafkaException>(() => request.WaitAsync(Limit));
-        Assert.EndsWith("failed: timed out", error.Message, StringComparison.Ordinal);
+        Assert.Contains("failed: timed out while getting the credentials", error.Message, StringComparison.Ordinal);
     }
 
     private async Task<KafkaConnection> OpenAsync(FakePeer peer, Func<CancellationToken, ValueTask<string>> token)
