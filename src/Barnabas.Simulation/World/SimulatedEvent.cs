@@ -1,6 +1,8 @@
 namespace Barnabas.Simulation;
 
-/// <summary>An event at a time of virtual time. It does not occur if its process has ended.</summary>
+/// <summary>
+/// An event at a time of virtual time. It does not occur if its process has ended, and waits while that is paused.
+/// </summary>
 /// <param name="life">Null for an event of the network or of the test.</param>
 internal sealed class SimulatedEvent(long at, long sequence, SimulatedLife? life, Action action)
 {
@@ -17,6 +19,12 @@ internal sealed class SimulatedEvent(long at, long sequence, SimulatedLife? life
     {
         if (life is { IsAlive: false })
         {
+            return false;
+        }
+
+        if (life?.Deferred is { } deferred)
+        {
+            deferred.Add(action);
             return false;
         }
 

@@ -12,5 +12,8 @@ internal sealed class SimulatedLife(SimulatedNode node, int number)
     /// <summary>Those with one thread, without the reactors.</summary>
     public List<SimulatedMailbox> Mailboxes { get; } = [];
 
+    /// <summary>The events that were due during a pause, in their order; null unless it is paused.</summary>
+    public List<Action>? Deferred { get; set; }
+
     public void End() => IsAlive = false;
 }

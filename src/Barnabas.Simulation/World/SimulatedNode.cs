@@ -93,6 +93,19 @@ public sealed class SimulatedNode
         }
     }
 
+    /// <summary>SIGSTOP: the process does nothing, but its machine still accepts connections and bytes.</summary>
+    public void Pause() => _life!.Deferred ??= [];
+
+    /// <summary>SIGCONT. Does nothing unless the process is paused.</summary>
+    public void Resume()
+    {
+        if (_life is { Deferred: { } deferred } life)
+        {
+            life.Deferred = null;
+            deferred.ForEach(action => World.Plan(TimeSpan.Zero, life, action));
+        }
+    }
+
     /// <summary>
     /// Blocks a thread of the process for some time, like a device that does not answer: nothing runs on its mailbox.
     /// </summary>

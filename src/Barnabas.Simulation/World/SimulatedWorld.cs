@@ -18,7 +18,7 @@ namespace Barnabas.Simulation;
 /// connections are reset, its disk keeps everything that was written. A machine can lose power: the disk also loses
 /// unsynced bytes and names (see <see cref="SimulatedDisk"/>), and the peers of its connections are not notified. No
 /// event of an ended process runs. To end a process within a turn, <see cref="SimulatedDisk.CrashAfter"/> crashes it
-/// between any two disk calls, or within one.
+/// between any two disk calls, or within one. A process can be paused; its events then wait.
 /// </para>
 /// <para>
 /// Not modelled: clock drift, memory errors, Byzantine nodes.
