@@ -14,6 +14,8 @@ public sealed class AdviceTests
     [InlineData("health --bootstrap-server localhost:9092", "cluster health")]
     [InlineData("helth", "cluster health")]
     [InlineData("status", "cluster health")]
+    [InlineData("acl list", "acls")]
+    [InlineData("storage-info", "storage info")]
     [InlineData("format", "storage format")]
     [InlineData("quorum", "metadata-quorum")]
     [InlineData("kafka-topics.sh --list", "topics")]

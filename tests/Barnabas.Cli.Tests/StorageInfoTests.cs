@@ -52,6 +52,15 @@ public sealed class StorageInfoTests : IDisposable
     }
 
     [Fact]
+    public void It_reports_a_metrics_listener_on_the_port_of_another_one()
+    {
+        Configure($"barnabas.metrics.listener=127.0.0.1:{_port + 1}");
+        ToolResult info = Storage("info");
+        Assert.Equal(1, info.ExitCode);
+        Assert.Contains("barnabas.metrics.listener has its port", info.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void It_lists_the_problems_of_settings_and_directories_together()
     {
         Configure($"{Sasl}{OwnModule}node.id=2\ncontroller.quorum.voters=2@127.0.0.1:{_port + 1}");

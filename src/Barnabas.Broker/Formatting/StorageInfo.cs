@@ -55,7 +55,7 @@ public sealed class StorageInfo
             FindTieredTopics(disk, directory, problems);
             tiered += problems.Count - before;
             first ??= meta;
-            if (first.ClusterId != meta.ClusterId)
+            if (first.ClusterId is { } cluster && (meta.ClusterId ?? cluster) != cluster)
             {
                 problems.Add("Mismatched cluster IDs between storage directories.");
             }

@@ -9,8 +9,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Runs the steps of a start that need no other node, and collects their refusals. It has no checks of its own. The
-/// steps write to a <see cref="DryRunDisk"/>, and nothing listens. Blocks.
+/// Runs the steps of a start that need no other node, and collects their refusals. The steps write to a
+/// <see cref="DryRunDisk"/>, and nothing listens, so a port that is used twice is its only own check. Blocks.
 /// </summary>
 internal static class StartCheck
 {
@@ -27,6 +27,7 @@ internal static class StartCheck
             () => ConnectionQuotas.LimitsFrom(configuration.Network),
             .. configuration.Listeners.Select(listener =>
                 (Action)(() => bind(new IPEndPoint(NodeListeners.AddressOf(listener), listener.Port)))),
+            .. configuration.Listeners.Select(listener => (Action)(() => RequireOwnPort(listener, configuration))),
         ];
         if (configuration.IsZooKeeperMode || ControllerServer.Migrates(configuration))
         {
@@ -55,6 +56,23 @@ internal static class StartCheck
         }
 
         return [$"The files changed while they were checked, so repeat this. The last result: {last[0]}"];
+    }
+
+    /// <summary>The metrics listener is opened first, and would take the port.</summary>
+    private static void RequireOwnPort(ListenerEndpoint listener, NodeConfiguration configuration)
+    {
+        if (configuration.MetricsListener is not { Port: > 0 } metrics || metrics.Port != listener.Port)
+        {
+            return;
+        }
+
+        IPAddress[] both =
+            [NodeListeners.AddressOf(listener), NodeListeners.AddressOf(listener with { Host = metrics.Host })];
+        if (both[0].Equals(both[1]) || both.Contains(IPAddress.Any) || both.Contains(IPAddress.IPv6Any))
+        {
+            throw new NetworkException(
+                $"cannot listen on {listener}: {BarnabasKeys.MetricsListener.Name} has its port");
+        }
     }
 
     private static string? RefusalOf(Action step)

@@ -26,6 +26,7 @@ internal static class Suggestions
         ["send"] = ["console-producer"],
         ["tail"] = ["console-consumer"],
         ["lag"] = ["consumer-groups"],
+        ["acl"] = ["acls"],
         ["ui"] = ["console"],
     };
 
@@ -55,7 +56,8 @@ internal static class Suggestions
             ?? Spelling.Closest($"--{bare}", options);
 
         string? Exact(string? name) =>
-            commands.Find(one => one.Name == name).Path ?? Array.Find(options, option => option == $"--{name}");
+            commands.Find(one => one.Name == name || one.Path.Replace(' ', '-') == name).Path
+            ?? Array.Find(options, option => option == $"--{name}");
     }
 
     /// <summary>The subcommands, and then theirs.</summary>
