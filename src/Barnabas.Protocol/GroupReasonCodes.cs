@@ -6,6 +6,15 @@ public static class GroupReasonCodes
     /// <summary>An open transaction contains an offset of the partition. The count is its producer id.</summary>
     public const string OffsetsPending = "group-offsets-pending";
 
+    /// <summary>Records wait for the dead-letter topic. It has an age unless the last write has failed.</summary>
+    public const string DeadLettersWaiting = "group-dead-letters-waiting";
+
+    /// <summary>As <see cref="DeadLettersWaiting"/>, but so many wait that no new records are delivered.</summary>
+    public const string DeadLettersBlocking = "group-dead-letters-blocking";
+
+    /// <summary>The leader cannot read or write the state of a share partition.</summary>
+    public const string StateWaiting = "group-state-waiting";
+
     /// <summary>Records were dropped at the delivery count limit, without a dead-letter topic.</summary>
     public const string RecordsUndeliverable = "group-records-undeliverable";
 

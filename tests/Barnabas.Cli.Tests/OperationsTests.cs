@@ -96,6 +96,14 @@ public sealed class OperationsTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public void Health_says_what_to_do_if_no_broker_listens()
+    {
+        ToolResult result = Run(["cluster", "health", "--bootstrap-server", ClosedPort.Address]);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("start the nodes that are down", result.Error);
+    }
+
     [Theory]
     [InlineData("../x")]
     [InlineData(".hidden")]

@@ -9,6 +9,7 @@ namespace Barnabas.Client.Simulation.Tests;
 /// The client in a simulated world. <c>BARNABAS_CLIENT_HOURS</c> and <c>BARNABAS_SIMULATION_FIRST</c> choose the length
 /// in virtual hours and the seed of the second test. An hour takes ten to twenty seconds.
 /// </summary>
+[Collection(nameof(ClientMachine))]
 public sealed class ClientSimulationTests(ITestOutputHelper output)
 {
     [Fact]

@@ -37,7 +37,8 @@ public sealed class DiagnosisTests
         };
         HealthFinding finding = Assert.Single(PartitionDiagnosis.Of(cluster.Partitions().Single(), evidence).Findings);
         Assert.Equal("only broker 1 is known to have all records; broker 1 is down", finding.Cause);
-        Assert.StartsWith("Start broker 1. If that is impossible, accept the loss of records", finding.NextStep);
+        Assert.Equal(RemedyKind.BackUpFiles, finding.Remedies[0].Kind);
+        Assert.Contains(". Start broker 1. If that is impossible, accept the loss of records", finding.NextStep);
     }
 
     [Theory]
@@ -53,6 +54,7 @@ public sealed class DiagnosisTests
         HealthFinding? finding = GroupDiagnosis
             .Of(Sample(group, before, 9000, 0), Sample(group, after, end, 10), None, []).Findings.SingleOrDefault();
         Assert.Equal((cause, nextStep ?? finding?.NextStep), (finding?.Cause, finding?.NextStep));
+        Assert.Equal(finding?.NextStep, finding?.Remedies.Single(static one => one.Group == "g").Text);
     }
 
     [Fact]
@@ -86,10 +88,10 @@ public sealed class DiagnosisTests
     public void The_members_of_a_share_group_are_blamed_only_for_lag_that_dead_letters_do_not_explain(
         long lagBefore, long lag, long waiting, bool stopsDelivery, string codes)
     {
-        DescribeClusterResponse.DeadLetterDelay delay =
-            new() { Topic = "t", Records = waiting, StopsDelivery = stopsDelivery, DeadLetterTopic = "dlq.t" };
+        string code = stopsDelivery ? GroupReasonCodes.DeadLettersBlocking : GroupReasonCodes.DeadLettersWaiting;
+        ReportedReason delay = new(1, code, "") { Topic = "t", Partition = 0, Count = waiting, OtherTopic = "dlq.t" };
         Diagnosis why = GroupDiagnosis.Of(
-            Shared(9000, lagBefore, 0), Shared(9500, lag, 10), None, [], waiting > 0 ? new([delay]) : null);
+            Shared(9000, lagBefore, 0), Shared(9500, lag, 10) with { Reasons = waiting > 0 ? [delay] : [] }, None, []);
         Assert.Equal(codes, string.Join(' ', why.Findings.Select(static one => one.Code)));
         Assert.Equal(stopsDelivery, why.Findings[0].Severity == Severity.Critical);
 

@@ -1,5 +1,6 @@
 using Barnabas.Client;
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 using static Barnabas.Operations.Tests.Clusters;
 
 namespace Barnabas.Operations.Tests;
@@ -52,6 +53,108 @@ public sealed class GroupDiagnosisTests
         Assert.Equal(type == "classic", advice.Contains(" session.timeout.ms", StringComparison.Ordinal));
         Assert.Equal(hasStaticMembers, advice.Contains("group.instance.id", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData(0, Severity.Info, RemedyKind.Wait)]
+    [InlineData(6_000, Severity.Warning, RemedyKind.Diagnose)]
+    public void A_first_write_of_dead_letters_explains_the_lag(long ageMs, Severity severity, RemedyKind step)
+    {
+        GroupSample last = Sample("share", 10, 10, [5, 10]) with
+        {
+            Reasons = [Reason(GroupReasonCodes.DeadLettersWaiting) with { AgeMs = ageMs, OtherTopic = "dlq.t" }],
+        };
+        HealthFinding finding = Only(Sample("share", 10, 0, [5, 10]), last);
+        Assert.Equal(
+            ("group-dead-letters-waiting", severity, step), (finding.Code, finding.Severity, finding.Remedies[0].Kind));
+    }
+
+    [Fact]
+    public void Members_are_not_blamed_for_the_time_of_a_change_of_leader()
+    {
+        GroupSample first = Sample("consumer", 500, 0, [5, 500]);
+        GroupSample last = Sample("consumer", 500, 10, [5, 500]);
+        Assert.Equal("group-stalled", Only(first, last).Code);
+        ClusterStatus changed = last.Cluster.WithPartitions(static one => one with { LeaderEpoch = 1 });
+        Assert.Empty(GroupDiagnosis.Of(first, last with { Cluster = changed }, None, []).Findings);
+
+        ClusterStatus silent = last.Cluster.WithPartitions(static one => one with { HighWatermark = null })
+            .WithBroker(1, static one => one with { State = BrokerState.Unreachable });
+        Assert.Equal("partition-not-served", Only(first, last with { Cluster = silent }).Code);
+    }
+
+    [Fact]
+    public void Members_are_not_blamed_for_a_state_that_cannot_be_read()
+    {
+        GroupSample sample = Sample("share", 500, 0, [500]);
+        Assert.Equal("not-checked", Only(sample, sample with
+        {
+            ShareErrors = new Dictionary<TopicPartition, ErrorCode> { [Both[1]] = ErrorCode.CoordinatorNotAvailable },
+        }).Code);
+        Assert.Equal("group-state-waiting", Only(sample, sample with
+        {
+            Reasons = [Reason(GroupReasonCodes.StateWaiting) with { Partition = 1 }],
+        }).Code);
+    }
+
+    [Theory]
+    [InlineData(500, Severity.Info)]
+    [InlineData(540, Severity.Warning)]
+    public void A_partition_without_an_offset_counts_with_all_its_records(long end, Severity severity)
+    {
+        HealthFinding finding = Only(Sample("consumer", 500, 0, [500]), Sample("consumer", end, 10, [end]));
+        Assert.Equal(("group-uncommitted", severity, true), (finding.Code, finding.Severity, finding.IsInferred));
+        Assert.Equal($"It has no offset in partition t-1, so it may lag by up to {end} records", finding.Summary);
+    }
+
+    [Theory]
+    [InlineData("PreparingRebalance", RemedyKind.CheckClient)]
+    [InlineData("Assigning", RemedyKind.ReadLog)]
+    [InlineData("Reconciling", RemedyKind.Wait)]
+    [InlineData("NotReady", RemedyKind.CreateTopic)]
+    public void A_rebalance_has_a_remedy(string state, RemedyKind kind)
+    {
+        GroupSample sample = Sample("streams", 5, 0, [5, 5]);
+        sample = sample with { Group = sample.Group with { State = state } };
+        Assert.Equal(kind, Assert.Single(Only(sample, sample).Remedies).Kind);
+    }
+
+    [Fact]
+    public void A_group_without_a_coordinator_is_sent_to_its_partition_of_the_offsets()
+    {
+        ClusterStatus cluster = Of(3, Partition(GroupSample.OffsetsTopic, 0, 1, 3)).Without(3);
+        Remedy step = Assert.Single(Assert.Single(GroupDiagnosis.WithoutCoordinator("g", cluster)!.Findings).Remedies);
+        Assert.Equal((RemedyKind.Diagnose, GroupSample.OffsetsTopic, 0), (step.Kind, step.Topic, step.Partition));
+    }
+
+    [Theory]
+    [InlineData(900, 0, "group-offset-ahead")]
+    [InlineData(10, 490, "group-offset-deleted")]
+    public void An_offset_outside_the_log_is_a_warning(long position, long start, string code)
+    {
+        GroupSample sample = Sample("consumer", 500, 0, [position, 500]);
+        sample = sample with
+        {
+            LogStarts = new Dictionary<TopicPartition, long> { [Both[0]] = start },
+            Cluster = sample.Cluster.WithPartitions(static one =>
+                one with { Replicas = [.. one.Replicas.Select(static log => log with { LogEndOffset = 500 })] }),
+        };
+        HealthFinding finding = GroupDiagnosis.Of(sample, sample, None, []).Findings[0];
+        Assert.Equal((code, Severity.Warning, "t-0"), (finding.Code, finding.Severity, finding.Partitions.Single()));
+    }
+
+    [Fact]
+    public void A_partition_that_stands_still_while_the_group_catches_up_is_named()
+    {
+        HealthFinding finding = Only(Sample("consumer", 1000, 0, [5, 100]), Sample("consumer", 1000, 10, [5, 300]));
+        Assert.Equal(("group-catching-up", true), (finding.Code, finding.IsInferred));
+        Assert.Contains("did not move in partition t-0", finding.Cause);
+    }
+
+    private static HealthFinding Only(GroupSample first, GroupSample last) =>
+        Assert.Single(GroupDiagnosis.Of(first, last, None, []).Findings);
+
+    private static ReportedReason Reason(string code) =>
+        new(1, code, "") { Group = "g", Topic = "t", Partition = 0, Count = 5 };
 
     private static GroupSample Sample(string type, long end, int seconds, long[] positions) => new(
         new GroupDescription("g", "Stable", "", "", [new("m", null, "app", "/10.0.0.7", Both)]) { Type = type },

@@ -86,6 +86,18 @@ public sealed class HealthTests
         Assert.Equal(RemedyKind.DrainBroker, ClusterHealth.Check(cluster.Without(4)).Findings[0].Remedies[^1].Kind);
     }
 
+    [Fact]
+    public void Topics_that_the_user_cannot_see_make_the_check_incomplete()
+    {
+        HealthReport report = ClusterHealth.Check(Healthy.WithBroker(1, static one => one with { HiddenReplicas = 1 }));
+        Assert.Equal((true, false), (report.IsHealthy, report.IsComplete));
+    }
+
+    [Fact]
+    public void A_stop_that_is_not_safe_names_what_brings_the_other_replica_back() => Assert.Equal(
+        [RemedyKind.StartNode, RemedyKind.Wait],
+        StopCheck.Check(Healthy.Without(3), 1).Findings[^1].Remedies.Select(static step => step.Kind));
+
     [Theory]
     [InlineData(PortState.Closed, RemedyKind.StartNode)]
     [InlineData(PortState.Open, RemedyKind.CheckNode)]

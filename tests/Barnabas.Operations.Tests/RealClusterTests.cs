@@ -1,6 +1,7 @@
 using Barnabas.Client;
 using Barnabas.Client.Testing;
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 
 namespace Barnabas.Operations.Tests;
 
@@ -26,8 +27,10 @@ public sealed class RealClusterTests
         status = await UntilAsync(client, static all =>
             Problems(all) is ["voter-down", "broker-down", "partition-under-replicated"]);
         Assert.False(StopCheck.Check(status, 1).IsSafe);
-        Diagnosis why = await new Diagnoser(client) { Timeout = Patient.Timeout }.PartitionAsync(Topic, 1);
-        Assert.Equal("broker 2 is down", Assert.Single(why.Findings).Cause);
+        Diagnoser diagnoser = new(client) { Timeout = Patient.Timeout };
+        Diagnosis why = null!;
+        await UntilAsync(async () =>
+            (why = await diagnoser.PartitionAsync(Topic, 1)).Findings is [{ Cause: "broker 2 is down" }]);
         Assert.Single(why.Events, static one => one.Text == "Broker 1 became the leader: broker 2 was fenced");
         Assert.Single(why.Events, static one => one.Text == "Broker 2 left the in-sync replicas: it was fenced");
 
@@ -100,9 +103,30 @@ public sealed class RealClusterTests
         Assert.Equal(("payments", 0, false), (open.TransactionalId, open.FirstOffset, open.IsHanging));
         await producer.CommitTransactionAsync();
         await UntilAsync(client, static all => all.Topics[^1].Partitions[0].HighWatermark == 2);
-        Assert.Empty((await diagnoser.TopicAsync(Topic)).Findings);
+        await UntilAsync(async () => (await diagnoser.TopicAsync(Topic)).Findings.Count == 0);
         await Assert.ThrowsAsync<OperationException>(() => diagnoser.GroupAsync("nobody"));
         await Assert.ThrowsAsync<OperationException>(() => diagnoser.PartitionAsync(Topic, 1));
+    }
+
+    [Fact]
+    public async Task An_internal_topic_for_which_there_are_too_few_brokers_is_named()
+    {
+        await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync(new()
+        {
+            Nodes = 1,
+            Properties = new Dictionary<string, string> { ["offsets.topic.replication.factor"] = "3" },
+        });
+        await using ClusterClient client = new(AdminOptions.From(cluster.ClientProperties));
+        await using KafkaConsumer member = new(ConsumerOptions.From(cluster.ClientProperties) with { GroupId = "g" });
+        member.Subscribe([Topic]);
+        ClusterStatus status = null!;
+        await UntilAsync(async () =>
+        {
+            await member.PollAsync(TimeSpan.FromMilliseconds(10));
+            return Problems(status = await client.ReadStatusAsync(Patient)) is ["internal-topic-missing"];
+        });
+        HealthFinding why = Assert.Single(GroupDiagnosis.WithoutCoordinator("g", status)!.Findings);
+        Assert.StartsWith("offsets.topic.replication.factor is 3", why.Cause);
     }
 
     [Fact]
@@ -132,19 +156,13 @@ public sealed class RealClusterTests
             return await SubjectsAsync(admin) is ["", "open-0", "private-0", "team"];
         });
 
-        (await admin.Admin.SetPasswordAsync(new("eve", ScramMechanism.Sha512, 4096), "secret")).ThrowIfFailed();
-        await using ClusterClient eve = new(AdminOptions.From(new Dictionary<string, string>(cluster.ClientProperties)
-        {
-            ["sasl.mechanism"] = "SCRAM-SHA-512",
-            ["sasl.username"] = "eve",
-            ["sasl.password"] = "secret",
-        }));
-        await AllowAsync(AclResourceType.Topic, "open");
+        await using ClusterClient eve = await NewUserAsync(cluster, admin);
+        await AllowAsync(admin, AclResourceType.Topic, "open");
         await UntilAsync(eve, static all => all.Topics.Count == 1 && all.Gaps.Count > 0);
         Assert.Empty(await SubjectsAsync(eve));
         await UntilAsync(eve, static all => ClusterHealth.Check(all) is { IsComplete: false } health
             && health.Findings.All(static one => one.Code != "not-checked" || one.Severity == Severity.Info));
-        await AllowAsync(AclResourceType.Cluster, "kafka-cluster");
+        await AllowAsync(admin, AclResourceType.Cluster, "kafka-cluster");
         await UntilAsync(eve, static all => all.Brokers.All(static one => one.Started is not null));
         Assert.Equal(["", "open-0"], await SubjectsAsync(eve));
 
@@ -153,10 +171,82 @@ public sealed class RealClusterTests
             .. (await client.ReadEventsAsync(status)).SelectMany(static one => one.Subject.Split(", "))
                 .Distinct().Order(),
         ];
-
-        Task AllowAsync(AclResourceType type, string name) =>
-            admin.Admin.CreateAclsAsync([new(type, name, "User:eve", AclOperation.Describe)]);
     }
+
+    [Fact]
+    public async Task Reasons_are_shown_only_as_far_as_the_ACLs_allow()
+    {
+        await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync(new()
+        {
+            Nodes = 1,
+            IsSecure = true,
+            Properties = new Dictionary<string, string>
+            {
+                ["group.share.min.heartbeat.interval.ms"] = "100",
+                ["group.share.heartbeat.interval.ms"] = "100",
+            },
+        });
+        await using ClusterClient admin = new(AdminOptions.From(cluster.ClientProperties));
+        await SetAsync(admin, new(ConfigResourceType.Group, "team"), "share.auto.offset.reset", "earliest");
+        await SetAsync(admin, new(ConfigResourceType.Group, "team"), "errors.deadletterqueue.topic.name", "dlq.x");
+        await using KafkaProducer producer = new(ProducerOptions.From(cluster.ClientProperties));
+        foreach (string name in (string[])["open", "private"])
+        {
+            await cluster.CreateTopicAsync(name);
+            await producer.ProduceAsync(new ProducerRecord(name) { Value = "job"u8.ToArray() });
+        }
+
+        await using KafkaShareConsumer<Null, string> worker =
+            new(new ShareConsumerOptions(AdminOptions.From(cluster.ClientProperties))
+            {
+                GroupId = "team",
+                AcknowledgementMode = ShareAcknowledgementMode.Explicit,
+            });
+        worker.Subscribe(["open", "private"]);
+        ClusterStatus status = await admin.ReadStatusAsync(Patient);
+        await UntilAsync(async () =>
+        {
+            (await worker.PollAsync(TimeSpan.FromMilliseconds(100))).ToList()
+                .ForEach(job => worker.Acknowledge(job, Acknowledgement.Reject));
+            return await ReasonsAsync(admin) is [{ Detail: not null }, { Detail: not null }];
+        });
+
+        await using ClusterClient eve = await NewUserAsync(cluster, admin);
+        await AllowAsync(admin, AclResourceType.Topic, "open");
+        await UntilAsync(eve, static all => all.Topics.Count == 1);
+        Assert.Empty(await ReasonsAsync(eve));
+        await AllowAsync(admin, AclResourceType.Group, "team");
+        await UntilAsync(async () => await ReasonsAsync(eve) is [{ Topic: "open", OtherTopic: null, Detail: null }]);
+        await AllowAsync(admin, AclResourceType.Cluster, "kafka-cluster");
+        await UntilAsync(eve, static all => all.Brokers[0].Started is not null);
+        ReportedReason reason = Assert.Single(await ReasonsAsync(eve));
+        Assert.DoesNotContain("dlq.x", $"{reason.Text} {reason.Detail} {reason.OtherTopic}");
+        await AllowAsync(admin, AclResourceType.Topic, "dlq.x");
+        await UntilAsync(async () => await ReasonsAsync(eve) is [{ OtherTopic: "dlq.x", Detail: not null }]);
+
+        async Task<IReadOnlyList<ReportedReason>> ReasonsAsync(ClusterClient client)
+        {
+            IReadOnlyDictionary<int, DescribeClusterResponse> reports = null!;
+            await UntilAsync(async () =>
+                (reports = await NodeReports.ReadAsync(client, status, new() { EventsOfGroup = "team" }, default))
+                    .GetValueOrDefault(1) is { ReportsReasons: true, ReasonsAreIncomplete: false });
+            return [.. NodeReports.Reasons(reports).Where(static one => one.Code != GroupReasonCodes.StateWaiting)];
+        }
+    }
+
+    private static async Task<ClusterClient> NewUserAsync(EmbeddedCluster cluster, ClusterClient admin)
+    {
+        (await admin.Admin.SetPasswordAsync(new("eve", ScramMechanism.Sha512, 4096), "secret")).ThrowIfFailed();
+        return new(AdminOptions.From(new Dictionary<string, string>(cluster.ClientProperties)
+        {
+            ["sasl.mechanism"] = "SCRAM-SHA-512",
+            ["sasl.username"] = "eve",
+            ["sasl.password"] = "secret",
+        }));
+    }
+
+    private static async Task AllowAsync(ClusterClient admin, AclResourceType type, string name) =>
+        await admin.Admin.CreateAclsAsync([new(type, name, "User:eve", AclOperation.Describe)]);
 
     /// <summary>Three nodes, and two partitions on the first two of them.</summary>
     private static async Task<EmbeddedCluster> StartAsync(int records)

@@ -65,9 +65,9 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
             // The first attempt may be made before the leader has learned that the broker is gone.
             why = await diagnoser.GroupAsync(Group, limit.Token);
         }
-        while (!why.Findings.Any(static one => one.Cause == "dlq.jobs-0 has no leader"));
+        while (why.Findings is not [{ Cause: "dlq.jobs-0 has no leader" }]);
 
-        Assert.StartsWith("Its dead-letter topic dlq.jobs does not take 1 record", Assert.Single(why.Findings).Summary);
+        Assert.StartsWith("Its dead-letter topic dlq.jobs does not take 1 record", why.Findings[0].Summary);
 
         await _cluster.Nodes[1].StartAsync();
         while (await ProgressAsync() != (3001, 0))
@@ -182,6 +182,37 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
         Assert.StartsWith("It has dropped 1 record of partition jobs-0", lost[1].Summary);
     }
 
+    [Fact]
+    public async Task Why_names_the_records_that_were_skipped_and_the_dead_letters_that_were_given_up()
+    {
+        await SetAsync("errors.deadletterqueue.topic.name", "dlq.missing");
+        await SetAsync("share.auto.offset.reset", "latest");
+        // The leader applies this after the settings.
+        await _cluster.CreateTopicAsync(new NewTopic(Topic) { Assignment = [[1]] });
+        await ProduceAsync(3);
+        await using KafkaShareConsumer<Null, string> worker = Join();
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(120));
+        do
+        {
+            Assert.Empty(await worker.PollAsync(TimeSpan.FromMilliseconds(200), limit.Token));
+        }
+        while (!await HasStartedAsync());
+
+        HealthFinding skipped = await AwaitFindingAsync("group-records-skipped");
+        Assert.StartsWith("It has skipped 3 records of partition jobs-0", skipped.Summary);
+        await ProduceAsync(1);
+        await WorkAsync(worker, 1, rejected: 3);
+        await AwaitFindingAsync("group-dead-letters-waiting");
+        await SetAsync("errors.deadletterqueue.topic.name", "");
+        HealthFinding dropped = await AwaitFindingAsync("group-dead-letters-dropped");
+        Assert.StartsWith("It has dropped 1 record of partition jobs-0", dropped.Summary);
+        Assert.Equal((Severity.Info, Severity.Warning), (skipped.Severity, dropped.Severity));
+
+        async Task<bool> HasStartedAsync() =>
+            (await _client.Admin.ListGroupsAsync(cancellation: limit.Token)).Count > 0
+            && await _client.Admin.ListShareGroupOffsetsAsync(Group, limit.Token) is [{ StartOffset.Value: 3 }];
+    }
+
     /// <summary>Returns the offsets in order.</summary>
     private static async Task<SortedSet<long>> WorkAsync(
         KafkaShareConsumer<Null, string> worker, int count, long rejected = -1)
@@ -201,6 +232,22 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
         }
 
         return done;
+    }
+
+    private async Task<HealthFinding> AwaitFindingAsync(string code)
+    {
+        Diagnoser diagnoser = new(_client) { Timeout = TimeSpan.FromSeconds(60), Watch = TimeSpan.Zero };
+        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(120));
+        while (true)
+        {
+            Diagnosis why = await diagnoser.GroupAsync(Group, limit.Token);
+            if (why.Findings.FirstOrDefault(one => one.Code == code) is { } finding)
+            {
+                return finding;
+            }
+
+            await Task.Delay(100, limit.Token);
+        }
     }
 
     private KafkaShareConsumer<Null, string> Join(string topic = Topic)

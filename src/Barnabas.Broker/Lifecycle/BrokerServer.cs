@@ -33,6 +33,7 @@ internal sealed class BrokerServer
             Accepted = source.OnIsrAccepted,
         };
         _autoCreation = new TopicAutoCreation(shared.Configs, controller, node.Control, node.Events);
+        node.Reasons.Add(query => query.Group is null ? _autoCreation.Reasons(shared.Cluster.Image) : []);
         ShareState = new ShareStateServices(
             node, shared.Cluster, replicas, _autoCreation, discarded => _shareDelivery?.OnDiscarded(discarded));
         Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender, ShareState.Persister);

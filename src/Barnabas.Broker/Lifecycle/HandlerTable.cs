@@ -105,7 +105,8 @@ internal static class HandlerTable
         ClusterView cluster,
         NodeRuntime runtime,
         Func<IReadOnlyList<string>> problems,
-        FormerBrokers? former = null)
+        FormerBrokers? former = null,
+        Func<string?>? disconnected = null)
     {
         ReplicaServices replicas = runtime.Replicas;
         node.Reasons.Add(
@@ -118,8 +119,10 @@ internal static class HandlerTable
             replicas.Topics,
             node.RecentEvents,
             problems,
-            () => runtime.Broker?.ShareDelivery,
-            node.Seams.Time);
+            node.Seams.Time)
+        {
+            Disconnected = disconnected,
+        };
         table.Add(new DescribeClusterHandler(cluster, runtime.Source, report, node.Reasons) { Former = former });
     }
 

@@ -243,7 +243,10 @@ internal sealed class ZooKeeperBroker
         RequestDispatcher table = broker.Handlers;
         FormerBrokers former = new(_source.Image);
         _source.Subscribe(former);
-        HandlerTable.AddDescribeCluster(table, _node, _shared.Cluster, Runtime, () => Problems, former);
+        ControllerReasons controller = new(_source.Brokers, _source.Problems);
+        _node.Reasons.Add(controller.Find);
+        HandlerTable.AddDescribeCluster(
+            table, _node, _shared.Cluster, Runtime, () => Problems, former, controller.Disconnected);
         table.Add(new LeaderAndIsrHandler(_requests, request => _yielding!.Answer(request, _replicas.Ordered.Apply)));
         table.Add(new StopReplicaHandler(_requests, _replicas.Ordered, _topics));
         table.Add(new UpdateMetadataHandler(_requests, _topics));

@@ -10,7 +10,10 @@ namespace Barnabas.Broker;
 /// <param name="Text">It names no topic, group, transactional id or path, because ACLs may hide them.</param>
 internal sealed record NodeReason(string Code, string Text)
 {
-    /// <summary>More text, only for users who may describe the cluster. It may name paths.</summary>
+    /// <summary>
+    /// More text, only for users who may describe the cluster and <see cref="OtherTopic"/>. It may name that topic, and
+    /// paths.
+    /// </summary>
     public string? Detail { get; init; }
 
     public string? Topic { get; init; }

@@ -138,6 +138,38 @@ internal sealed class TopicAutoCreation(
             configs.Node.Transactions.TopicReplicationFactor);
     }
 
+    /// <summary>Internal topics that a client has needed, and for which there are still too few brokers.</summary>
+    public IEnumerable<NodeReason> Reasons(MetadataImage image)
+    {
+        int brokers = image.Brokers.Values.Count(static broker => !broker.Fenced);
+        (string Topic, string Key, int Replicas)[] needs =
+        [
+            (InternalTopics.ConsumerOffsets,
+                GroupKeys.OffsetsTopicReplicationFactor.Name,
+                configs.Node.Groups.OffsetsTopicReplicationFactor),
+            (InternalTopics.TransactionState,
+                TransactionKeys.StateLogReplicationFactor.Name,
+                configs.Node.Transactions.TopicReplicationFactor),
+            (InternalTopics.ShareGroupState,
+                "share.coordinator.state.topic.replication.factor",
+                ShareCoordinatorSettings.From(configs.Node.Values).TopicReplicationFactor),
+        ];
+        lock (_lock)
+        {
+            return
+            [
+                .. needs.Where(one => one.Replicas > brokers && _told.ContainsKey(one.Topic)
+                        && !image.Topics.TryGet(one.Topic, out _))
+                    .Select(one => new NodeReason(
+                        ReasonCodes.InternalTopicMissing,
+                        $"{one.Key} is {Text(one.Replicas)}, and the number of running brokers is {Text(brokers)}")
+                    {
+                        OtherTopic = one.Topic,
+                    }),
+            ];
+        }
+    }
+
     private static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);
 
     private void CheckReplicas(MetadataImage image, string topic, string key, int replicas)

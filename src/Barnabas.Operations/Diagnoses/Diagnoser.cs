@@ -7,7 +7,6 @@ namespace Barnabas.Operations;
 /// <summary>Watches a topic, a partition or a group for a moment, and explains its state. Thread-safe.</summary>
 public sealed class Diagnoser(ClusterClient client)
 {
-    private const string OffsetsTopic = "__consumer_offsets";
     private const int FollowerSamples = 5;
 
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(200);
@@ -36,7 +35,7 @@ public sealed class Diagnoser(ClusterClient client)
     public async Task<Diagnosis> GroupAsync(string group, CancellationToken cancellation = default)
     {
         // Fails quickly if no broker answers, unlike the calls of the admin client.
-        ClusterStatus coordinators = await ReadAsync([OffsetsTopic], cancellation).ConfigureAwait(false);
+        ClusterStatus coordinators = await ReadAsync([GroupSample.OffsetsTopic], cancellation).ConfigureAwait(false);
         if (GroupDiagnosis.WithoutCoordinator(group, coordinators) is { } unavailable)
         {
             return unavailable;
@@ -44,8 +43,9 @@ public sealed class Diagnoser(ClusterClient client)
 
         GroupSample first = await SampleAsync(group, cancellation).ConfigureAwait(false);
         GroupSample last = first;
-        if (first.Group.Members.Count > 0 && (first.Lags().Any(static one => one.Lag > GroupLag.Negligible)
-            || first.Partitions().Any(one => one.HighWatermark > 0 && !first.Positions.ContainsKey(one.Id))))
+        if (first is { Group.Members.Count: > 0, OffsetsProblem: null }
+            && (first.Lags().Any(static one => one.Lag > GroupLag.Negligible)
+                || first.Partitions().Any(one => one.HighWatermark > 0 && !first.Positions.ContainsKey(one.Id))))
         {
             await Task.Delay(Watch, client.Time, cancellation).ConfigureAwait(false);
             last = await SampleAsync(group, cancellation).ConfigureAwait(false);
@@ -62,10 +62,10 @@ public sealed class Diagnoser(ClusterClient client)
             LogStarts = await reader.ReadLogStartsAsync().ConfigureAwait(false),
             Pending = await reader.ReadPendingAsync(reports).ConfigureAwait(false),
             Reasons = NodeReports.Reasons(reports),
-            HasAllReasons = reports.Count > 0 && reports.Values.All(static one => one.ReportsReasons),
+            HasAllReasons = reports.Count > 0
+                && reports.Values.All(static one => one is { ReportsReasons: true, ReasonsAreIncomplete: false }),
         };
-        DeadLetterDelays delays = new([.. reports.Values.SelectMany(static report => report.DeadLetterDelays)]);
-        return GroupDiagnosis.Of(first, last, transactions, NodeReports.Events(reports), delays);
+        return GroupDiagnosis.Of(first, last, transactions, NodeReports.Events(reports));
     }
 
     private async Task<Diagnosis> DiagnoseAsync(string topic, int? number, CancellationToken cancellation)
@@ -144,9 +144,22 @@ public sealed class Diagnoser(ClusterClient client)
             throw new OperationException($"There is no group {id}. To list the groups, run: barnabas groups --list");
         }
 
-        IReadOnlyList<ShareGroupOffset> shared = group.Type == GroupSample.Share
-            ? await client.Admin.ListShareGroupOffsetsAsync(id, cancellation).ConfigureAwait(false)
-            : [];
+        IReadOnlyList<ShareGroupOffset> shared = [];
+        string? problem = null;
+        if (group.Type == GroupSample.Share)
+        {
+            // The coordinator of the group waits for those of its partitions.
+            using Deadline limit = new(Timeout * 2, client.Time, cancellation);
+            try
+            {
+                shared = await client.Admin.ListShareGroupOffsetsAsync(id, limit.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                problem = $"its start offsets were not told within {Wording.Duration(limit.Timeout)}";
+            }
+        }
+
         Dictionary<TopicPartition, long> positions = group.Type == GroupSample.Share
             ? shared.Where(static one => one.Error == ErrorCode.None && one.StartOffset.Value >= 0)
                 .ToDictionary(static one => one.Partition, static one => one.StartOffset.Value)
@@ -155,12 +168,19 @@ public sealed class Diagnoser(ClusterClient client)
         HashSet<string> topics =
         [
             .. group.Members.SelectMany(static member => member.Assignment).Concat(positions.Keys)
-                .Select(static partition => partition.Topic),
+                .Concat(shared.Select(static one => one.Partition)).Select(static partition => partition.Topic),
+            GroupSample.OffsetsTopic,
+            .. group.Type == GroupSample.Share ? [GroupSample.StateTopic] : Array.Empty<string>(),
         ];
-        return new GroupSample(group, positions, await ReadAsync(topics, cancellation).ConfigureAwait(false))
+        ClusterStatus cluster = await ReadAsync(topics, cancellation).ConfigureAwait(false);
+        return new GroupSample(group, positions, cluster)
         {
+            OffsetsProblem = problem,
             ShareLags = shared.Where(static one => one.Error == ErrorCode.None && one.Lag >= 0)
                 .ToDictionary(static one => one.Partition, static one => one.Lag),
+            ShareErrors = shared.Where(static one => one.Error != ErrorCode.None)
+                .IntersectBy(cluster.Partitions().Select(static one => one.Id), static one => one.Partition)
+                .ToDictionary(static one => one.Partition, static one => one.Error),
         };
     }
 

@@ -14,46 +14,40 @@ internal static class GroupDiagnosis
     /// <param name="cluster">With that topic.</param>
     public static Diagnosis? WithoutCoordinator(string group, ClusterStatus cluster)
     {
-        if (cluster.Topics is not [{ Partitions: var partitions }])
+        if (NodeChecks.MissingTopics(cluster, GroupSample.OffsetsTopic).FirstOrDefault() is { } missing)
+        {
+            return new Diagnosis($"group {group}", [], [missing with { Severity = Severity.Critical }], []);
+        }
+
+        if (OffsetsPartition(group, cluster) is not { } partition
+            || cluster.FindBroker(partition.Leader ?? -1)?.State == BrokerState.Up)
         {
             return null;
         }
 
-        // Java's String.hashCode, and Kafka's Utils.abs.
-        int hash = group.Aggregate(0, static (sum, character) => unchecked((31 * sum) + character));
-        PartitionStatus partition = partitions[(hash == int.MinValue ? 0 : Math.Abs(hash)) % partitions.Count];
-        if (cluster.FindBroker(partition.Leader ?? -1)?.State == BrokerState.Up)
-        {
-            return null;
-        }
-
-        HealthFinding finding = new(
+        HealthFinding finding = HealthFinding.Of(
             Severity.Critical,
             "group-without-coordinator",
             "It has no coordinator, so members can neither join nor commit",
             partition.Leader is { } leader
                 ? $"broker {leader}, which leads {partition.Id}, does not answer"
                 : $"{partition.Id} has no leader",
-            $"Run: barnabas why --topic {partition.Topic} --partition {partition.Partition}");
+            Why(partition));
         return new Diagnosis($"group {group}", [], [finding.About([partition])], []);
     }
 
     /// <param name="last">The same as <paramref name="first"/> if the group was not watched.</param>
     public static Diagnosis Of(
-        GroupSample first,
-        GroupSample last,
-        OpenTransactions transactions,
-        IReadOnlyList<NodeEvent> events,
-        DeadLetterDelays? deadLetters = null)
+        GroupSample first, GroupSample last, OpenTransactions transactions, IReadOnlyList<NodeEvent> events)
     {
-        deadLetters ??= DeadLetterDelays.None;
+        ShareWaits waits = new(last);
         GroupDescription group = last.Group;
-        GroupLag lag = new(first, last, transactions.Open, deadLetters);
+        GroupLag lag = new(first, last, transactions.Open, waits);
         List<string> facts =
         [
             $"A {group.Type} group in the state {group.State} with {Count(group.Members.Count, "member")}"
             + (group.Coordinator is { } coordinator ? $", coordinated by broker {coordinator.Id}" : ""),
-            .. lag.Facts(),
+            .. last.OffsetsProblem is null ? lag.Facts() : [],
         ];
         if (group is { LastRebalanceReason: { } reason, LastRebalanceTime: { } time })
         {
@@ -65,17 +59,20 @@ internal static class GroupDiagnosis
             facts.Add("Not every broker tells whether it has dropped records or waits for a dead-letter topic");
         }
 
+        HealthFinding? refused = CommitsRefused(last) ?? GroupPositions.Unknown(last);
         HealthFinding[] findings =
         [
             .. Rebalancing(group, events),
             .. Restless(group, events, last.Cluster.Time),
             .. PartitionChecks.Replication(last.Cluster, [.. last.Partitions()])
                 .Where(static finding => finding.Severity == Severity.Critical),
+            .. SilentLeaders(last),
+            .. NodeChecks.CutOffLeaders(last.Cluster, last.Partitions()),
             .. (transactions with { Open = lag.Blocking }).Findings(last.Cluster),
-            .. deadLetters.Findings(last.Cluster),
+            .. waits.Findings(),
             .. last.Pending.Select(one => one.Finding(last.Cluster, one.Ids.Any(lag.HasMovedIn))),
             .. ShareLossFindings.Of(group.GroupId, last.Reasons, last.Cluster),
-            .. lag.Findings(),
+            .. refused is null ? GroupPositions.Findings(last).Concat(lag.Findings()) : [refused],
         ];
         return new Diagnosis(
             $"group {group.GroupId}", facts, [.. findings.OrderByDescending(static one => one.Severity)], events)
@@ -88,6 +85,47 @@ internal static class GroupDiagnosis
     public static string NameOf(GroupMemberDescription member) =>
         $"{member.GroupInstanceId ?? member.ClientId} on {member.ClientHost.TrimStart('/')}";
 
+    private static PartitionStatus? OffsetsPartition(string group, ClusterStatus cluster)
+    {
+        // Java's String.hashCode, and Kafka's Utils.abs.
+        int hash = group.Aggregate(0, static (sum, character) => unchecked((31 * sum) + character));
+        return cluster.Topics.FirstOrDefault(static one => one.Name == GroupSample.OffsetsTopic)?.Partitions is { } all
+            ? all[(hash == int.MinValue ? 0 : Math.Abs(hash)) % all.Count]
+            : null;
+    }
+
+    private static Remedy Why(PartitionStatus partition) => new(
+        RemedyKind.Diagnose, $"Run: barnabas why --topic {partition.Topic} --partition {partition.Partition}")
+    {
+        Topic = partition.Topic,
+        Partition = partition.Partition,
+    };
+
+    /// <summary>Then the offsets of the group tell nothing about its members.</summary>
+    private static HealthFinding? CommitsRefused(GroupSample sample) =>
+        OffsetsPartition(sample.Group.GroupId, sample.Cluster) is { } partition
+        && PartitionChecks.Replication(sample.Cluster, [partition])
+            .FirstOrDefault(static one => one.Severity == Severity.Critical) is { } trouble
+            ? HealthFinding.Of(
+                Severity.Critical,
+                "group-coordinator-impaired",
+                $"Its coordinator cannot write to {partition.Id}, so members can neither join nor commit",
+                trouble.Cause,
+                trouble.Remedies).About([partition]) with
+            {
+                Nodes = trouble.Nodes,
+                IsInferred = trouble.IsInferred,
+            }
+            : null;
+
+    private static IEnumerable<HealthFinding> SilentLeaders(GroupSample sample) =>
+        from partition in sample.Partitions()
+        let leader = sample.Cluster.FindBroker(partition.Leader ?? -1)
+        where leader is not null
+        group partition by ReplicaTrouble.OfProcess(leader) into led
+        where led.Key is not null
+        select PartitionChecks.NotServed(led.Key, [.. led]);
+
     private static IEnumerable<HealthFinding> Rebalancing(GroupDescription group, IReadOnlyList<NodeEvent> events)
     {
         string[] awaited =
@@ -95,36 +133,47 @@ internal static class GroupDiagnosis
             .. group.Members.Where(member => member.Epoch >= 0 && member.Epoch < group.TargetAssignmentEpoch)
                 .Select(NameOf),
         ];
-        (string Summary, string NextStep)? state = group.State switch
+        (string Summary, RemedyKind Kind, string Step)? state = group.State switch
         {
             "PreparingRebalance" => (
                 "It is rebalancing, and waits for all members to join again",
+                RemedyKind.CheckClient,
                 "A member joins when it next polls, or is removed after max.poll.interval.ms. Look for one that is "
                 + "busy or stuck"),
             "CompletingRebalance" => (
                 "It is rebalancing, and waits for the assignment from the member that leads it",
+                RemedyKind.CheckClient,
                 "If this lasts, look at the assignor and the log of that member"),
             "Assigning" => (
                 "It is rebalancing, and the coordinator computes the assignment",
+                RemedyKind.ReadLog,
                 "If this lasts, read the log of the coordinator"),
             "Reconciling" when awaited.Length > 0 => (
                 $"It is rebalancing, and waits for {Names(awaited)} to take the new assignment",
+                RemedyKind.CheckClient,
                 "A member gives up partitions when it next polls. Check whether it is busy or stuck"),
             "Reconciling" => (
-                "It is rebalancing, and members are taking over partitions", "This ends with their next heartbeats"),
+                "It is rebalancing, and members are taking over partitions",
+                RemedyKind.Wait,
+                "This ends with their next heartbeats"),
             "NotReady" => (
                 "It is not ready: topics of its topology are missing, or have unsuitable numbers of partitions",
+                RemedyKind.CreateTopic,
                 "Create the source topics; the log of the application names them"),
             _ => null,
         };
-        if (state is var (summary, nextStep))
+        if (state is var (summary, kind, step))
         {
-            yield return new HealthFinding(
+            yield return HealthFinding.Of(
                 Severity.Warning,
                 "group-rebalancing",
                 summary,
                 group.LastRebalanceReason ?? (events.Count > 0 ? events[^1].Text : "the coordinator does not tell"),
-                nextStep);
+                new Remedy(kind, step)
+                {
+                    Group = group.GroupId,
+                    Nodes = kind == RemedyKind.ReadLog && group.Coordinator is { } broker ? [broker.Id] : [],
+                });
         }
     }
 

@@ -13,11 +13,10 @@ internal sealed class GroupEvidenceReader(NodeCalls nodes, GroupSample sample, D
     /// <summary>The first version of OffsetFetch with several groups.</summary>
     private const short SeveralGroups = 8;
 
-    /// <summary>Where the logs begin in which the group has no position.</summary>
+    /// <summary>Where the logs of the group begin.</summary>
     public async Task<Dictionary<TopicPartition, long>> ReadLogStartsAsync()
     {
-        ILookup<int?, PartitionStatus> byLeader =
-            sample.Partitions().Where(one => !sample.Positions.ContainsKey(one.Id)).ToLookup(static one => one.Leader);
+        ILookup<int?, PartitionStatus> byLeader = sample.Partitions().ToLookup(static one => one.Leader);
         Answer<ListOffsetsResponse>[] answers = await Task.WhenAll(NodeReports.Answering(sample.Cluster)
             .Where(broker => byLeader.Contains(broker.Id))
             .Select(broker => nodes.AskAsync<ListOffsetsResponse>(broker, StartsOf(byLeader[broker.Id]), deadline)))

@@ -13,7 +13,7 @@ internal sealed class GroupLag
     private const int MembersMax = 5;
 
     private readonly GroupDescription _group;
-    private readonly DeadLetterDelays _deadLetters;
+    private readonly ShareWaits _waits;
     private readonly TimeSpan _watched;
     private readonly Change[] _changes;
 
@@ -25,12 +25,9 @@ internal sealed class GroupLag
     private readonly ILookup<TopicPartition, GroupMemberDescription> _owners;
 
     public GroupLag(
-        GroupSample first,
-        GroupSample last,
-        IReadOnlyList<TransactionStatus> transactions,
-        DeadLetterDelays deadLetters)
+        GroupSample first, GroupSample last, IReadOnlyList<TransactionStatus> transactions, ShareWaits waits)
     {
-        _deadLetters = deadLetters;
+        _waits = waits;
         _group = last.Group;
         _watched = last.Cluster.Time - first.Cluster.Time;
         _owners = _group.Members.SelectMany(static member => member.Assignment.Select(id => (id, member)))
@@ -39,6 +36,7 @@ internal sealed class GroupLag
         _changes =
         [
             .. last.Lags().Select(now => before.TryGetValue(now.Partition.Id, out var then)
+                && then.Partition.LeaderEpoch == now.Partition.LeaderEpoch
                 ? new Change(now.Partition, now.Lag, then.Lag, now.Position - then.Position)
                 {
                     HasMoved = HasMoved(now.Partition.Id, now.Position - then.Position),
@@ -51,7 +49,8 @@ internal sealed class GroupLag
         [
             .. from partition in last.Partitions()
                let start = last.LogStarts.GetValueOrDefault(partition.Id, long.MaxValue)
-               where partition.HighWatermark > start
+               where partition.HighWatermark > start && !last.Positions.ContainsKey(partition.Id)
+                   && !last.ShareErrors.ContainsKey(partition.Id)
                let end = partition.HighWatermark!.Value
                select new Change(partition, end - start, (ends.GetValueOrDefault(partition.Id) ?? end) - start, 0),
         ];
@@ -69,7 +68,7 @@ internal sealed class GroupLag
 
         // The progress of a share group is an estimate. Its start offset is exact, but does not pass a dead letter.
         bool HasMoved(TopicPartition id, long read) =>
-            deadLetters.Includes(id) ? read > 0 : first.Positions[id] != last.Positions[id];
+            waits.HasDeadLetters(id) ? read > 0 : first.Positions[id] != last.Positions[id];
     }
 
     /// <summary>The open transactions that the group has not got past.</summary>
@@ -87,7 +86,7 @@ internal sealed class GroupLag
 
         if (_changes.Length == 0)
         {
-            yield return "It has no offsets in partitions with a leader, so its lag is unknown";
+            yield return "None of its offsets is known in a partition whose leader answers, so its lag is unknown";
             yield break;
         }
 
@@ -101,6 +100,12 @@ internal sealed class GroupLag
                 + $"{Count(_changes.Sum(static change => change.Read), "record")}, "
                 + $"and {Count(_changes.Concat(_uncommitted).Sum(static one => one.Written), "record")} arrived";
         }
+
+        PartitionStatus[] unknown = [.. _changes.Where(static one => one.IsNew).Select(static one => one.Partition)];
+        if (unknown.Length > 0)
+        {
+            yield return $"Not compared, because the leader or the offset is new: {Partitions(unknown)}";
+        }
     }
 
     public IEnumerable<HealthFinding> Findings()
@@ -108,7 +113,7 @@ internal sealed class GroupLag
         Change[] lagging =
         [
             .. _changes.Where(one => (one.IsNew || one.LagBefore > Negligible) && one.Lag > Negligible
-                && !_deadLetters.Explains(one.Partition.Id, one.Lag)),
+                && !_waits.Explains(one.Partition.Id, one.Lag)),
         ];
         if (_group.Members.Count == 0)
         {
@@ -119,7 +124,7 @@ internal sealed class GroupLag
                     "group-empty",
                     lagging,
                     "it has no members; consumers that assign partitions themselves do not count as such",
-                    "Start its consumers"),
+                    Step(RemedyKind.AddConsumers, "Start its consumers")),
             ];
         }
 
@@ -127,6 +132,7 @@ internal sealed class GroupLag
         [
             .. Blocking.Select(static one => new TopicPartition(one.Topic, one.Partition)),
             .. _pending.Except(_moving),
+            .. _waits.WithoutState,
         ];
         lagging = [.. lagging.Where(change => !blocked.Contains(change.Partition.Id))];
         Change[] uncommitted = [.. _uncommitted.Where(change => !blocked.Contains(change.Partition.Id))];
@@ -146,7 +152,8 @@ internal sealed class GroupLag
             .. Trend([.. lagging.Except(stalled), .. waiting], isComplete: stalled.Length == 0),
             .. Uncommitted([.. uncommitted.Except(waiting)]),
         ];
-        return findings.Select(static one => one with { IsInferred = one.Code == "group-stalled" });
+        return findings.Select(
+            static one => one with { IsInferred = one.IsInferred || one.Code == "group-stalled" });
     }
 
     /// <summary>The members of a share group have their partitions together.</summary>
@@ -167,20 +174,22 @@ internal sealed class GroupLag
                 $"It has no offset in {Partitions(partitions)}, so it may lag by up to "
                 + Count(changes.Sum(static one => one.Lag), "record"),
                 $"its members have not got that far, do not commit, or began at the end because of {key}",
-                new Remedy(RemedyKind.CheckClient, "Check that they read these partitions, and commit"));
+                Step(RemedyKind.CheckClient, "Check that they read these partitions, and commit"));
             yield return finding.About(partitions) with { IsInferred = true };
         }
     }
 
     private static HealthFinding Finding(
-        Severity severity, string code, Change[] changes, string cause, string nextStep)
+        Severity severity, string code, Change[] changes, string cause, params Remedy[] steps)
     {
         PartitionStatus[] partitions =
             [.. changes.OrderByDescending(static one => one.Lag).Select(one => one.Partition)];
         string summary =
             $"It lags by {Count(changes.Sum(static one => one.Lag), "record")} in {Partitions(partitions)}";
-        return new HealthFinding(severity, code, summary, cause, nextStep).About(partitions);
+        return HealthFinding.Of(severity, code, summary, cause, steps).About(partitions);
     }
+
+    private Remedy Step(RemedyKind kind, string text) => new(kind, text) { Group = _group.GroupId };
 
     private IEnumerable<HealthFinding> Stalled(Change[] stalled)
     {
@@ -194,20 +203,29 @@ internal sealed class GroupLag
                     "group-stalled",
                     [.. ofMember],
                     $"its oldest record was not acknowledged within {Duration(_watched)}",
-                    "Look for a member that holds a record without acknowledging it, or releases it again and again")
+                    Step(
+                        RemedyKind.CheckClient,
+                        "Check whether the members poll, and whether one holds a record without acknowledging it, or "
+                        + "releases it again and again"))
                 : ofMember.Key is null && _owners.Count > 0
                 ? Finding(
                     Severity.Warning,
                     "group-unassigned",
                     [.. ofMember],
                     "no member has these partitions",
-                    "Check the subscription. If the group no longer reads the topic, delete its offsets")
+                    Step(RemedyKind.CheckClient, "Check the subscription"),
+                    Step(RemedyKind.DeleteOffsets, "If the group no longer reads the topic, delete its offsets") with
+                    {
+                        Loses = "its position in that topic",
+                    })
                 : Finding(
                     Severity.Warning,
                     "group-stalled",
                     [.. ofMember],
                     $"{ofMember.Key ?? "the group"} has committed no progress for at least {Duration(_watched)}",
-                    "Check whether that consumer is stuck on a record, has paused, or commits rarely");
+                    Step(
+                        RemedyKind.CheckClient,
+                        "Check whether that consumer is stuck on a record, has paused, or commits rarely"));
         }
     }
 
@@ -228,20 +246,30 @@ internal sealed class GroupLag
                 behind,
                 Rates(behind),
                 _group.Type == GroupSample.Share || _group.Members.Count < _owners.Count
-                    ? "Add consumers, or make them faster"
-                    : "Make the consumers faster, or add partitions: there are no more of them than members");
+                    ? Step(RemedyKind.AddConsumers, "Add consumers, or make them faster")
+                    : Step(
+                        RemedyKind.AddPartitions,
+                        "Make the consumers faster, or add partitions: there are no more of them than members"));
         }
         else if (isComplete && byGain.Contains(true))
         {
             Change[] gaining = [.. byGain[true].SelectMany(static own => own)];
             double seconds = byGain[true].Max(own => _watched.TotalSeconds * own.Sum(static one => one.Lag)
                 / own.Sum(static one => one.Read - one.Written));
-            yield return Finding(
-                Severity.Info,
-                "group-catching-up",
-                gaining,
-                Rates(gaining),
-                $"Wait about {Duration(TimeSpan.FromSeconds(Math.Min(1e9, seconds)))}");
+            Remedy wait = Step(RemedyKind.Wait, $"Wait about {Duration(TimeSpan.FromSeconds(Math.Min(1e9, seconds)))}");
+            PartitionStatus[] still = [.. gaining.Where(static one => !one.HasMoved).Select(one => one.Partition)];
+            yield return still.Length == 0
+                ? Finding(Severity.Info, "group-catching-up", gaining, Rates(gaining), wait)
+                : Finding(
+                    Severity.Info,
+                    "group-catching-up",
+                    gaining,
+                    $"{Rates(gaining)}; it did not move in {Partitions(still)}, perhaps because it reads others first",
+                    wait,
+                    Step(RemedyKind.CheckClient, "If it still does not move there, it has paused or is stuck")) with
+                {
+                    IsInferred = true,
+                };
         }
     }
 
@@ -254,7 +282,7 @@ internal sealed class GroupLag
     {
         public bool HasMoved { get; init; }
 
-        /// <summary>It got its first position between the samples, so its rates are unknown.</summary>
+        /// <summary>It got its first position or a new leader between the samples, so its rates are unknown.</summary>
         public bool IsNew { get; init; }
 
         public long Written => IsNew ? 0 : Lag - LagBefore + Read;

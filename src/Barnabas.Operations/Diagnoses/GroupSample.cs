@@ -5,16 +5,27 @@ namespace Barnabas.Operations;
 
 /// <summary>A group and its topics at one moment.</summary>
 /// <param name="Positions">The committed offsets; of a share group, its start offsets.</param>
-/// <param name="Cluster">With the topics of the group and their offsets.</param>
+/// <param name="Cluster">With its internal topics, the topics that it reads, and their offsets.</param>
 internal sealed record GroupSample(
     GroupDescription Group, IReadOnlyDictionary<TopicPartition, long> Positions, ClusterStatus Cluster)
 {
     public const string Share = "share";
 
+    public const string OffsetsTopic = "__consumer_offsets";
+
+    public const string StateTopic = "__share_group_state";
+
+    /// <summary>Why none of its positions are known; null if its coordinator has answered.</summary>
+    public string? OffsetsProblem { get; init; }
+
     /// <summary>Of a share group: the records that it is not done with, where its coordinator knows them.</summary>
     public IReadOnlyDictionary<TopicPartition, long> ShareLags { get; init; } = new Dictionary<TopicPartition, long>();
 
-    /// <summary>Of the assigned partitions without a position.</summary>
+    /// <summary>Of a share group: why its coordinator does not tell the start offsets of some partitions.</summary>
+    public IReadOnlyDictionary<TopicPartition, ErrorCode> ShareErrors { get; init; } =
+        new Dictionary<TopicPartition, ErrorCode>();
+
+    /// <summary>Of its <see cref="Partitions"/>, where the leaders have answered.</summary>
     public IReadOnlyDictionary<TopicPartition, long> LogStarts { get; init; } = new Dictionary<TopicPartition, long>();
 
     public IReadOnlyList<PendingOffsets> Pending { get; init; } = [];

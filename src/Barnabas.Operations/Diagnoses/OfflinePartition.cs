@@ -3,15 +3,24 @@ using static Barnabas.Operations.Wording;
 
 namespace Barnabas.Operations;
 
-/// <summary>Explains why a partition has no leader. An unclean election is the last step (I-119). Pure.</summary>
+/// <summary>
+/// Explains why a partition has no leader. An unclean election is the last step, after those that bring back any
+/// replica: also one that is not awaited may have more records than those that run (I-119). Pure.
+/// </summary>
 internal static class OfflinePartition
 {
     /// <param name="eligible">The eligible leader replicas, for a controller that does not report its reason.</param>
     public static HealthFinding Explain(PartitionStatus partition, ClusterStatus cluster, IReadOnlyList<int> eligible)
     {
-        (string rule, ReplicaTrouble[] troubles, Remedy? election) = partition.Election is { } pending
+        ReplicaTrouble[] unavailable =
+        [
+            .. partition.Replicas.Select(replica => ReplicaTrouble.Of(cluster.FindBroker(replica.Broker)!, replica))
+                .Where(static one => !one.IsAvailable),
+        ];
+        (string rule, ReplicaTrouble[] awaited) = partition.Election is { } pending
             ? Reported(partition, cluster, pending)
-            : Inferred(partition, cluster, eligible);
+            : Inferred(partition, unavailable, eligible);
+        ReplicaTrouble[] troubles = [.. awaited.UnionBy(unavailable, static one => one.Broker)];
         List<Remedy> steps = [.. troubles.SelectMany(static trouble => trouble.Remedies)];
         if (cluster.ControllerProblem is not null)
         {
@@ -20,9 +29,21 @@ internal static class OfflinePartition
         }
         else
         {
-            steps.AddRange(steps.Count == 0 ? [new(RemedyKind.Wait, "Wait for the controller to elect a leader")] : []);
-            bool isTooEarly = troubles.Length > 0 && troubles.All(static trouble => trouble.EndsByItself);
-            steps.AddRange(election is null || isTooEarly ? [] : [election]);
+            if (awaited.Length == 0)
+            {
+                steps.Insert(0, new(RemedyKind.Wait, "Wait for the controller to elect a leader"));
+            }
+
+            bool isTooEarly = awaited.Length > 0 && awaited.All(static trouble => trouble.EndsByItself);
+            steps.AddRange(!isTooEarly && Unclean(partition, troubles) is { } election ? [election] : []);
+        }
+
+        if (partition is { Election: null, Replicas.Count: > 1 } && cluster.BrokersOfKafka().Any())
+        {
+            steps.Insert(0, new(
+                RemedyKind.BackUpFiles,
+                "After a power failure or a lost disk, first copy this partition's folders on all its brokers: Apache "
+                + "Kafka may elect a short log, and truncate the others"));
         }
 
         return HealthFinding.Of(
@@ -37,7 +58,7 @@ internal static class OfflinePartition
         };
     }
 
-    private static (string, ReplicaTrouble[], Remedy?) Reported(
+    private static (string, ReplicaTrouble[]) Reported(
         PartitionStatus partition, ClusterStatus cluster, PendingElection pending)
     {
         int[] awaited = [.. pending.Awaited.Keys];
@@ -48,49 +69,49 @@ internal static class OfflinePartition
                 + $"{Verb(awaited.Length, "log", "logs")} of {Nodes("broker", awaited)}",
             _ => $"the controller waits for {Nodes("broker", awaited)}",
         };
-        int[] others = [.. awaited.Where(id => id != pending.Fallback)];
-        string? loses = pending.Fallback is not { } fallback ? null
-            : pending.IsFallbackUnusable ? $"up to all of its records, because broker {fallback} has no usable log"
-            : $"the records that broker {fallback} lacks"
-                + (others.Length > 0 ? $" and {Nodes("broker", others)} may have" : "")
-                + (pending.FallbackLogEnd is { } end ? $"; the log of broker {fallback} ends at offset {end}" : "");
-        return (
-            rule,
-            [.. PartitionChecks.Troubles(cluster.Brokers.ToDictionary(static broker => broker.Id), partition)],
-            loses is null ? null : Unclean(partition, loses) with { Nodes = [pending.Fallback!.Value] });
+        return (rule, [.. PartitionChecks.Troubles(cluster.Brokers.ToDictionary(static one => one.Id), partition)]);
     }
 
-    private static (string, ReplicaTrouble[], Remedy?) Inferred(
-        PartitionStatus partition, ClusterStatus cluster, IReadOnlyList<int> eligible)
+    private static (string, ReplicaTrouble[]) Inferred(
+        PartitionStatus partition, ReplicaTrouble[] unavailable, IReadOnlyList<int> eligible)
     {
         int[] complete =
         [
             .. partition.Replicas.Where(replica => replica.IsInSync || eligible.Contains(replica.Broker))
                 .Select(static replica => replica.Broker),
         ];
-        ReplicaTrouble[] all =
-            [.. partition.Replicas.Select(replica => ReplicaTrouble.Of(cluster.FindBroker(replica.Broker)!, replica))];
-        ReplicaTrouble[] troubles =
-            [.. all.Where(one => !one.IsAvailable && (complete.Length == 0 || complete.Contains(one.Broker)))];
-        string loses = troubles.Length == 0
-            ? "the records that the elected replica lacks"
-            : $"the records that only {Nodes("broker", troubles.Select(static one => one.Broker))} may have";
-        return (
-            complete.Length == 0 ? "no replica is known to have all records" : OnlyComplete(complete),
-            troubles,
-            all.Any(static one => one.IsAvailable) ? Unclean(partition, loses) : null);
+        return complete.Length == 0
+            ? ("no replica is known to have all records", unavailable)
+            : (OnlyComplete(complete), [.. unavailable.Where(one => complete.Contains(one.Broker))]);
     }
 
     private static string OnlyComplete(int[] brokers) =>
         $"only {Nodes("broker", brokers)} {Verb(brokers.Length, "is", "are")} known to have all records";
 
-    private static Remedy Unclean(PartitionStatus partition, string loses) => new(
-        RemedyKind.ElectUncleanly,
-        "If that is impossible, accept the loss of records: barnabas leader-election --election-type unclean "
-        + $"--topic {partition.Topic} --partition {partition.Partition}")
+    /// <summary>Null if the election would fail.</summary>
+    private static Remedy? Unclean(PartitionStatus partition, ReplicaTrouble[] troubles)
     {
-        Topic = partition.Topic,
-        Partition = partition.Partition,
-        Loses = loses,
-    };
+        int? fallback = partition.Election?.Fallback;
+        int[] others = [.. troubles.Select(static one => one.Broker).Where(id => id != fallback)];
+        string holders = others.Length > 0 ? $" and {Nodes("broker", others)} may have" : "";
+        string? loses = partition.Election switch
+        {
+            null when others.Length == partition.Replicas.Count => null,
+            null => $"the records that the elected replica lacks{holders}",
+            { Fallback: null } => null,
+            { IsFallbackUnusable: true } => $"up to all of its records, because broker {fallback} has no usable log",
+            { FallbackLogEnd: var end } => $"the records that broker {fallback} lacks{holders}"
+                + (end is null ? "" : $"; the log of broker {fallback} ends at offset {end}"),
+        };
+        return loses is null ? null : new Remedy(
+            RemedyKind.ElectUncleanly,
+            "If that is impossible, accept the loss of records: barnabas leader-election --election-type unclean "
+            + $"--topic {partition.Topic} --partition {partition.Partition}")
+        {
+            Nodes = fallback is { } id ? [id] : [],
+            Topic = partition.Topic,
+            Partition = partition.Partition,
+            Loses = loses,
+        };
+    }
 }

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using static Barnabas.Operations.Wording;
 
 namespace Barnabas.Operations;
@@ -27,12 +28,14 @@ internal sealed record OpenTransactions(IReadOnlyList<TransactionStatus> Open, s
 
         if (Gap is not null)
         {
-            yield return new HealthFinding(
+            yield return HealthFinding.Of(
                 Severity.Info,
                 "not-checked",
                 "Open transactions were not checked",
                 Gap,
-                "Repeat this as a user with the permission Read on the topic");
+                Gap.EndsWith(nameof(ErrorCode.TopicAuthorizationFailed), StringComparison.Ordinal)
+                    ? new Remedy(RemedyKind.GrantPermission, "Repeat this with the permission Read on the topic")
+                    : new Remedy(RemedyKind.Wait, "Repeat this when the leaders serve their partitions"));
         }
     }
 

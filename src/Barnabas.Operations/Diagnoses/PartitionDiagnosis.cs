@@ -31,6 +31,7 @@ internal static class PartitionDiagnosis
                 .. PartitionChecks.Replication(cluster, topic.Partitions)
                     .Where(static finding => finding.Code != "partition-follower-impaired"),
                 .. NotServed(topic.Partitions, evidence),
+                .. NodeChecks.CutOffLeaders(cluster, topic.Partitions),
                 .. Slow(topic.Partitions, evidence),
             ],
             evidence);
@@ -50,6 +51,7 @@ internal static class PartitionDiagnosis
         List<HealthFinding> findings = partition.Leader is null
             ? [OfflinePartition.Explain(partition, evidence.Cluster, evidence.Eligible)]
             : [.. OfLeader(partition, evidence), .. OutOfSync(partition, evidence), .. Slow([partition], evidence)];
+        findings.AddRange(NodeChecks.CutOffLeaders(evidence.Cluster, [partition]));
         if (evidence.FlushesEachWrite)
         {
             facts.Add("flush.messages is 1, so every acknowledgement waits for the disks");
@@ -70,6 +72,13 @@ internal static class PartitionDiagnosis
             .. FullDisks(cluster),
             .. evidence.Transactions.Findings(cluster),
         ];
+        int[] mute = [.. cluster.BrokersOfKafka().Where(holders.Contains)];
+        if (mute.Length > 0)
+        {
+            facts.Add($"Seen only from outside: {Nodes("broker", mute)} {Verb(mute.Length, "reports", "report")} no "
+                + "reasons");
+        }
+
         return new Diagnosis(
             subject,
             [.. facts, .. cluster.Gaps.Select(static gap => $"Incomplete: {gap}")],
@@ -134,10 +143,7 @@ internal static class PartitionDiagnosis
         return partitions.Where(one => one.Leader is not null && servedLater?.Contains(one.Id) != true)
             .GroupBy(one => TroubleOfLeader(one.Leader!.Value, one.LeaderError))
             .Where(static led => led.Key is not null)
-            .Select(static led => led.Key!.ToFinding(
-                Severity.Critical,
-                "partition-not-served",
-                $"Led by broker {led.Key.Broker}, which does not serve: {Partitions([.. led])}").About([.. led]));
+            .Select(static led => PartitionChecks.NotServed(led.Key!, [.. led]));
 
         ReplicaTrouble? TroubleOfLeader(int id, ErrorCode error) =>
             (evidence.Cluster.FindBroker(id) is { } broker ? ReplicaTrouble.OfProcess(broker) : null)

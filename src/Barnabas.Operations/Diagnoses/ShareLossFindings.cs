@@ -10,7 +10,9 @@ internal static class ShareLossFindings
         string group, IReadOnlyList<ReportedReason> reasons, ClusterStatus cluster)
     {
         foreach (IGrouping<string, ReportedReason> same in reasons
-            .Where(static one => one.Code != GroupReasonCodes.OffsetsPending && one.Group is not null)
+            .Where(static one => one.Code is GroupReasonCodes.RecordsUndeliverable or GroupReasonCodes.RecordsRejected
+                or GroupReasonCodes.RecordsDeleted or GroupReasonCodes.RecordsSkipped
+                or GroupReasonCodes.DeadLettersDropped)
             .GroupBy(static one => one.Code))
         {
             HashSet<(string?, int?)> ids = [.. same.Select(static one => (one.Topic, one.Partition))];

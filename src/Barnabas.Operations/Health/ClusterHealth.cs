@@ -13,6 +13,7 @@ public static class ClusterHealth
             .. QuorumChecks.Of(cluster),
             .. NodeChecks.Brokers(cluster, brokers),
             .. cluster.Brokers.SelectMany(NodeChecks.Disks),
+            .. NodeChecks.MissingTopics(cluster),
             .. PartitionChecks.Replication(cluster, partitions),
             .. PartitionChecks.Moves(cluster, partitions),
             .. Unchecked(cluster),
@@ -34,6 +35,15 @@ public static class ClusterHealth
             [.. findings.OrderByDescending(static finding => finding.Severity)]);
     }
 
+    /// <summary>For a gap that is not due to a permission.</summary>
+    internal static Remedy Repeat(ClusterStatus cluster) => new(
+        RemedyKind.CheckNode,
+        "Repeat it; if this lasts, check whether the controller hangs"
+        + (cluster.UsesZooKeeper ? ", and whether ZooKeeper runs" : ""))
+    {
+        Nodes = cluster.Controller is { } controller ? [controller] : [],
+    };
+
     /// <summary>A missing permission is no fault of the cluster; a node that fails to tell something may be.</summary>
     private static IEnumerable<HealthFinding> Unchecked(ClusterStatus cluster)
     {
@@ -44,19 +54,19 @@ public static class ClusterHealth
                 "not-checked",
                 "The check is incomplete",
                 gap,
-                new Remedy(RemedyKind.CheckNode, "Repeat it; if this lasts, check whether the controller hangs")
-                {
-                    Nodes = cluster.Controller is { } controller ? [controller] : [],
-                });
+                Repeat(cluster));
         }
 
-        if (cluster.Denied.Count > 0)
+        string[] denied = cluster.Brokers.Any(static broker => broker.HiddenReplicas > 0)
+            ? [.. cluster.Denied, "the brokers have replicas of topics that this user cannot see"]
+            : [.. cluster.Denied];
+        if (denied.Length > 0)
         {
             yield return HealthFinding.Of(
                 Severity.Info,
                 "not-checked",
                 "Only what this user may see was checked",
-                string.Join("; ", cluster.Denied),
+                string.Join("; ", denied),
                 new Remedy(
                     RemedyKind.GrantPermission,
                     "A complete check needs Describe on the cluster, and Describe and DescribeConfigs on all topics"));

@@ -1,3 +1,4 @@
+using Barnabas.Protocol;
 using static Barnabas.Operations.Remedy;
 using static Barnabas.Operations.Wording;
 
@@ -34,14 +35,9 @@ internal static class NodeChecks
                 HealthFinding finding = NotUp(broker, load, isEmpty: seesAll && load.Replicas == 0);
                 yield return disk?.ToFinding(finding.Severity, finding.Code, finding.Summary) ?? finding;
             }
-            else if (broker.ControllerProblem is { } problem && cluster.ControllerProblem is null && disk is null)
+            else if (CutOff(cluster, broker) is { } cutOff)
             {
-                yield return HealthFinding.Of(
-                    Severity.Warning,
-                    "broker-cut-off",
-                    $"Broker {id} has no contact with the active controller",
-                    problem,
-                    ForNode(RemedyKind.CheckNetwork, id, $"Check the network between broker {id} and the controllers"));
+                yield return cutOff;
             }
             else if (load.Replicas == 0 && isInUse)
             {
@@ -59,6 +55,28 @@ internal static class NodeChecks
             }
         }
     }
+
+    /// <summary>Leaders of these partitions that are about to be fenced.</summary>
+    public static IEnumerable<HealthFinding> CutOffLeaders(
+        ClusterStatus cluster, IEnumerable<PartitionStatus> partitions) => cluster.Brokers
+        .IntersectBy(partitions.Select(static one => one.Leader), static broker => broker.Id)
+        .Select(broker => CutOff(cluster, broker)).OfType<HealthFinding>();
+
+    /// <summary>Internal topics that clients need, and for which there are too few brokers.</summary>
+    /// <param name="topic">Null for all.</param>
+    public static IEnumerable<HealthFinding> MissingTopics(ClusterStatus cluster, string? topic = null) =>
+        cluster.Brokers.SelectMany(static broker => broker.Reasons)
+            .Where(one => one.Code == ReasonCodes.InternalTopicMissing && (topic is null || topic == one.OtherTopic))
+            .DistinctBy(static one => one.Text)
+            .Select(static one => HealthFinding.Of(
+                Severity.Warning,
+                one.Code,
+                $"Clients wait for {one.OtherTopic ?? "an internal topic"}, which cannot be created",
+                one.Text,
+                new Remedy(
+                    RemedyKind.ChangeBrokerConfig,
+                    "Start more brokers, or lower that setting and the topic's minimum of in-sync replicas on all "
+                    + "brokers and restart them")));
 
     public static IEnumerable<HealthFinding> Disks(BrokerStatus broker)
     {
@@ -104,6 +122,20 @@ internal static class NodeChecks
                     $"Log directory {disk.Path} of broker {broker} is {used}% full")
             : null;
 
+    private static HealthFinding? CutOff(ClusterStatus cluster, BrokerStatus broker) =>
+        broker is { Id: var id, State: BrokerState.Up, ControllerProblem: { } problem, UnwritableDirectories: [] }
+        && cluster.ControllerProblem is null
+            ? new ReplicaTrouble(
+                id,
+                problem,
+                ForNode(
+                    RemedyKind.CheckNetwork,
+                    id,
+                    $"Check the network between broker {id} and "
+                    + (cluster.UsesZooKeeper ? "ZooKeeper and the controller" : "the controllers")))
+                .ToFinding(Severity.Warning, "broker-cut-off", $"Broker {id} has no contact with the active controller")
+            : null;
+
     private static IEnumerable<HealthFinding> Reported(BrokerStatus broker)
     {
         int id = broker.Id;
@@ -117,7 +149,8 @@ internal static class NodeChecks
                 ForNode(RemedyKind.Wait, id, "Wait; each partition is served when its log is ready"));
         }
 
-        foreach (string problem in broker.Problems.Except(broker.UnwritableDirectories.Select(one => one.Reason)))
+        foreach (string problem in broker.Problems.Except(broker.UnwritableDirectories.Select(one => one.Reason))
+            .Where(problem => problem != broker.ControllerProblem))
         {
             yield return HealthFinding.Of(
                 Severity.Warning,

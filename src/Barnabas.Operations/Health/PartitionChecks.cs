@@ -59,7 +59,8 @@ internal static class PartitionChecks
                 causes.Length == 0 ? "the brokers of the replicas run, but none is known to have all records"
                 : causes.Length == 1 ? causes[0].Key.Cause
                 : Names([.. causes.Select(static cause => $"{cause.Key.Cause} ({cause.Value})")]),
-                [.. causes.Take(1).SelectMany(static cause => cause.Key.Remedies), why]).About(affected) with
+                causes.Take(1).SelectMany(static cause => cause.Key.Remedies)
+                    .Where(static step => step.Loses is null).Append(why)).About(affected) with
             {
                 Nodes = [.. causes.Select(static cause => cause.Key.Broker).Distinct().Order()],
                 IsInferred = causes.Any(static cause => cause.Key.IsInferred)
@@ -73,6 +74,13 @@ internal static class PartitionChecks
             Severity.Critical,
             "partition-leader-impaired",
             $"Led by broker {trouble.Broker}, which has trouble with its storage: {Partitions(partitions)}")
+        .About(partitions);
+
+    public static HealthFinding NotServed(ReplicaTrouble trouble, PartitionStatus[] partitions) => trouble
+        .ToFinding(
+            Severity.Critical,
+            "partition-not-served",
+            $"Led by broker {trouble.Broker}, which does not serve: {Partitions(partitions)}")
         .About(partitions);
 
     /// <summary>Of a partition with a leader, why replicas are out of sync; else why replicas cannot lead.</summary>

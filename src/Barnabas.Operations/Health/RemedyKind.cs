@@ -83,4 +83,13 @@ public enum RemedyKind
     ResetOffsets,
 
     AbortTransaction,
+
+    AddPartitions,
+
+    DeleteOffsets,
+
+    ChangeBrokerConfig,
+
+    /// <summary>Copy the folders of a partition before anything is started.</summary>
+    BackUpFiles,
 }

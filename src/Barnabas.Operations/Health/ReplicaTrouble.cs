@@ -24,6 +24,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
                 : new(id, $"broker {id} is behind", ForNode(RemedyKind.Wait, id, $"Wait for broker {id} to catch up"))
                 {
                     IsAvailable = true,
+                    IsInferred = true,
                 });
     }
 
@@ -52,7 +53,11 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
         return broker switch
         {
             { State: BrokerState.Up } => null,
-            { State: BrokerState.Fenced } => new(id, $"broker {id} is fenced", ReadLog(id)),
+            { State: BrokerState.Fenced } => new(
+                id,
+                $"broker {id} is fenced",
+                ForNode(RemedyKind.Wait, id, $"Wait for broker {id} if it is starting"),
+                ReadLog(id) with { Text = $"If this lasts, read the log of broker {id}" }),
             { Port: PortState.Open } =>
                 new(id, $"broker {id} accepts connections, but does not respond", CheckProcess(id)),
             { Port: PortState.Unknown } => new(

@@ -18,7 +18,10 @@ public static class StopCheck
         ];
         if (knowsVoters && !ids.Contains(node))
         {
-            throw new OperationException($"The cluster has no node {node}. Its nodes are {string.Join(", ", ids)}.");
+            throw new OperationException(cluster is { UsesZooKeeper: true, Controller: { } id } && !ids.Contains(id)
+                ? $"There is no broker {node}, and the controllers of a migration cannot be checked. Run: barnabas "
+                    + "migration status"
+                : $"The cluster has no node {node}. Its nodes are {string.Join(", ", ids)}.");
         }
 
         HealthFinding[] findings = [.. Unknowns(cluster, node), .. Quorum(cluster, node), .. Replicas(cluster, node)];
@@ -42,10 +45,11 @@ public static class StopCheck
                 "not-checked",
                 "The check is incomplete",
                 gap,
-                new Remedy(
-                    RemedyKind.GrantPermission,
-                    "Fix the cause and repeat it; it needs Describe on the cluster, and Describe and DescribeConfigs "
-                    + "on all topics"));
+                cluster.Denied.Concat(hidden).Contains(gap)
+                    ? new Remedy(
+                        RemedyKind.GrantPermission,
+                        "It needs Describe on the cluster, and Describe and DescribeConfigs on all topics")
+                    : ClusterHealth.Repeat(cluster));
         }
     }
 
@@ -61,7 +65,7 @@ public static class StopCheck
         [
             .. voters.Where(voter => voter.Id != node
                 && (!voter.IsHealthy || voter.IsConfirmed == false || cluster.FindBroker(voter.Id)
-                    is { State: BrokerState.Unreachable or BrokerState.Down }))
+                    is { State: BrokerState.Unreachable or BrokerState.Down } or { UnwritableDirectories.Count: > 0 }))
                 .Select(static voter => voter.Id),
         ];
         int left = voters.Count - 1 - missing.Length;
@@ -126,18 +130,26 @@ public static class StopCheck
                     ? "the replication factor is not above min.insync.replicas, so every replica is needed"
                     : $"the replicas on {Nodes("broker", missing)} are not in sync, or do not work",
                 loss.Key.HasNoSpare
-                    ? Remedy.ForNode(
-                        RemedyKind.AddReplicas,
-                        node,
-                        "Add replicas with barnabas reassign-partitions, or run: barnabas cluster drain --broker "
-                        + node)
-                    : new Remedy(
-                        RemedyKind.Wait,
-                        $"Wait until {Nodes("broker", missing)} {Verb(missing.Length, "is", "are")} in sync"))
+                    ? [AddReplicas(node)]
+                    : BringBack(cluster, partitions, missing))
                 .About(partitions) with
             {
                 Nodes = missing,
             };
         }
     }
+
+    private static Remedy AddReplicas(int node) => Remedy.ForNode(
+        RemedyKind.AddReplicas,
+        node,
+        $"Add replicas with barnabas reassign-partitions, or run: barnabas cluster drain --broker {node}");
+
+    private static IEnumerable<Remedy> BringBack(ClusterStatus cluster, PartitionStatus[] partitions, int[] missing) =>
+        partitions.SelectMany(static partition => partition.Replicas).Where(one => missing.Contains(one.Broker))
+            .DistinctBy(static one => one.Broker)
+            .Select(one => ReplicaTrouble.Of(cluster.FindBroker(one.Broker)!, one).Remedies[0])
+            .Where(static step => step.Kind != RemedyKind.Wait)
+            .Append(new Remedy(
+                RemedyKind.Wait,
+                $"Wait until {Nodes("broker", missing)} {Verb(missing.Length, "is", "are")} in sync"));
 }

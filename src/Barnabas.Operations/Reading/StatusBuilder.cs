@@ -110,14 +110,16 @@ internal sealed class StatusBuilder(ClusterAnswers cluster, IReadOnlyList<Broker
         (DescribeQuorumResponse? response, KafkaException? failure) = cluster.Quorum;
         if (failure?.ErrorCode == ErrorCode.UnsupportedVersion)
         {
-            int controller = cluster.Metadata.ControllerId;
+            ReportedReason? migration = status.Brokers.SelectMany(static broker => broker.Reasons)
+                .FirstOrDefault(static one => one is { Code: ReasonCodes.Migrating, Nodes.Count: 1 });
+            int controller = migration?.Nodes[0] ?? cluster.Metadata.ControllerId;
             return status with
             {
                 UsesZooKeeper = true,
                 Controller = controller < 0 ? null : controller,
                 ControllerProblem = controller < 0
                     ? cluster.Source.ControllerProblem ?? "no broker is registered as the controller in ZooKeeper"
-                    : null,
+                    : status.FindBroker(controller)?.ControllerProblem,
             };
         }
 
@@ -162,6 +164,9 @@ internal sealed class StatusBuilder(ClusterAnswers cluster, IReadOnlyList<Broker
         {
             Failure = failure?.Message,
             Port = answers.Port,
+            Reasons = answers.Reasons is { } report
+                ? [.. NodeReports.Reasons(broker.Id, report).Where(static one => one.Topic is null)]
+                : [],
             ReportsReasons = answers.Reasons is { ReportsReasons: true, ReasonsAreIncomplete: false },
             Started = answers.Node?.StartedMs is > 0 and long ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null,
             ControllerProblem = answers.Node?.ControllerProblem,

@@ -10,6 +10,13 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
     /// <summary>Fenced brokers, and a better source of metadata, are awaited for this part of the timeout.</summary>
     private const double Grace = 0.25;
 
+    private const string WhenSilent =
+        "Check whether the brokers are still starting, paused, or blocked by a disk; other brokers may answer";
+
+    private const string WhenClosed =
+        "Check the addresses and the network, and start the nodes that are down. A broker that runs opens its port "
+        + "only when it has reached a majority of the controllers, or ZooKeeper; its log tells what it waits for";
+
     public static async Task<ClusterStatus> ReadAsync(
         NodeCalls nodes, StatusScope scope, TimeProvider time, CancellationToken cancellation)
     {
@@ -81,6 +88,7 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
         Dictionary<Task<Answer<DescribeClusterResponse>>, BrokerInfo> seeds =
             nodes.Seeds.ToDictionary(seed => ProbeAsync(seed, deadline));
         List<KafkaException> failures = [];
+        bool isAnyOpen = false;
         while (seeds.Count > 0)
         {
             Task<Answer<DescribeClusterResponse>> probe = await Task.WhenAny(seeds.Keys).ConfigureAwait(false);
@@ -92,6 +100,7 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
                 return (seed, state);
             }
 
+            isAnyOpen |= failure is null || nodes.PortOf(seed, failure) == PortState.Open;
             failures.Add(failure ?? new KafkaException(
                 (ErrorCode)state!.ErrorCode,
                 $"{seed.Address}: {state.ErrorMessage ?? ((ErrorCode)state.ErrorCode).ToString()}"));
@@ -99,7 +108,8 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
 
         throw failures.Find(static failure => !failure.IsRetriable) ?? new KafkaException(
             failures[0].ErrorCode,
-            $"no broker answers: {string.Join("; ", failures.Select(static failure => failure.Message))}");
+            $"no broker answers: {string.Join("; ", failures.Select(static failure => failure.Message))}. "
+            + (isAnyOpen ? WhenSilent : WhenClosed));
     }
 
     /// <summary>With ZooKeeper only the controller lists reassignments; with KRaft every broker forwards.</summary>

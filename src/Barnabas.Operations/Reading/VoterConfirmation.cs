@@ -5,7 +5,8 @@ namespace Barnabas.Operations;
 
 /// <summary>
 /// Finds the voters that run now. The leader's record of their last fetches cannot tell, because a voter that has
-/// ended looks well for some seconds. So each must be seen to fetch again.
+/// ended looks well for some seconds. So each must be seen to fetch again, and to have stored what was
+/// committed: one with a full disk still fetches.
 /// </summary>
 internal static class VoterConfirmation
 {
@@ -45,7 +46,8 @@ internal static class VoterConfirmation
                 }
 
                 if (voter.ReplicaId == quorum.LeaderId
-                    || (seen.Count > FetchesMin && voter.LastFetchTimestamp > fromMs))
+                    || (seen.Count > FetchesMin && voter.LastFetchTimestamp > fromMs
+                        && voter.LogEndOffset >= began.HighWatermark))
                 {
                     confirmed.Add(voter.ReplicaId);
                 }

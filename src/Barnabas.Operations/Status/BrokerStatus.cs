@@ -13,6 +13,9 @@ public sealed record BrokerStatus(int Id, string? Address, string? Rack, BrokerS
     /// <summary>It has named each of its replicas that does not work; see <see cref="ReplicaStatus.Reason"/>.</summary>
     public bool ReportsReasons { get; init; }
 
+    /// <summary>Those that are about no partition.</summary>
+    internal IReadOnlyList<ReportedReason> Reasons { get; init; } = [];
+
     /// <summary>When its process started; null for Apache Kafka.</summary>
     public DateTimeOffset? Started { get; init; }
 

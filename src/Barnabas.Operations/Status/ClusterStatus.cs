@@ -29,4 +29,9 @@ public sealed record ClusterStatus(
     public IEnumerable<PartitionStatus> Partitions() => Topics.SelectMany(static topic => topic.Partitions);
 
     public BrokerStatus? FindBroker(int id) => Brokers.FirstOrDefault(broker => broker.Id == id);
+
+    /// <summary>The brokers that answer, and report nothing of themselves.</summary>
+    internal IEnumerable<int> BrokersOfKafka() => Brokers
+        .Where(static one => one is { State: BrokerState.Up, Started: null, ReportsReasons: false })
+        .Select(static one => one.Id);
 }

@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol;
 
-/// <summary>The reasons that a broker reports of its replicas, in our own field of DescribeCluster.</summary>
+/// <summary>What a broker reports of itself and its replicas, in our own field of DescribeCluster.</summary>
 public static class ReasonCodes
 {
     public const string ReplicaRecovering = "replica-recovering";
@@ -22,4 +22,10 @@ public static class ReasonCodes
 
     /// <summary>The leader refuses <c>acks=all</c>. The count is the minimum of in-sync replicas.</summary>
     public const string TooFewInSync = "too-few-in-sync";
+
+    /// <summary>A client needs an internal topic, the other topic, for which there are too few brokers.</summary>
+    public const string InternalTopicMissing = "internal-topic-missing";
+
+    /// <summary>In ZooKeeper mode: the controller is the given node of a KRaft quorum.</summary>
+    public const string Migrating = "migrating";
 }

@@ -24,6 +24,27 @@ public enum AdviceFault
 
     /// <summary>Only with dynamic voters.</summary>
     NewVoterDisk,
+
+    /// <summary>SIGSTOP.</summary>
+    Paused,
+
+    /// <summary>A broker reaches its clients, but no other node.</summary>
+    CutOff,
+
+    /// <summary>A broker returns with an empty disk.</summary>
+    DiskLost,
+
+    /// <summary>A disk fails, and cannot be repaired.</summary>
+    DiskDead,
+
+    /// <summary>The brokers fail one after the other, and the last one returns with an empty disk.</summary>
+    LastDiskLost,
+
+    /// <summary>The brokers fail one after the other, and the last one cannot be started.</summary>
+    LastBrokerGone,
+
+    /// <summary>Nodes are stopped while the disk of a voter is full, or while no broker reaches ZooKeeper.</summary>
+    SafeStopsWhileImpaired,
 }
 
 /// <summary>
@@ -32,6 +53,8 @@ public enum AdviceFault
 /// </summary>
 internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom random)
 {
+    private const string SecondDisk = "/more-1";
+
     private static readonly TimeSpan Forever = TimeSpan.FromHours(10);
 
     private readonly Machines _machines = run.Machines;
@@ -50,19 +73,22 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
     {
         SimulatedRandom random = new SimulatedRandom(seed).Split();
         ClusterLayout layout = usesZooKeeper ? new(0, 0, 2 + random.Next(2)) { ZooKeepers = 1 }
-            : fault == AdviceFault.ShortLog ? new(0, 1, 2 + random.Next(2))
+            : fault is AdviceFault.ShortLog or AdviceFault.LastDiskLost or AdviceFault.LastBrokerGone
+                ? new(0, 1, 2 + random.Next(2))
             : random.OneIn(2) ? new(3, 0, 0)
             : new(0, 3, 2 + random.Next(2));
         layout = layout with
         {
             HasDynamicVoters = fault == AdviceFault.NewVoterDisk,
-            Directories = fault == AdviceFault.DiskFailed ? 2 : 1,
+            Directories = fault is AdviceFault.DiskFailed or AdviceFault.DiskDead ? 2 : 1,
             MinInSync = fault == AdviceFault.ShortLog ? 2 : layout.Replicas == 3 ? 1 + random.Next(2) : 1,
         };
         OperatorPlan plan = new(layout)
         {
             JoinsVoters = false,
-            HasSingleReplicas = fault is not (AdviceFault.SafeStops or AdviceFault.NewVoterDisk) && random.OneIn(2),
+            HasSingleReplicas =
+                fault is not (AdviceFault.SafeStops or AdviceFault.NewVoterDisk or AdviceFault.SafeStopsWhileImpaired)
+                && random.OneIn(2),
         };
         OperatorSimulation run = new(seed, plan, trace);
         return run.Run(() => new AdviceIncident(run, random).Run(fault));
@@ -107,30 +133,122 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
                 _operator.Expect(victim, () => Stall(node, TimeSpan.Zero), RemedyKind.CheckDisk, RemedyKind.CheckNode);
                 break;
             case AdviceFault.DiskFull:
-                long capacity = node.Disk.CapacityBytes;
-                node.Disk.CapacityBytes = node.Disk.UsedBytes;
-                _operator.Expect(victim, () => node.Disk.CapacityBytes = capacity, RemedyKind.FreeDiskSpace);
+                Fill(victim, RemedyKind.FreeDiskSpace);
                 break;
             case AdviceFault.DiskHangs:
                 node.BlockAll("disk-probe", Forever);
                 _operator.Expect(victim, () => node.BlockAll("disk-probe", TimeSpan.Zero), RemedyKind.CheckDisk);
                 break;
             case AdviceFault.DiskFailed:
-                node.Disk.FailNext(SimulatedDiskCall.Write, below: "/more-1");
-                _machines.Await(() => victim.HasLostDirectory, "notice a failed disk");
+                FailDisk(victim);
                 _operator.Expect(victim, () => Restart(victim), RemedyKind.RepairDisk);
+                break;
+            case AdviceFault.DiskDead:
+                FailDisk(victim);
+                _operator.Expect(victim, () => ReplaceDisks(victim, [SecondDisk]), RemedyKind.ReplaceDisk);
+                break;
+            case AdviceFault.Paused:
+                node.Pause();
+                _operator.Expect(victim, node.Resume, RemedyKind.CheckNode);
+                break;
+            case AdviceFault.CutOff:
+                CutOff(victim);
+                break;
+            case AdviceFault.DiskLost:
+                ReplaceDisks(victim, victim.Directories);
+                break;
+            case AdviceFault.LastDiskLost:
+                FailInTurn(victim);
+                ReplaceDisks(victim, victim.Directories);
+                break;
+            case AdviceFault.LastBrokerGone:
+                FailInTurn(victim);
+                _operator.Lose(victim, () => ReplaceDisks(victim, victim.Directories));
                 break;
             case AdviceFault.SafeStops:
                 StopWhileSafe();
                 break;
+            case AdviceFault.SafeStopsWhileImpaired:
+                RefuseStops(victim);
+                break;
             default:
                 SimulatedBroker voter = _machines.All[random.Next(3)];
-                _machines.Stop(voter);
-                run.Damage.ReplaceDisks(voter, voter.Directories);
-                voter.Format(initialControllers: null);
-                _machines.Start(voter);
+                ReplaceDisks(voter, voter.Directories);
                 break;
         }
+    }
+
+    private void Fill(SimulatedBroker node, params RemedyKind[] cures)
+    {
+        SimulatedDisk disk = node.Node.Disk;
+        long capacity = disk.CapacityBytes;
+        disk.CapacityBytes = disk.UsedBytes;
+        _operator.Expect(node, () => disk.CapacityBytes = capacity, cures);
+    }
+
+    private void RefuseStops(SimulatedBroker victim)
+    {
+        IEnumerable<SimulatedBroker> needed = _brokers;
+        if (run.Cluster.Ensemble is { } ensemble)
+        {
+            Array.ForEach(_brokers, broker => run.World.Links.Reject(broker.Node, ensemble.Machines[0]));
+            ensemble.Machines[0].ResetConnections();
+            _operator.Expect(victim, run.World.Links.HealAll, RemedyKind.CheckZooKeeper);
+        }
+        else
+        {
+            SimulatedBroker voter = _machines.All[random.Next(3)];
+            Fill(voter, RemedyKind.FreeDiskSpace, RemedyKind.CheckDisk, RemedyKind.CheckNode, RemedyKind.ReadLog);
+            // Until then its records fit into the last page of the log.
+            _machines.Await(
+                () => voter.Events.Exists(static line => line.Contains("metadata log full", StringComparison.Ordinal)),
+                "notice a full disk");
+            needed = _machines.All.Where(node => node.IsController && node != voter);
+        }
+
+        _machines.RunFor(TimeSpan.FromSeconds(2));
+        _machines.Require(!needed.Any(_operator.IsSafeToStop), () => "a node that is needed is called safe to stop");
+    }
+
+    private void FailDisk(SimulatedBroker victim)
+    {
+        victim.Node.Disk.FailNext(SimulatedDiskCall.Write, below: SecondDisk);
+        _machines.Await(() => victim.HasLostDirectory, "notice a failed disk");
+    }
+
+    private void ReplaceDisks(SimulatedBroker node, IReadOnlyList<string> paths)
+    {
+        _machines.Stop(node);
+        run.Damage.ReplaceDisks(node, paths);
+        run.Mistakes.Format(node);
+        _machines.Start(node);
+    }
+
+    private void CutOff(SimulatedBroker victim)
+    {
+        foreach (SimulatedNode other in _machines.All.Where(one => one != victim).Select(static one => one.Node)
+            .Concat(run.Cluster.Ensemble?.Machines ?? []))
+        {
+            run.World.Links.Cut(victim.Node, other);
+        }
+
+        _operator.Expect(victim, run.World.Links.HealAll, RemedyKind.CheckNetwork, RemedyKind.CheckZooKeeper);
+    }
+
+    /// <summary>Each broker has more records than the one before. The first returns, and the last stays down.</summary>
+    private void FailInTurn(SimulatedBroker last)
+    {
+        SimulatedBroker[] order = [.. _brokers.OrderBy(one => one == last)];
+        foreach (SimulatedBroker node in order[..^1])
+        {
+            (random.OneIn(2) ? (Action<SimulatedBroker>)_machines.Kill : _machines.Stop)(node);
+            _machines.Await(
+                () => !run.Cluster.Newest("orders0", 0)!.Isr.Contains(new BrokerId(node.Id)), "shrink the ISR");
+            _machines.RunFor(TimeSpan.FromSeconds(2));
+        }
+
+        _machines.Kill(last);
+        _machines.Start(order[0]);
     }
 
     private void ShortenLog(SimulatedBroker last)

@@ -7,20 +7,28 @@ namespace Barnabas.Simulation.Tests;
 
 /// <summary>
 /// An operator who knows nothing but what <c>cluster health</c> and <c>why</c> say, and takes the first step of each
-/// finding that has an effect, also if it loses data. A fault ends only by the remedy that fits it (I-119).
+/// finding that is possible, also if it loses data. A fault ends only by the remedy that fits it (I-119).
 /// </summary>
 internal sealed class AdvisedOperator(OperatorSimulation run)
 {
     private const int RoundsMax = 15;
 
+    /// <summary>For so long the operator waits for a node after starting or repairing it.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
     private readonly Machines _machines = run.Machines;
     private readonly NodeSeams _machine = run.World.AddNode("operator").Start();
     private readonly ScriptedClient _admin = new(run.World);
     private readonly Dictionary<int, (RemedyKind[] Cures, Action Repair)> _faults = [];
+    private readonly Dictionary<int, MonotonicTime> _actedAt = [];
+    private (SimulatedBroker Node, Action Replace)? _gone;
 
     /// <summary>A fault of a running node, and the steps that lead the operator to it.</summary>
     public void Expect(SimulatedBroker node, Action repair, params RemedyKind[] cures) =>
         _faults.Add(node.Id, (cures, repair));
+
+    /// <summary>A broker that cannot be started. It is replaced when all partitions that can have a leader.</summary>
+    public void Lose(SimulatedBroker node, Action replace) => _gone = (node, replace);
 
     /// <summary>Follows the advice until the cluster is called healthy, which must be true.</summary>
     public void Heal()
@@ -30,9 +38,9 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
             HealthReport? health = Run(static async client => ClusterHealth.Check(await client.ReadStatusAsync()));
             if (health is null)
             {
-                // The error names the addresses of the brokers, none of which answers.
+                // The error names these steps.
                 _machines.Tell("no broker answers");
-                Look(_machines.All, RemedyKind.StartNode, RemedyKind.CheckNode);
+                Look(_machines.All, RemedyKind.StartNode, RemedyKind.CheckNode, RemedyKind.CheckNetwork);
             }
             else if (health.IsHealthy)
             {
@@ -52,6 +60,7 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
             }
 
             _machines.RunFor(TimeSpan.FromSeconds(4));
+            ReplaceGoneBroker();
         }
 
         _machines.Require(false, () => $"the advice does not heal the cluster: {run.Cluster.Describe()}");
@@ -69,6 +78,18 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
             _machines.Require(
                 _machines.RunUntil(isServed, TimeSpan.FromSeconds(20)),
                 () => $"{claim}, but {name} cannot be written and read: {run.Cluster.Describe()}");
+        }
+    }
+
+    private void ReplaceGoneBroker()
+    {
+        if (_gone is var (node, replace) && run.Users.Topics.All(topic =>
+            run.Cluster.Newest(topic.Name, 0) is { } state
+            && (state.Replicas is [var only] ? only.Value == node.Id || state.HasLeader
+                : state.HasLeader && state.Leader.Value != node.Id)))
+        {
+            _gone = null;
+            replace();
         }
     }
 
@@ -104,20 +125,16 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
             () => $"{finding.Code} says to start a node that runs");
     }
 
-    private void Follow(HealthFinding finding)
-    {
-        // Whoever has just started a node waits for it, rather than to give it up.
-        _ = finding.Remedies.Any(step => Take(step)
-            || (step.Kind is RemedyKind.StartNode or RemedyKind.RepairDisk
-                && step.Nodes.Any(id => !_faults.ContainsKey(id))));
-    }
+    /// <summary>Whoever has just started or repaired a node waits for it, rather than to give it up.</summary>
+    private void Follow(HealthFinding finding) => _ = finding.Remedies.Any(step =>
+        Take(step) || step.Nodes.Any(id => _actedAt.TryGetValue(id, out var at) && run.World.Now - at < Patience));
 
     /// <summary>False if the step changes nothing.</summary>
     private bool Take(Remedy step)
     {
         SimulatedBroker[] nodes = step.Nodes.Count > 0
             ? [.. step.Nodes.Select(id => _machines[id])]
-            : [.. _machines.All.Where(static node => node.IsController)];
+            : [.. _machines.All.Where(static node => node.IsController || node.Place.UsesZooKeeper)];
         switch (step.Kind)
         {
             case RemedyKind.Wait:
@@ -126,10 +143,7 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
                 ReplaceVoter(nodes[0]);
                 return true;
             case RemedyKind.ElectUncleanly:
-                _machines.Tell($"{step.Topic} gets an unclean election");
-                ElectLeadersRequest election = new() { ElectionType = 1, TimeoutMs = 4000 };
-                election.TopicPartitions = [new() { Topic = step.Topic!, Partitions = [step.Partition!.Value] }];
-                _admin.TryAsk<ElectLeadersResponse>(run.Cluster.Controller ?? nodes[0], election, 2);
+                new AdvisedElection(run, _admin, _gone?.Node).Run(step);
                 return true;
             default:
                 return Look(nodes, step.Kind);
@@ -146,13 +160,17 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
                 _machines.Tell($"the fault of node {node.Id} is repaired");
                 _faults.Remove(node.Id);
                 fault.Repair();
-                hasActed = true;
             }
-            else if (!node.Node.IsRunning && kinds.Contains(RemedyKind.StartNode))
+            else if (!node.Node.IsRunning && node != _gone?.Node && kinds.Contains(RemedyKind.StartNode))
             {
                 _machines.Start(node);
-                hasActed = true;
             }
+            else
+            {
+                continue;
+            }
+
+            (hasActed, _actedAt[node.Id]) = (true, run.World.Now);
         }
 
         return hasActed;

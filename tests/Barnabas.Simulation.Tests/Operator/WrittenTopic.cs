@@ -73,6 +73,9 @@ internal sealed class WrittenTopic(
     /// <summary>A folder has come back with a snapshot.</summary>
     public void OnFolderRestored() => _withoutFolderSince = null;
 
+    /// <summary>The operator has decided to continue with what is left.</summary>
+    public void OnLossAccepted() => _withoutFolderSince = null;
+
     /// <summary>False for a broker whose replica was moved away: what it may still have is no copy any more.</summary>
     public bool IsOn(SimulatedBroker node)
     {

@@ -19,10 +19,12 @@ internal sealed class NodeReport(
     LocalTopics topics,
     RecentEvents events,
     Func<IReadOnlyList<string>> problems,
-    Func<ShareDelivery?> shareDelivery,
     TimeProvider time)
 {
     private readonly long _startedMs = time.UnixMilliseconds;
+
+    /// <summary>Tells why no controller can act for this broker, although one may be known.</summary>
+    public Func<string?>? Disconnected { get; init; }
 
     public static bool IsAskedFor(DescribeClusterRequest message) =>
         message.IncludeNodeState || message.RecentEventsMax > 0;
@@ -40,10 +42,6 @@ internal sealed class NodeReport(
         }
 
         response.RecentEvents.AddRange(Events(request, message).TakeLast(message.RecentEventsMax));
-        if (message.EventsOfGroup is { } group && request.Sees(Permission.Group(AccessOperation.Describe), group))
-        {
-            response.DeadLetterDelays.AddRange(DeadLetterDelays(request, group));
-        }
 
         if (message is { EventsOfTopic: { } topic, EventsOfPartition: >= 0 }
             && request.Sees(Permission.Topic(AccessOperation.Describe), topic)
@@ -63,7 +61,7 @@ internal sealed class NodeReport(
     private void AddState(DescribeClusterResponse response)
     {
         response.StartedMs = _startedMs;
-        response.ControllerProblem = controller.UnavailableReason;
+        response.ControllerProblem = Disconnected?.Invoke() ?? controller.UnavailableReason;
         response.Problems.AddRange(problems());
         response.OfflineDirectories.AddRange(directories.All
             .Where(static directory => directory.OfflineReason is not null)
@@ -80,28 +78,6 @@ internal sealed class NodeReport(
                     new() { Path = directory.Path, Reason = problem, Fault = (sbyte)fault });
             }
         }
-    }
-
-    private IEnumerable<DescribeClusterResponse.DeadLetterDelay> DeadLetterDelays(Request request, string group)
-    {
-        foreach (SharePartitionFigures figures in shareDelivery()?.Partitions ?? [])
-        {
-            if (figures.Group == group && figures.DeadLetterDelay is { } delay && Sees(figures.Partition.Topic))
-            {
-                bool isVisible = Sees(delay.Topic);
-                yield return new DescribeClusterResponse.DeadLetterDelay
-                {
-                    Topic = figures.Partition.Topic,
-                    Partition = figures.Partition.Partition,
-                    Records = delay.Records,
-                    StopsDelivery = delay.StopsDelivery,
-                    DeadLetterTopic = isVisible ? delay.Topic : null,
-                    Reason = isVisible ? delay.Reason : "this user may not describe that topic",
-                };
-            }
-        }
-
-        bool Sees(string topic) => request.Sees(Permission.Topic(AccessOperation.Describe), topic);
     }
 
     private IEnumerable<DescribeClusterResponse.RecentEvent> Events(Request request, DescribeClusterRequest message)

@@ -49,11 +49,14 @@ internal sealed class ReasonReport(Request request)
         ? _seesCluster
         : (reason.Topic is null || _seesTopic(reason.Topic)) && (reason.Group is null || _seesGroup(reason.Group));
 
+    private bool SeesDetail(NodeReason reason) =>
+        _seesCluster && (reason.OtherTopic is null || _seesTopic(reason.OtherTopic));
+
     private DescribeClusterResponse.Reason ToMessage(NodeReason reason) => new()
     {
         Code = reason.Code,
         Text = Shorten(reason.Text),
-        Detail = _seesCluster && reason.Detail is { } detail ? Shorten(detail) : null,
+        Detail = reason.Detail is { } detail && SeesDetail(reason) ? Shorten(detail) : null,
         Topic = reason.Topic,
         Partition = reason.Partition,
         Group = reason.Group,

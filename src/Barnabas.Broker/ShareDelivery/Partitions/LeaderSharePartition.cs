@@ -1,5 +1,6 @@
 using Barnabas.Coordination;
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 using Barnabas.Replication;
 
 namespace Barnabas.Broker;
@@ -21,6 +22,9 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     /// <summary>How often the state is read again while dead letters wait and no session uses it.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>A state that is not read or written within this time is reported.</summary>
+    private static readonly TimeSpan SlowState = TimeSpan.FromSeconds(3);
+
     private readonly Lock _lock = new();
     private readonly SharePartitionContext _context;
     private readonly IMailbox _mailbox;
@@ -41,6 +45,10 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     private int _users = 1;
     private bool _isLoading;
     private bool _isSendingDeadLetters;
+    private MonotonicTime _sendingSince;
+
+    // The first attempt to read or write the state since the last success; Never if there was none.
+    private MonotonicTime _stateAskedAt;
 
     // The epoch with which the state was read. If this broker leads the next one too, the state is read again before
     // any further delivery, because the coordinator has to know the epochs of all delivered records (I-140).
@@ -77,7 +85,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         (_context, Key, Partition, _mailbox, _whenClosed) = (context, key, partition, mailbox, whenClosed);
         (_leadership, _epoch) = (leadership, leadership.Epoch);
         _config = context.Configs.Of(key.GroupId);
-        _createdAt = _checkedAt = context.Time.Monotonic;
+        _createdAt = _checkedAt = _stateAskedAt = context.Time.Monotonic;
         _onWritten = OnWritten;
         _turn = new ActionItem(OnTurn);
         _timer = new ActionTimer(OnTurn);
@@ -130,6 +138,38 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     private bool HasNewEpoch => _leadership.Epoch != _epoch;
 
     private bool MayBeOutdated => HasNewEpoch || _check != StateCheck.Done;
+
+    /// <summary>What it waits for, other than the members of the group.</summary>
+    public List<NodeReason> Reasons()
+    {
+        List<NodeReason> reasons = [];
+        lock (_lock)
+        {
+            MonotonicTime now = _context.Time.Monotonic;
+            if (_stateAskedAt <= now && now - _stateAskedAt >= SlowState)
+            {
+                reasons.Add(new(GroupReasonCodes.StateWaiting, "its share coordinator fails or does not respond"));
+            }
+
+            if (_core is { HasDeadLetters: true } core)
+            {
+                long ageMs = _isSendingDeadLetters ? (long)(now - _sendingSince).TotalMilliseconds : 0;
+                reasons.Add(new(
+                    core.IsBlockedByDeadLetters ? GroupReasonCodes.DeadLettersBlocking
+                        : GroupReasonCodes.DeadLettersWaiting,
+                    _deadLetterDelay is null ? "the write has not been acknowledged yet" : "the last write has failed")
+                {
+                    Detail = _deadLetterDelay?.Reason,
+                    OtherTopic = _deadLetterDelay?.Topic ?? _config.DeadLetterTopic,
+                    Count = DeadLetterWriter.Count(core.ListDeadLetters()),
+                    AgeMs = _deadLetterDelay is null ? ageMs : -1,
+                });
+            }
+        }
+
+        return reasons.ConvertAll(one =>
+            one with { Group = Key.GroupId, Topic = Partition.Id.Topic, Partition = Key.Partition });
+    }
 
     public void Start()
     {
@@ -379,6 +419,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             : state.TruncatedAt < 0 && (state.StateEpoch, state.StartOffset) == (_stateEpoch, _core!.StoredStartOffset);
         (_isLoading, _epoch, _checkedAt) = (false, epoch, _context.Time.Monotonic);
         _check = _check == StateCheck.Reading ? StateCheck.Done : _check;
+        _stateAskedAt = MonotonicTime.Never;
         if (Error == ErrorCode.None && !isCurrent)
         {
             // The stored state may no longer be that of the core; the next fetch loads it.
@@ -426,7 +467,11 @@ internal sealed class LeaderSharePartition : PartitionWaiter
 
     private void OnStateResult(ShareStateResult result)
     {
-        if (result.Error != ErrorCode.None && Error == ErrorCode.None)
+        if (result.Error == ErrorCode.None)
+        {
+            _stateAskedAt = MonotonicTime.Never;
+        }
+        else if (Error == ErrorCode.None)
         {
             _error = FinalErrorOf(result.Error);
             RetryLater();
@@ -502,9 +547,14 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             steps.Write = core.BeginWrite(_stateEpoch, _epoch.Value);
         }
 
+        if ((_isLoading || core.IsWriting) && _stateAskedAt == MonotonicTime.Never)
+        {
+            _stateAskedAt = now;
+        }
+
         if (core.HasDeadLetters && !_isSendingDeadLetters && _retryAt <= now)
         {
-            _isSendingDeadLetters = true;
+            (_isSendingDeadLetters, _sendingSince) = (true, now);
             List<DeadLetterRange> due = core.ListDeadLetters();
             steps.DeadLetters = new(Key.GroupId, Partition, _config, due, _deadLetterOrder.Select(due, now));
         }

@@ -17,6 +17,9 @@ internal sealed class LeaderSharePartitions(SharePartitionContext context)
 
     public IEnumerable<SharePartitionFigures> Figures => _open.Select(static pair => pair.Value.Figures);
 
+    public IEnumerable<NodeReason> ReasonsOf(string group) =>
+        _open.Where(pair => pair.Key.GroupId == group).SelectMany(static pair => pair.Value.Reasons());
+
     public LeaderSharePartition? Find(SharePartitionKey key) => _open.GetValueOrDefault(key);
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class TreeSession(
     ZooKeeperProblems problems,
     IBrokerEvents events)
 {
-    private const string Connection = "connection";
+    private const string Connection = ZooKeeperProblems.Connection;
     private const string Tree = "tree";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);

@@ -6,17 +6,24 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class ZooKeeperProblems(IBrokerEvents events)
 {
+    public const string Connection = "connection";
+
     /// <summary>Problems beyond this number are neither logged nor kept.</summary>
     private const int KeptMax = 100;
 
     private readonly SortedDictionary<string, string> _bySubject = new(StringComparer.Ordinal);
     private volatile string[] _all = [];
+    private volatile string? _ofConnection;
 
     public IReadOnlyList<string> All => _all;
+
+    /// <summary>Why there is no connection to ZooKeeper; null if there is one.</summary>
+    public string? OfConnection => _ofConnection;
 
     /// <param name="logsChanges">False if the text changes with each retry, and only the first is logged.</param>
     public void Set(string subject, string text, bool logsChanges = true)
     {
+        _ofConnection = subject == Connection ? text : _ofConnection;
         bool isKnown = _bySubject.TryGetValue(subject, out string? before);
         if (before == text || (!isKnown && _bySubject.Count >= KeptMax))
         {
@@ -34,6 +41,7 @@ internal sealed class ZooKeeperProblems(IBrokerEvents events)
     /// <summary>True if there was such a problem.</summary>
     public bool Clear(string subject)
     {
+        _ofConnection = subject == Connection ? null : _ofConnection;
         if (!_bySubject.Remove(subject))
         {
             return false;

@@ -88,6 +88,8 @@ internal static class HealthCommand
     {
         { Quorum: { } quorum } => $"node {quorum.Leader}; {quorum.Voters.Count(static voter => voter.IsHealthy)} of "
             + $"{Count(quorum.Voters.Count, "voter")} in sync",
+        { Controller: { } node } when report.Brokers.All(broker => broker.Id != node) =>
+            $"last known to be node {node}, during a migration; see barnabas migration status",
         { Controller: { } broker } => $"broker {broker}, with ZooKeeper",
         _ => report.Findings.Any(static finding => finding.Code == "no-controller") ? "none" : "unknown",
     };

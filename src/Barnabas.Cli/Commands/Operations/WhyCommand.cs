@@ -63,9 +63,10 @@ internal static class WhyCommand
 
     private static void Print(Diagnosis diagnosis, TextWriter output, bool isVerbose)
     {
-        bool isWell = ReportText.ExitCodeOf(diagnosis.Findings) == 0;
-        output.WriteEscapedLine(
-            isWell ? $"Nothing is wrong with {diagnosis.Subject}." : $"Something is wrong with {diagnosis.Subject}.");
+        string verdict = ReportText.ExitCodeOf(diagnosis.Findings) != 0 ? "Something is"
+            : diagnosis.Findings.Any(static one => one.IsInferred || one.Code == "not-checked") ? "Something may be"
+            : "Nothing is";
+        output.WriteEscapedLine($"{verdict} wrong with {diagnosis.Subject}.");
         foreach (string fact in diagnosis.Facts)
         {
             output.WriteEscapedLine($"  {fact}");

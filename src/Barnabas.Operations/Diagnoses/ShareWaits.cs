@@ -1,0 +1,133 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using static Barnabas.Operations.Wording;
+
+namespace Barnabas.Operations;
+
+/// <summary>What the partitions of a share group wait for, other than its members. Pure.</summary>
+internal sealed class ShareWaits(GroupSample sample)
+{
+    /// <summary>A write of dead letters that takes longer is reported like one that has failed.</summary>
+    private const long SlowWriteMs = 3_000;
+
+    private readonly ILookup<TopicPartition, ReportedReason> _deadLetters = sample.Reasons
+        .Where(static one => one.Code is GroupReasonCodes.DeadLettersWaiting or GroupReasonCodes.DeadLettersBlocking)
+        .ToLookup(IdOf);
+
+    private readonly ReportedReason[] _states =
+        [.. sample.Reasons.Where(static one => one.Code == GroupReasonCodes.StateWaiting)];
+
+    /// <summary>The partitions whose progress cannot be stored or told.</summary>
+    public IEnumerable<TopicPartition> WithoutState => _states.Select(IdOf).Concat(sample.ShareErrors.Keys);
+
+    public bool HasDeadLetters(TopicPartition partition) => _deadLetters.Contains(partition);
+
+    /// <summary>True if the dead-letter topic, and not the members, is why a partition has this lag.</summary>
+    public bool Explains(TopicPartition partition, long lag) => _deadLetters[partition].Any(one =>
+        one.Code == GroupReasonCodes.DeadLettersBlocking || lag - one.Count <= GroupLag.Negligible);
+
+    public IEnumerable<HealthFinding> Findings() => [.. OfState(), .. OfStateTopic(), .. OfDeadLetters()];
+
+    private static TopicPartition IdOf(ReportedReason reason) => new(reason.Topic ?? "", reason.Partition ?? -1);
+
+    private static string Of(PartitionStatus[] partitions) =>
+        partitions.Length > 0 ? $" in {Partitions(partitions)}" : "";
+
+    private static Remedy Why(string topic) =>
+        new(RemedyKind.Diagnose, $"Run: barnabas why --topic {topic}") { Topic = topic };
+
+    private static Remedy Reach(int[] brokers, string target) => new(
+        RemedyKind.CheckNetwork,
+        $"Check that {Nodes("broker", brokers)} {Verb(brokers.Length, "reaches", "reach")} {target}")
+    {
+        Nodes = brokers,
+    };
+
+    private IEnumerable<HealthFinding> OfStateTopic() =>
+        sample.Group.Type != GroupSample.Share ? []
+        : !WithoutState.Any() && sample.OffsetsProblem is null
+            ? NodeChecks.MissingTopics(sample.Cluster, GroupSample.StateTopic)
+        : PartitionChecks.Replication(
+                sample.Cluster, [.. sample.Cluster.Partitions().Where(one => one.Topic == GroupSample.StateTopic)])
+            .Where(static finding => finding.Severity == Severity.Critical)
+            .Concat(NodeChecks.MissingTopics(sample.Cluster, GroupSample.StateTopic));
+
+    private IEnumerable<HealthFinding> OfState()
+    {
+        foreach (IGrouping<int, ReportedReason> same in _states.GroupBy(static one => one.Reporter))
+        {
+            PartitionStatus[] partitions = Find(same.Select(IdOf));
+            yield return HealthFinding.Of(
+                Severity.Critical,
+                GroupReasonCodes.StateWaiting,
+                $"Broker {same.Key} cannot read or store its progress{Of(partitions)}",
+                same.First().Text,
+                Why(GroupSample.StateTopic),
+                Reach([same.Key], "the other brokers")).About(partitions);
+        }
+
+        foreach (var same in sample.ShareErrors.ExceptBy(_states.Select(IdOf), static one => one.Key)
+            .GroupBy(static one => one.Value, static one => one.Key))
+        {
+            PartitionStatus[] partitions = Find(same);
+            yield return HealthFinding.Of(
+                Severity.Warning,
+                "not-checked",
+                $"Its progress{Of(partitions)} is unknown",
+                $"its coordinator answers with {same.Key}",
+                new Remedy(RemedyKind.Diagnose, "Run: barnabas cluster health")).About(partitions);
+        }
+    }
+
+    private IEnumerable<HealthFinding> OfDeadLetters() => _deadLetters.SelectMany(static all => all)
+        .GroupBy(static one => (one.Code, one.OtherTopic, one.Detail, one.Text, IsRecent: one.AgeMs < SlowWriteMs))
+        .Select(same => DeadLetters([.. same], same.Key.IsRecent));
+
+    private PartitionStatus[] Find(IEnumerable<TopicPartition> ids) =>
+        [.. sample.Cluster.Partitions().IntersectBy(ids, static one => one.Id)];
+
+    private HealthFinding DeadLetters(ReportedReason[] same, bool isRecent)
+    {
+        ReportedReason first = same[0];
+        PartitionStatus[] partitions = Find(same.Select(IdOf));
+        string topic = $"dead-letter topic{(string.IsNullOrEmpty(first.OtherTopic) ? "" : $" {first.OtherTopic}")}";
+        long count = same.Sum(static one => one.Count ?? 0);
+        string records = Count(count, "record") + (partitions.Length > 0 ? $" of {Partitions(partitions)}" : "");
+        if (isRecent)
+        {
+            return HealthFinding.Of(
+                Severity.Info,
+                GroupReasonCodes.DeadLettersWaiting,
+                $"Its {topic} is about to get {records}",
+                first.Text,
+                new Remedy(RemedyKind.Wait, "Wait a moment")).About(partitions);
+        }
+
+        bool stops = first.Code == GroupReasonCodes.DeadLettersBlocking;
+        int[] reporters = [.. same.Select(static one => one.Reporter).Distinct()];
+        Remedy[] steps = first switch
+        {
+            { Detail: not null } =>
+            [
+                new(RemedyKind.Diagnose, "Correct that, and they are written") { Topic = first.OtherTopic },
+                Reach(reporters, "its leader, if the error is one of the network"),
+            ],
+            { AgeMs: not null, OtherTopic: { } name } => [Why(name), Reach(reporters, "its leader")],
+            _ => [new(RemedyKind.GrantPermission, "Repeat this with Describe on the cluster and on that topic")],
+        };
+        Remedy giveUp = new(
+            RemedyKind.ChangeGroupConfig,
+            "To give them up instead, delete the group's setting errors.deadletterqueue.topic.name")
+        {
+            Group = sample.Group.GroupId,
+            Loses = $"the {Count(count, "waiting dead letter")}, and later ones",
+        };
+        return HealthFinding.Of(
+            stops ? Severity.Critical : Severity.Warning,
+            GroupReasonCodes.DeadLettersWaiting,
+            $"Its {topic} does not take {records}"
+            + (stops ? ", and so many wait that no new records are delivered" : "; other records are delivered"),
+            first.Detail ?? first.Text,
+            [.. steps, giveUp]).About(partitions);
+    }
+}
