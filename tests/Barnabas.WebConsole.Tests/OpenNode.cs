@@ -18,7 +18,9 @@ public sealed class OpenNode : IAsyncLifetime, ICollectionFixture<OpenNode>
 
     public async Task InitializeAsync()
     {
-        Cluster = await EmbeddedCluster.StartAsync(new() { Nodes = 1 });
+        // Tests write records with timestamps of 1970, which retention would delete at any moment.
+        Dictionary<string, string> properties = new() { ["log.retention.ms"] = "-1" };
+        Cluster = await EmbeddedCluster.StartAsync(new() { Nodes = 1, Properties = properties });
         Console = new Served(Served.OptionsFor(Cluster));
         Browser = await Console.OpenAsync();
     }
