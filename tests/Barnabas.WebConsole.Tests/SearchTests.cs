@@ -34,6 +34,43 @@ public sealed class SearchTests(OpenNode node)
         Assert.Equal(Enumerable.Range(1, 1000 / every).Reverse().Select(at => $"v{at * every}"), found);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1000)]
+    public async Task A_record_with_an_old_timestamp_hides_no_newer_ones(int every)
+    {
+        string topic = $"late-{every}";
+        await node.Cluster.CreateTopicAsync(topic, 2);
+        await node.ProduceAsync(Enumerable.Range(1, 4600).Select(number => new ProducerRecord(topic)
+        {
+            Value = Encoding.UTF8.GetBytes($"{(number % every == 0 || number == 4600 ? "v" : "-")}{number}"),
+            Partition = number / every % 2,
+            TimestampMs = number == 4600 ? 0 : number,
+        }));
+        int[] newest = every == 1 ? [4599, 4600, 4598, 4597] : [4600, 4000, 3000, 2000];
+        string?[] expected = [.. newest.Select(static number => $"v{number}")];
+
+        Assert.Equal(expected, (await SearchAsync($"{topic}&text=v&limit=4")).Values);
+        Assert.Contains(
+            "4598", (await Browser.GetAsync($"records?topic={topic}&limit=4"))["records"].Each("timestamp"));
+        string file = await Browser.Http.GetStringAsync($"api/records/export?topic={topic}&text=v&limit=4&from=newest");
+        Assert.All(expected, value => Assert.Contains(value!, file));
+    }
+
+    [Fact]
+    public async Task An_old_timestamp_at_the_start_of_a_window_hides_no_match()
+    {
+        await node.Cluster.CreateTopicAsync("window", 2);
+        await node.ProduceAsync([Record(0, "hit 1", 1), Record(1, "hit 2", 2)]);
+        await node.ProduceAsync([Record(1, "late", 0)]);
+        await node.ProduceAsync(Enumerable.Range(3, 255).Select(static time => Record(1, "other", time)));
+
+        Assert.Equal(["hit 2", "hit 1"], (await SearchAsync("window&text=hit")).Values);
+
+        static ProducerRecord Record(int partition, string value, long time) =>
+            new("window") { Partition = partition, Value = Encoding.UTF8.GetBytes(value), TimestampMs = time };
+    }
+
     [Fact]
     public async Task An_export_covers_all_partitions_or_says_that_it_is_incomplete()
     {
@@ -70,13 +107,16 @@ public sealed class SearchTests(OpenNode node)
         await node.ProduceAsync(values.Select(static (value, at) => new ProducerRecord("fields")
         {
             Value = Encoding.UTF8.GetBytes(value),
-            Headers = at < 2 ? [new RecordHeader("try.count", $"{9 + at}")] : null,
+            Headers = at < 2 ? [new RecordHeader("try.count", $"{9 + at}")]
+                : at == 2 ? [new RecordHeader("none", (byte[]?)null)]
+                : null,
         }));
         foreach ((string where, string expected) in new[]
         {
             ("id = 9007199254740993", "0"), ("id=5", ""), ("value.to.city = köln", "0"), ("to.city ~ \"D e\"", "1"),
             ("items[*].n > 3", "0"), ("items.0.n > 3", ""), ("\"a.b\" = true", "1"), ("not id", "3 2"),
             ("header.try.count >= 9 and header.try.count != 9", "1"), ("value ~ über", "3"),
+            ("to.city = 'Bad Ems'", "1"), ("$.x.id = 5", "1"), ("header.none", "2"), ("header.none = \"\"", ""),
         })
         {
             (List<string?> found, _) = await SearchAsync($"fields&ignoreCase=true&where={Uri.EscapeDataString(where)}");
@@ -87,7 +127,10 @@ public sealed class SearchTests(OpenNode node)
 
         Assert.Empty((await SearchAsync("fields&text=bad+ems")).Values);
         Assert.Single((await SearchAsync("fields&text=bad+ems&ignoreCase=true")).Values);
-        foreach (string where in new[] { "id =", "a b", "a[1", "\"a", "header", "a." })
+        foreach (string where in new[]
+        {
+            "id =", "a b", "a[1", "\"a", "header", "a.", "a<>1", "a=>1", "a===1", "a=1%26%26b=2", "a=1||b=2", "a<1e30",
+        })
         {
             Assert.Equal("400 invalid", await Browser.ErrorAsync($"records/search?topic=fields&where={where}"));
         }

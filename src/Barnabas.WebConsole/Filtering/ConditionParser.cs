@@ -42,16 +42,36 @@ internal sealed class ConditionParser(string text, bool ignoresCase)
         RecordPart part = TakePart("header") ? RecordPart.Header : TakePart("key") ? RecordPart.Key : RecordPart.Value;
         List<string?> path = part == RecordPart.Header
             ? [Take(".") ? ReadText("=!<>~", "the name of a header") : throw Expected("a dot and the header's name")]
-            : ReadPath(beginsWithName: part == RecordPart.Value && !TakePart("value"));
+            : ReadPath(beginsWithName: part == RecordPart.Value && !TakePart("value") && !TakePart("$"));
         SkipSpaces();
         FieldOperator comparison = Array.Find(Operators, one => Take(one.Symbol)).Operator;
         SkipSpaces();
-        bool isQuoted = Rest is ['"', ..];
+        bool isQuoted = Rest is ['"' or '\'', ..];
         string operand = comparison == FieldOperator.Exists ? "" : ReadText("", "a value");
-        decimal? number = !isQuoted
-            && decimal.TryParse(operand, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal parsed)
-            && (parsed != 0 || !operand.AsSpan().ContainsAnyInRange('1', '9')) ? parsed : null;
+        decimal? number = isQuoted ? null : NumberOf(operand, comparison);
         return new(part, path, comparison, new TextPattern(operand, ignoresCase), number) { IsNegated = isNegated };
+    }
+
+    /// <summary>Null if an operand without quotes is text. Refuses what was hardly meant as text.</summary>
+    private static decimal? NumberOf(string operand, FieldOperator comparison)
+    {
+        if (operand is ['=' or '<' or '>' or '~', ..] || operand.Contains("&&", StringComparison.Ordinal)
+            || operand.Contains("||", StringComparison.Ordinal))
+        {
+            throw ApiException.Invalid("The operators of a filter are =, !=, <, <=, >, >=, ~, and, not. "
+                + $"If {operand} is the text to compare with, quote it.");
+        }
+
+        if (decimal.TryParse(operand, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal parsed)
+            && (parsed != 0 || !operand.AsSpan().ContainsAnyInRange('1', '9')))
+        {
+            return parsed;
+        }
+
+        return comparison is not (FieldOperator.Equal or FieldOperator.NotEqual or FieldOperator.Contains)
+            && double.TryParse(operand, NumberStyles.Float, CultureInfo.InvariantCulture, out _)
+            ? throw ApiException.Invalid($"A filter compares numbers of up to 28 digits; {operand} is none of them.")
+            : null;
     }
 
     private List<string?> ReadPath(bool beginsWithName)
@@ -78,9 +98,10 @@ internal sealed class ConditionParser(string text, bool ignoresCase)
     private string ReadText(string ends, string what)
     {
         StringBuilder read = new();
-        if (Take("\""))
+        if (Rest is ['"' or '\'', ..])
         {
-            while (!Take("\""))
+            string quote = $"{text[_at++]}";
+            while (!Take(quote))
             {
                 Take("\\");
                 read.Append(Rest.IsEmpty ? throw Expected("a closing quote") : text[_at++]);

@@ -36,7 +36,8 @@ internal sealed class FieldCondition(
     {
         foreach (RecordHeaderReader header in record.Headers)
         {
-            if (header.Key.SequenceEqual(_steps[0].Name) && Fits(header.Value.Span))
+            if (header.Key.SequenceEqual(_steps[0].Name)
+                && (header.Value.IsNull ? comparison == FieldOperator.Exists : Fits(header.Value.Span)))
             {
                 return !IsNegated;
             }

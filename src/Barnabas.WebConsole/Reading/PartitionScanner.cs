@@ -11,8 +11,11 @@ namespace Barnabas.WebConsole;
 /// </summary>
 internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
 {
-    /// <summary>Small enough that a fetch does not hold up the producers on the broker's thread.</summary>
-    private const int FetchBytesMax = 128 * 1024;
+    /// <summary>
+    /// A larger fetch holds up the producers on the broker's thread. With a smaller one, a search spends most of its
+    /// time on round trips.
+    /// </summary>
+    private const int FetchBytesMax = 256 * 1024;
 
     private const short HighestWithNames = 12;
 
@@ -32,10 +35,10 @@ internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
     /// <summary>That of the record that is being visited.</summary>
     public TransactionOutcome Outcome { get; private set; }
 
-    /// <summary>The latest timestamp in the first batch of the last step; null if it had only markers.</summary>
-    public long? FirstTime { get; private set; }
+    /// <summary>The latest timestamp in the batches of the last step; null if it had only markers.</summary>
+    public long? LatestTime { get; private set; }
 
-    /// <summary>As <see cref="FirstTime"/>, of the last batch.</summary>
+    /// <summary>As <see cref="LatestTime"/>, of the last batch alone.</summary>
     public long? LastTime { get; private set; }
 
     /// <summary>Visits the records of one fetch that lie from one offset up to before another.</summary>
@@ -49,7 +52,7 @@ internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
         RecordVisitor visit,
         CancellationToken cancellation)
     {
-        (FirstTime, LastTime) = (null, null);
+        (LatestTime, LastTime) = (null, null);
         // Only a fetch of committed records lists the aborted transactions, but it ends at the first open one.
         for (bool isStable = isCommitted || FindsOutcomes; ; isStable = false)
         {
@@ -124,7 +127,8 @@ internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
             }
             else
             {
-                (FirstTime, LastTime) = (FirstTime ?? batch.MaxTimestamp, batch.MaxTimestamp);
+                LatestTime = Math.Max(LatestTime ?? long.MinValue, batch.MaxTimestamp);
+                LastTime = batch.MaxTimestamp;
                 if (IsWanted(batch) && Visit(batch, partition, next, to, visit) is { } stop)
                 {
                     return stop;

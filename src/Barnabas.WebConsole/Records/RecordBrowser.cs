@@ -114,7 +114,7 @@ internal sealed class RecordBrowser(ApiCall call, TopicReader reader, RecordRend
                 return;
             }
 
-            last.Reverse().ToList().ForEach(side.Candidates.Enqueue);
+            MergeOrder.Append(side.Candidates, last);
             end = window.Start;
 
             bool KeepLast(in RecordBatch batch, in Record record)

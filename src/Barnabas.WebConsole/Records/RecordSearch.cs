@@ -14,7 +14,7 @@ internal sealed class RecordSearch(TopicReader reader, RecordMatcher matcher, Cu
 {
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>The positions that are held for all partitions together, and for one.</summary>
+    /// <summary>The positions that one read of each partition adds: of all together, and of one.</summary>
     private const int HeldMax = 200_000;
 
     private const int HeldOfPartitionMax = 10_000;
@@ -109,7 +109,7 @@ internal sealed class RecordSearch(TopicReader reader, RecordMatcher matcher, Cu
                 return SearchOutcome.LimitReached;
             }
 
-            if (next.HasMatch)
+            if (!next.NeedsRead)
             {
                 Found(next.Partition, next.Take());
                 _matches++;
@@ -125,7 +125,7 @@ internal sealed class RecordSearch(TopicReader reader, RecordMatcher matcher, Cu
                 _scanned += next.Scanned - before;
             }
 
-            if (next is { IsExhausted: false, HasFailed: false })
+            if (next.HasMatch || next.NeedsRead)
             {
                 queue.Enqueue(next, Order(next));
             }
