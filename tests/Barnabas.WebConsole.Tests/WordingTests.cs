@@ -18,6 +18,8 @@ public sealed class WordingTests
 
     [Theory]
     [InlineData("retention.ms", "10 GiB")]
+    [InlineData("retention.ms", "6M")]
+    [InlineData("retention.ms", "6m")]
     [InlineData("retention.bytes", "10G")]
     [InlineData("log.retention.hours", "90min")]
     [InlineData("retention.bytes", "999999999999999 TiB")]

@@ -5,8 +5,9 @@ namespace Barnabas.WebConsole;
 /// <summary>Converts durations such as <c>7d</c> and sizes such as <c>10 GiB</c> to the unit of a setting.</summary>
 internal static class Units
 {
+    /// <summary>There is no <c>m</c>: a retention of 6M that was meant as months would delete the records.</summary>
     private static readonly Dictionary<string, decimal> Milliseconds = Table(
-        ("ms", 1), ("s sec second seconds", 1000), ("m min minute minutes", 60_000), ("h hour hours", 3_600_000),
+        ("ms", 1), ("s sec second seconds", 1000), ("min minute minutes", 60_000), ("h hour hours", 3_600_000),
         ("d day days", 86_400_000), ("w week weeks", 604_800_000));
 
     private static readonly Dictionary<string, decimal> Bytes = Table(
