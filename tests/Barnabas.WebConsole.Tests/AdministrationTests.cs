@@ -117,6 +117,23 @@ public sealed class AdministrationTests(OpenNode node)
     }
 
     [Fact]
+    public async Task Lists_say_that_they_are_incomplete_while_a_coordinator_is_offline()
+    {
+        await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync();
+        await using Served console = new(Served.OptionsFor(cluster));
+        using Browser browser = await console.OpenAsync();
+        await cluster.CreateTopicAsync(new NewTopic("__consumer_offsets") { Assignment = [[3]] });
+        await cluster.CreateTopicAsync(new NewTopic("__transaction_state") { Assignment = [[3]] });
+        await cluster.Nodes.Single(static one => one.Id == 3).StopAsync();
+
+        foreach (string list in new[] { "groups", "transactions" })
+        {
+            await browser.UntilAsync(list, page =>
+                page.At("warnings.0")?.StartsWith($"Some {list} may be missing", StringComparison.Ordinal) == true);
+        }
+    }
+
+    [Fact]
     public async Task A_failover_can_be_watched_and_the_dead_broker_drained()
     {
         await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync();

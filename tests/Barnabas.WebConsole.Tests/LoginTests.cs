@@ -51,7 +51,9 @@ public sealed class LoginTests(LoginTests.SecureNode node)
 
         using Browser alice = await (await _console.OpenAsync()).LogInAsync("alice", "wonder-land", Scram);
         Assert.Equal(["listed", "open"], (await alice.GetAsync("topics"))["items"].Each("name"));
-        Assert.Equal("2", (await alice.GetAsync("cluster")).At("partitions"));
+        JsonNode overview = await alice.GetAsync("cluster");
+        Assert.Equal(("2", "false"), (overview.At("partitions"), overview.At("complete")));
+        await admin.UntilAsync("cluster", static cluster => cluster.At("complete") == "true");
         Assert.Equal("open", (await alice.GetAsync("records?topic=open")).At("records.0.value.text"));
         foreach (string route in new[]
         {

@@ -29,6 +29,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
             status.Time.ToUnixTimeMilliseconds(),
             status.Controller,
             health.IsHealthy ? "ok" : Finding.NameOf(health.Severity),
+            health.IsComplete,
             [.. health.Findings.Select(Finding.Of)],
             [.. brokers.Concat(controllers).OrderBy(static node => node.Id)],
             status.Quorum is { } quorum ? QuorumOf(quorum, status.Time) : null,
@@ -135,11 +136,13 @@ internal sealed class ClusterApi(ConsoleOptions options)
 
     internal sealed record EventRow(long Time, string Subject, string Text);
 
+    /// <param name="Complete">False if the status covers only a part, such as what the user may see.</param>
     internal sealed record Overview(
         string ClusterId,
         long Time,
         int? Controller,
         string Status,
+        bool Complete,
         IReadOnlyList<Finding> Findings,
         IReadOnlyList<NodeRow> Nodes,
         QuorumView? Quorum,

@@ -136,8 +136,15 @@ internal static class TopicsApi
                 ErrorCode.PolicyViolation);
         }
 
-        PartitionsApi.ThrowIfFailed(
-            results.Select(static result => new PartitionResult(result.Partition, result.Error)));
+        try
+        {
+            PartitionsApi.ThrowIfFailed(
+                results.Select(static result => new PartitionResult(result.Partition, result.Error)));
+        }
+        catch (KafkaException failure) when (results.Any(static result => result.Error == ErrorCode.None))
+        {
+            throw new KafkaException(failure.ErrorCode, $"{failure.Message}. The other partitions were emptied.");
+        }
     }
 
     private static async Task AwaitPartitionsAsync(ApiCall call, string topic, Func<int, bool> isExpected)

@@ -31,7 +31,8 @@ internal static class TransactionsApi
         List<TransactionRow> rows = [.. found.SelectMany(static own => own ?? []).OrderBy(static row => row.Started)];
         IEnumerable<string> missing = brokers.Where((_, at) => found[at] is null)
             .Select(static broker => $"The transactions of broker {broker.Id} are missing.");
-        return new Page<TransactionRow>(rows, rows.Count, 0, [.. view.Warnings, .. missing]);
+        return new Page<TransactionRow>(
+            rows, rows.Count, 0, [.. view.WarningsOf("transactions", "__transaction_state"), .. missing]);
     }
 
     private static async Task<List<TransactionRow>?> OfBrokerAsync(

@@ -96,7 +96,7 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
         ListGroupsResponse?[] responses = await Task.WhenAll(brokers.Select(broker =>
             calls.TryAskAsync<ListGroupsResponse>(broker, new ListGroupsRequest(), cancellation)));
         List<Entry> groups = [];
-        List<string> warnings = [.. view.Warnings];
+        List<string> warnings = [.. view.WarningsOf("groups", "__consumer_offsets")];
         foreach ((BrokerInfo broker, ListGroupsResponse? response) in brokers.Zip(responses))
         {
             groups.AddRange((response?.Groups ?? []).Select(group =>

@@ -40,6 +40,13 @@ internal sealed class ClusterView
     public TopicStatus Topic(string name) => _topics.GetValueOrDefault(name)
         ?? throw new ApiException(ApiError.NotFound, $"There is no topic {name}, or your ACLs hide it.");
 
+    /// <summary>The warnings for a list that comes from the coordinators of an internal topic.</summary>
+    /// <param name="items">What the list has, such as groups.</param>
+    public IReadOnlyList<string> WarningsOf(string items, string topic) =>
+        _topics.GetValueOrDefault(topic)?.Partitions.FirstOrDefault(one => LeaderOf(one.Id) is null) is { } offline
+            ? [.. Warnings, $"Some {items} may be missing: {offline.Id} has no leader that answers."]
+            : Warnings;
+
     /// <summary>Null if the partition has no leader that answers.</summary>
     public BrokerInfo? LeaderOf(TopicPartition partition) => Answering.GetValueOrDefault(
         _topics.GetValueOrDefault(partition.Topic)?.Partitions.ElementAtOrDefault(partition.Partition)?.Leader ?? -1);

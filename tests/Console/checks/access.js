@@ -51,6 +51,10 @@ export default {
     await logIn(tab, "reader", "for-this-test");
     await tab.see("Not allowed");
     await tab.assertAccessible("not-allowed", screenshots);
+    await tab.go("");
+    await tab.see("The cluster is healthy as far as you may see");
+    await tab.see("only the times when this page was open");
+    await tab.assertAccessible("partial-health", screenshots);
     await tab.go("topics");
     await tab.row("public").waitFor();
     assert.equal(await tab.row("secret").count(), 0);

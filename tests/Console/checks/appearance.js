@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { wide } from "../browser.js";
+import { eventually } from "../processes.js";
 
 /** Each page with its address, and a text that shows that its data is there. */
 const pages = {
@@ -53,6 +54,27 @@ export default {
     assert.ok(loaded.some(({ name }) => name.endsWith("/app.js")));
     const bytes = loaded.reduce((sum, { transferSize }) => sum + transferSize, 0);
     assert.ok(bytes <= 300_000, `${bytes} bytes`);
+  },
+
+  async "a chart with one point shows the minute before it"({ tab, page, screenshots }) {
+    const time = Date.parse("2020-01-01T12:00:00+05:30");
+    const nodes = [{ id: 1, recordsPerSecond: 5, bytesPerSecond: 500, roundTripMs: 1 }];
+    const samples = [{ time, produceP99Ms: 1, fetchP99Ms: 1, nodes }];
+    await page.route("**/api/cluster/history*", (route) => route.fulfill({ json: { samples: [] } }));
+    await page.route("**/api/cluster/samples*", (route) =>
+      route.fulfill({ json: { samples: route.request().url().includes("after=") ? [] : samples } }),
+    );
+    await page.addInitScript(() => {
+      const { fillText } = CanvasRenderingContext2D.prototype;
+      window.labels = [];
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...position) {
+        window.labels.push(text);
+        fillText.call(this, text, ...position);
+      };
+    });
+    await tab.go("");
+    await eventually(async () => assert.ok((await page.evaluate(() => window.labels)).includes("11:59:30")));
+    await tab.screenshot(screenshots, "one-point");
   },
 
   async "a chosen theme wins over that of the system, also after a reload"({ tab, page }) {

@@ -28,6 +28,15 @@ export default {
     await tab.see(/broker 3/i, page.locator(".health"));
     await tab.see("Next step");
     await tab.assertAccessible("unhealthy", screenshots);
+    await page.locator('.findings a[href="#/nodes/3"]').first().click();
+    await page.getByRole("heading", { name: "Node 3", level: 1 }).waitFor();
+    await tab.see("zone-c");
+    await tab.go("");
+    // A page reads the history once, and a node has none in its first seconds.
+    await eventually(async () => {
+      await page.reload();
+      assert.match(await page.getByText("The charts have").textContent(), /the last hour of node 1/);
+    });
 
     await cluster.nodes[2].start();
     // The headline also depends on how full the disk of this machine is.

@@ -102,10 +102,16 @@ export default {
     await tab.go("topics/payments");
     await tab.see(/^Pending$/);
     await tab.press("Export");
+    await tab.see("aborted and open transactions", tab.dialog);
     await tab.fill({ "At most": "2" });
     await tab.assertAccessible("export", screenshots);
     const [file] = await Promise.all([page.waitForEvent("download"), tab.submit("Download")]);
     assert.equal(file.suggestedFilename(), "payments-incomplete.jsonl");
+
+    await tab.go("topics/payments?committed=true&text=pending");
+    await tab.see("No record matches");
+    await tab.see("ends before its first open transaction");
+    await tab.assertAccessible("only-committed", screenshots);
   },
 
   async "cancelling a search ends its request"({ tab, page }) {

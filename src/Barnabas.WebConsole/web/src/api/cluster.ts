@@ -4,6 +4,8 @@ export interface Cluster {
   clusterId: string;
   controller: number | null;
   status: "ok" | "warning" | "critical";
+  /** False if the status covers only a part, such as what the user may see. */
+  complete: boolean;
   findings: Finding[];
   nodes: ClusterNode[];
   quorum: Quorum | null;

@@ -84,7 +84,7 @@ function options(
     padding: [8, 24, 0, 0],
     hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },
     scales: {
-      x: { range: (_, first, last) => [Math.min(first, last - spanMinSeconds), last] },
+      x: { range: timeRange },
       y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.15 : 4] },
     },
     axes: [
@@ -110,6 +110,12 @@ function options(
       }),
     ],
   };
+}
+
+/** From the data, because uPlot stretches the range that it passes to a day if there is only one point. */
+function timeRange({ data: [times] }: uPlot): [number, number] {
+  const last = times?.[times.length - 1] ?? Date.now() / 1000;
+  return [Math.min(times?.[0] ?? last, last - spanMinSeconds), last];
 }
 
 /** The points of a line that have no neighbour, and so would not be drawn. */

@@ -8,6 +8,7 @@ import { Icon } from "../../ui/Icon";
 
 const headlines = {
   ok: "The cluster is healthy",
+  info: "The cluster is healthy as far as you may see",
   warning: "The cluster needs attention",
   critical: "The cluster has a critical problem",
 };
@@ -26,13 +27,14 @@ export function UnknownHealth() {
   );
 }
 
-export function Health({ cluster: { status, findings, reassignments } }: { cluster: Cluster }) {
+export function Health({ cluster: { status, complete, findings, reassignments } }: { cluster: Cluster }) {
   const [all, setAll] = useState(false);
+  const tone = status === "ok" && !complete ? "info" : status;
   return (
-    <section class={`card health ${status}`}>
+    <section class={`card health ${tone}`}>
       <header>
-        <Icon name={status} />
-        <h2 aria-live="polite">{headlines[status]}</h2>
+        <Icon name={tone} />
+        <h2 aria-live="polite">{headlines[tone]}</h2>
         <div class="aside">
           {reassignments > 0 && <a href={href(["reassignments"])}>{plural(reassignments, "partition")} moving</a>}
           {findings.length > firstFindings && (

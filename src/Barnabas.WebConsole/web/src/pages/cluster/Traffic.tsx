@@ -15,7 +15,8 @@ const gapMs = 25_000;
 
 export function Traffic() {
   const { samples: live, failure } = useSamples();
-  const history = useQuery<{ samples: Sample[] }>("cluster/history", {}, 0).data?.samples ?? [];
+  const recorded = useQuery<{ samples: Sample[] }>("cluster/history", {}, 0).data;
+  const history = recorded?.samples ?? [];
   if (failure && !failure.transient) {
     return <Notice tone="info">{`No charts: ${failure.message}`}</Notice>;
   }
@@ -54,7 +55,13 @@ export function Traffic() {
         />
       )}
       {history.length > 0 && ids.length > 1 && (
-        <small class="muted">Node {servedBy} keeps its last hour. Each other node has its own in its console.</small>
+        <small class="muted">
+          The charts have the last hour of node {servedBy}, which serves this page, and other nodes only while it is
+          open. Their last hour is in their own consoles.
+        </small>
+      )}
+      {recorded?.samples.length === 0 && (
+        <small class="muted">The charts have only the times when this page was open.</small>
       )}
     </div>
   );

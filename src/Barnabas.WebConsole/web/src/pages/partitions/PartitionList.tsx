@@ -36,6 +36,7 @@ const columns: Column<Partition>[] = [
 /** The partitions of a topic, of a broker, or of the whole cluster. */
 export function PartitionList({ topic, broker }: { topic?: string; broker?: number }) {
   const { problems, internal } = route.value.params;
+  const none = <Empty title="No partitions">{!internal && "Those of internal topics are hidden."}</Empty>;
   return (
     <List
       label="Partitions"
@@ -44,7 +45,7 @@ export function PartitionList({ topic, broker }: { topic?: string; broker?: numb
       intervalMs={1000}
       columns={topic === undefined ? [topicColumn, ...columns] : columns}
       rowKey={(row) => `${row.topic} ${row.partition}`}
-      empty={problems ? <Empty icon="ok" title="All partitions are in sync" /> : <Empty title="No partitions" />}
+      empty={problems ? <Empty icon="ok" title="All partitions are in sync" /> : none}
       csv
     >
       <FlagFilter param="problems" label="Only with problems" />

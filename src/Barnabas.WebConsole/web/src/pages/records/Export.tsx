@@ -29,6 +29,9 @@ export function Export({ topic }: { topic: string }) {
         The file has {isFiltered() ? "the matches" : "the records"} of the chosen partitions, in the chosen formats. If
         there are more than the limit, it has “incomplete” in its name.
       </p>
+      {!sourceParams(topic).committed && (
+        <p class="muted">It includes records of aborted and open transactions. JSON Lines marks them; CSV does not.</p>
+      )}
       <Row>
         <Select name="format" label="File format" choices={fileFormats} />
         <Input name="limit" label="At most" type="number" min={1} max={1_000_000} initial={10_000} required />

@@ -6,6 +6,7 @@ import { Card } from "../../ui/Card";
 import { openDialog } from "../../ui/Dialog";
 import { ChoiceFilter, FlagFilter } from "../../ui/filters";
 import { Icon } from "../../ui/Icon";
+import { Notice } from "../../ui/Notice";
 import { Browse } from "./Browse";
 import { Export } from "./Export";
 import { Follow } from "./Follow";
@@ -16,7 +17,7 @@ import { formats, isFiltered } from "./selection";
 
 /** The records of a topic: page by page, those that match a search, or the new ones as they arrive. */
 export function Records({ topic: { name, partitions, records } }: { topic: TopicRow }) {
-  const { follow, record } = route.value.params;
+  const { follow, record, committed } = route.value.params;
   const [searches, setSearches] = useState(0);
   const [unfolded, setUnfolded] = useState(false);
   const decodings = (part: string) => [
@@ -45,6 +46,11 @@ export function Records({ topic: { name, partitions, records } }: { topic: Topic
           </Button>
         </div>
       </div>
+      {committed && (
+        <Notice tone="info">
+          As for a consumer of committed records, each partition ends before its first open transaction.
+        </Notice>
+      )}
       {follow ? (
         <Follow topic={name} />
       ) : isFiltered() ? (

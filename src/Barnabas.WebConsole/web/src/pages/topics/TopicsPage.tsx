@@ -28,9 +28,11 @@ const columns: Column<TopicRow>[] = [
 ];
 
 export function TopicsPage() {
+  const { internal } = route.value.params;
+  const about = `Sizes include all replicas.${internal ? "" : " Names that begin with _ are hidden as internal."}`;
   return (
     <>
-      <PageHeader title="Topics" about="Sizes include all replicas.">
+      <PageHeader title="Topics" about={about}>
         <Button kind="primary" icon="plus" onClick={() => openDialog(<CreateTopic />)}>
           Create topic
         </Button>
@@ -38,7 +40,7 @@ export function TopicsPage() {
       <List
         label="Topics"
         path="topics"
-        params={{ internal: route.value.params.internal, hideInternal: !route.value.params.internal }}
+        params={{ internal, hideInternal: !internal }}
         columns={columns}
         rowKey={(row) => row.name}
         empty={
