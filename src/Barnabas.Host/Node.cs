@@ -69,6 +69,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             Loggers = loggers as IBrokerLoggers,
         };
         BrokerMetrics.AddTo(metrics, _broker);
+        ConsumerLag.AddTo(metrics, _broker, _seams.Seams.Time);
         ShareCoordinatorMetrics.AddTo(metrics, _broker);
         StateMetrics.AddTo(
             metrics, _broker, () => State, configuration.Transactions.TimeoutMax, _seams.Seams.Time);

@@ -16,8 +16,6 @@ public sealed class FirstHourTests : IDisposable
             "start", "--port", $"{_port}", "--data", _data, "--log-format", "json");
         try
         {
-            using HttpClient http =
-                new() { BaseAddress = new Uri($"http://127.0.0.1:{_port + TestPorts.MetricsDistance}") };
             string listening = await UntilAsync(
                 node,
                 static message => message.Contains("is ready", StringComparison.Ordinal));
@@ -43,8 +41,8 @@ public sealed class FirstHourTests : IDisposable
                 "--max-messages",
                 "1").Output);
 
-            string[] page = (await http.GetStringAsync(new Uri("/metrics", UriKind.Relative))).Split('\n');
-            Assert.Contains("kafka_consumergroup_lag{consumergroup=\"g\",topic=\"hello\",partition=\"0\"} 2", page);
+            string[] page = await Scrapes.UntilAsync(
+                _port, "kafka_consumergroup_lag{consumergroup=\"g\",topic=\"hello\",partition=\"0\"} 2");
             Assert.Contains("barnabas_log_partitions_with_lost_records 0", page);
             string free = $"barnabas_log_directory_free_bytes{{directory=\"{_data}\"}} ";
             string freeBytes = Assert.Single(page, line => line.StartsWith(free, StringComparison.Ordinal));

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
@@ -71,4 +72,7 @@ public sealed class BrokerGauges
 
     /// <summary>Null with KRaft.</summary>
     internal IZooKeeperController? ZooKeeperController { get; init; }
+
+    /// <summary>Null if this broker has no replica of the partition.</summary>
+    public Partition? Find(TopicPartition id) => _topics.Find(id);
 }

@@ -94,6 +94,9 @@ public sealed class BrokerNode
     /// <summary>The group coordinator; null until the node is ready.</summary>
     public GroupCoordinator? Groups => _opened?.Runtime?.Broker?.Groups;
 
+    /// <summary>Asks the leaders of partitions for their ends; null until the node is ready.</summary>
+    public IPartitionEnds? PartitionEnds => _opened?.Runtime?.Broker?.Ends;
+
     /// <summary>The transaction coordinator; null until the node is ready.</summary>
     public TransactionCoordinator? Transactions => _opened?.Runtime?.Broker?.Transactions;
 

@@ -39,6 +39,14 @@ internal sealed class BrokerServer
         Groups = GroupSetup.Make(node, shared, replicas.Topics, replicas.Appender, ShareState.Persister);
         TransactionServices transactions = new(node, shared, controller, replicas.Topics, replicas.Appender, Groups);
         Transactions = transactions.Coordinator;
+        InterBrokerChannels leaders = new(
+            "lag",
+            shared.Cluster,
+            node.Peers,
+            _configuration.InterBrokerListenerName,
+            _configuration.Groups.CommitTimeout,
+            node.Control);
+        Ends = new PartitionEnds(shared.Cluster, replicas.Topics, leaders);
 
         IMailbox coldReads = node.Seams.Scheduler.CreateBlockingMailbox("cold-reads", ColdReadThreads);
         HandlerTable.AddRecords(
@@ -55,7 +63,7 @@ internal sealed class BrokerServer
         else
         {
             HandlerTable.AddShareState(Handlers, ShareState.Router);
-            HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, replicas.Topics, Groups);
+            HandlerTable.AddShareGroups(Handlers, node, shared.Cluster, Ends, Groups);
             _shareDelivery = new(node, shared, replicas.Topics, ShareState.Persister, _autoCreation, coldReads);
             HandlerTable.AddShareDelivery(Handlers, _shareDelivery);
             HandlerTable.AddStreamsGroups(Handlers, node, shared, Groups, controller);
@@ -67,6 +75,8 @@ internal sealed class BrokerServer
     public GroupCoordinator Groups { get; }
 
     public TransactionCoordinator Transactions { get; }
+
+    public IPartitionEnds Ends { get; }
 
     public ShareStateServices ShareState { get; }
 

@@ -153,20 +153,12 @@ internal static class HandlerTable
 
     /// <summary>Not in ZooKeeper mode.</summary>
     public static void AddShareGroups(
-        RequestDispatcher table, NodeServices node, ClusterView cluster, LocalTopics topics, GroupCoordinator groups)
+        RequestDispatcher table, NodeServices node, ClusterView cluster, IPartitionEnds ends, GroupCoordinator groups)
     {
-        NodeConfiguration configuration = node.Configuration;
-        GroupSupport support = new(cluster, configuration.Groups);
-        InterBrokerChannels leaders = new(
-            "share-lag",
-            cluster,
-            node.Peers,
-            configuration.InterBrokerListenerName,
-            configuration.Groups.CommitTimeout,
-            node.Control);
+        GroupSupport support = new(cluster, node.Configuration.Groups);
         table.Add(new ShareGroupHeartbeatHandler(groups, support));
         table.Add(new ShareGroupDescribeHandler(groups, support));
-        table.Add(new DescribeShareGroupOffsetsHandler(groups, support, new PartitionEnds(cluster, topics, leaders)));
+        table.Add(new DescribeShareGroupOffsetsHandler(groups, support, ends));
         table.Add(new AlterShareGroupOffsetsHandler(groups, support));
         table.Add(new DeleteShareGroupOffsetsHandler(groups, support));
     }

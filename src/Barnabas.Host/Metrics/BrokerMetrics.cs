@@ -125,8 +125,6 @@ internal static class BrokerMetrics
             registry.Add(Bean + $"NumGroups{state}", "groups", () => broker.Groups?.Counters.Groups(state) ?? 0);
         }
 
-        // The name and labels of the common Kafka exporters.
-        registry.Add("kafka:type=consumergroup,name=lag", MetricKind.Value, "records", new ConsumerLag(broker).Read);
         registry.Add(
             Coordinator + "group-count",
             MetricKind.Value,

@@ -4,9 +4,8 @@ using System.Text;
 namespace Barnabas.Host;
 
 /// <summary>
-/// The name of a metric in Kafka and in Prometheus. The mapping follows the common rules of the JMX exporter, so that
-/// dashboards for Kafka work: names are in lower case, counters end in <c>_total</c> instead of <c>PerSec</c>, and
-/// further properties become labels.
+/// The name of a metric in Kafka and in Prometheus. The mapping follows the common rules of the JMX exporter: names
+/// are in lower case, counters end in <c>_total</c> instead of <c>PerSec</c>, and further properties become labels.
 /// </summary>
 public sealed record MetricName
 {
