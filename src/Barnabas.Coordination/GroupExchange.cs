@@ -44,6 +44,9 @@ public abstract class GroupExchange
     /// <param name="error">The error that the coordinator has replied.</param>
     public abstract void WriteReply(ReplyBuffer buffer, ErrorCode error);
 
+    /// <summary>Passes on the error codes that <see cref="WriteReply"/> writes.</summary>
+    public virtual void ForEachErrorCode(ErrorCode error, Action<ErrorCode> action) => action(error);
+
     /// <summary>Releases the memory of an unusually large request.</summary>
     public virtual void Trim() => Claim.Trim();
 

@@ -26,6 +26,14 @@ public sealed class OffsetCommitExchange : GroupExchange
     public override void WriteReply(ReplyBuffer buffer, ErrorCode error) =>
         OffsetCommitReply.Write(buffer, ApiVersion, Open(), _outcomes.AsSpan(0, _partitions), error);
 
+    public override void ForEachErrorCode(ErrorCode error, Action<ErrorCode> action)
+    {
+        foreach (ErrorCode outcome in _outcomes.AsSpan(0, _partitions))
+        {
+            action(outcome == ErrorCode.None ? error : outcome);
+        }
+    }
+
     public override void Trim()
     {
         base.Trim();

@@ -68,16 +68,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             Telemetry = _telemetry,
             Loggers = loggers as IBrokerLoggers,
         };
-        BrokerMetrics.AddTo(metrics, _broker);
-        ConsumerLag.AddTo(metrics, _broker, _seams.Seams.Time);
-        ShareCoordinatorMetrics.AddTo(metrics, _broker);
-        StateMetrics.AddTo(
-            metrics, _broker, () => State, configuration.Transactions.TimeoutMax, _seams.Seams.Time);
-        StateMetrics.AddFreeSpace(
-            metrics, _seams.Seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
-        ShareDeliveryMetrics.AddTo(metrics, _broker);
-        TlsMetrics.AddTo(metrics, () => _broker.Tls, _seams.Seams.Time);
-        CleanerMetrics.AddTo(metrics, _broker, _seams.Seams.Time);
+        AddMetrics(_broker, _seams.Seams);
         TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
@@ -139,6 +130,22 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     }
 
     internal static int DefaultReactors(int processors) => Math.Clamp(processors - 1, 1, ReactorsDefaultMax);
+
+    private void AddMetrics(BrokerNode broker, NodeSeams seams)
+    {
+        BrokerMetrics.AddTo(metrics, broker);
+        RequestMetrics.AddTo(metrics, broker.ConnectionCounters);
+        QuotaMetrics.AddTo(metrics, broker, seams.Time);
+        ConsumerLag.AddTo(metrics, broker, seams.Time);
+        TopicMetrics.AddTo(metrics, broker);
+        QuorumMetrics.AddTo(metrics, broker, seams.Time);
+        ShareCoordinatorMetrics.AddTo(metrics, broker);
+        StateMetrics.AddTo(metrics, broker, () => State, configuration.Transactions.TimeoutMax, seams.Time);
+        StateMetrics.AddSpace(metrics, seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
+        ShareDeliveryMetrics.AddTo(metrics, broker);
+        TlsMetrics.AddTo(metrics, () => broker.Tls, seams.Time);
+        CleanerMetrics.AddTo(metrics, broker, seams.Time);
+    }
 
     private void LogOpened(LogDirectories directories)
     {

@@ -72,6 +72,21 @@ public class MetricsTests
     }
 
     [Fact]
+    public void A_rate_is_of_the_last_minutes()
+    {
+        ManualTime time = new();
+        Counter counter = new();
+        RecentRate rate = new(() => counter.Value, time);
+        Assert.Equal(0, rate.PerSecond());
+        counter.Add(600);
+        time.Advance(TimeSpan.FromSeconds(60));
+        Assert.Equal(10, rate.PerSecond());
+        counter.Add(60);
+        time.Advance(TimeSpan.FromSeconds(60));
+        Assert.Equal(1, rate.PerSecond());
+    }
+
+    [Fact]
     public void A_distribution_has_quantiles_sum_and_count()
     {
         using MetricRegistry registry = new();

@@ -66,9 +66,22 @@ public sealed class NodeTests : IDisposable
             Assert.Contains("kafka_log_logmanager_offlinelogdirectorycount 0", page);
             Assert.Contains("kafka_server_raft_metrics_current_leader 1", page);
             Assert.Contains("kafka_server_raft_metrics_current_state{state=\"leader\"} 1", page);
+            Assert.Contains("kafka_server_raftmetrics_current_leader 1", page);
+            Assert.Contains("kafka_server_raftmetrics_current_vote 1", page);
+            Assert.Contains("kafka_server_raftmetrics_current_state{current_state=\"leader\"} 1", page);
+            Assert.Contains("kafka_server_raftmetrics_fetch_records_rate 0", page);
+            Assert.Contains("kafka_server_raftchannelmetrics_request_total 0", page);
+            Assert.Contains("kafka_broker_info{id=\"1\"} 1", page);
+            Assert.True(ValueOf("kafka_server_raftmetrics_append_records_rate") > 0);
+            Assert.True(ValueOf("kafka_server_raftmetrics_commit_latency_avg") > 0);
+            Assert.InRange(ValueOf("kafka_network_socketserver_networkprocessoravgidle_percent"), 0, 1);
+            Assert.InRange(ValueOf("process_open_fds"), 3, ValueOf("process_max_fds"));
             Assert.Contains(
                 "kafka_server_delayedoperationpurgatory_purgatorysize{delayedoperation=\"Produce\"} 0", page);
             Assert.DoesNotContain(page, static line => line.Contains("total_total", StringComparison.Ordinal));
+
+            double ValueOf(string name) =>
+                double.Parse(Assert.Single(page, line => line.Split(' ')[0] == name)[name.Length..]);
         }
         finally
         {

@@ -56,7 +56,7 @@ public sealed class TrafficCounters
 
     /// <summary>Counts the partitions of a fetch response.</summary>
     /// <param name="follower">Null for a consumer.</param>
-    internal void OnFetched(ReadOnlySpan<FetchItem> items, BrokerId? follower)
+    internal void OnFetched(ReadOnlySpan<FetchItem> items, BrokerId? follower, RequestCounters fetches)
     {
         long bytes = 0;
         long reassigned = 0;
@@ -77,6 +77,7 @@ public sealed class TrafficCounters
                 }
             }
 
+            fetches.Count(item.Error);
             if (!IsExpected(item.Error))
             {
                 Add(topic, TopicCount.FailedFetches, 1);

@@ -12,15 +12,17 @@ namespace Barnabas.Broker;
 public sealed class BrokerGauges
 {
     private readonly ClusterView _cluster;
+    private readonly ClientQuotas _quotas;
     private readonly LocalTopics _topics;
     private readonly LogDirectories _directories;
     private readonly BackgroundRecovery _recovery;
     private readonly MetadataQuorum? _quorum;
 
     /// <param name="quorum">Null with ZooKeeper.</param>
-    internal BrokerGauges(ClusterView cluster, ReplicaServices replicas, MetadataQuorum? quorum)
+    internal BrokerGauges(SharedState shared, ReplicaServices replicas, MetadataQuorum? quorum)
     {
-        _cluster = cluster;
+        _cluster = shared.Cluster;
+        _quotas = shared.Quotas;
         _topics = replicas.Topics;
         _directories = replicas.Directories;
         _recovery = replicas.Recovery;
@@ -28,6 +30,8 @@ public sealed class BrokerGauges
         FetchSessions = replicas.FetchSessions;
         Cleaner = replicas.Cleaner;
     }
+
+    public BrokerId Self => _cluster.Self;
 
     /// <summary>The replicas on this broker, ordered by name.</summary>
     public IReadOnlyList<LocalTopic> Topics => _topics.All();
@@ -68,6 +72,9 @@ public sealed class BrokerGauges
     /// <summary>Null before the metadata log is loaded, and with ZooKeeper.</summary>
     public QuorumFigures? Quorum => _quorum?.Figures;
 
+    /// <summary>Null with ZooKeeper.</summary>
+    public QuorumCounters? QuorumCounters => _quorum?.Counters;
+
     public bool IsActiveController => ZooKeeperController?.IsActive ?? Quorum is { IsActiveController: true };
 
     /// <summary>Null with KRaft.</summary>
@@ -75,4 +82,8 @@ public sealed class BrokerGauges
 
     /// <summary>Null if this broker has no replica of the partition.</summary>
     public Partition? Find(TopicPartition id) => _topics.Find(id);
+
+    /// <inheritdoc cref="ClientQuotas.Usage"/>
+    public IEnumerable<(string? User, string? Client, QuotaUsage Usage)> UsageOf(QuotaKind kind, MonotonicTime now) =>
+        _quotas.Usage(kind, now);
 }

@@ -32,7 +32,7 @@ internal sealed class KRaftNode : IClusterNode
         _controller = node.Configuration.Roles.HasFlag(ProcessRoles.Controller)
             ? new ControllerServer(node, _shared, _source)
             : null;
-        Gauges = new BrokerGauges(_shared.Cluster, replicas, _source.Quorum);
+        Gauges = new BrokerGauges(_shared, replicas, _source.Quorum);
     }
 
     public NodeRuntime Runtime { get; }

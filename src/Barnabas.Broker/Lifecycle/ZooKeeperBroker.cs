@@ -65,7 +65,7 @@ internal sealed class ZooKeeperBroker
             Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
         };
         Runtime = new NodeRuntime(node, storage, _shared, source, _replicas.Services, failure, whenReady);
-        Gauges = new BrokerGauges(_shared.Cluster, _replicas.Services, quorum: null)
+        Gauges = new BrokerGauges(_shared, _replicas.Services, quorum: null)
         {
             ZooKeeperController = source.LocalController,
         };

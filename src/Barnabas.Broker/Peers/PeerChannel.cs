@@ -61,6 +61,9 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     /// <summary>Called on the reactor when a connection has ended. To be set before the first request.</summary>
     public Action? Disconnected { get; set; }
 
+    /// <summary>Null if nothing is counted. To be set before the first request.</summary>
+    public PeerTraffic? Traffic { get; set; }
+
     /// <summary>
     /// The node on the latest connection has confirmed that it is the one that was dialled. From any thread.
     /// </summary>

@@ -296,6 +296,7 @@ internal sealed class PeerConnection : IConnectionHandler
         }
 
         _output.EndFrame(start);
+        _channel.Traffic?.OnRequest(_output.Length - start);
         request.Version = version;
         request.CorrelationId = _nextCorrelationId++;
         _inFlight.Enqueue(request);
@@ -324,6 +325,7 @@ internal sealed class PeerConnection : IConnectionHandler
 
         _inFlight.Dequeue();
         _channel.OnAnswered();
+        _channel.Traffic?.OnResponse((long)frame.Length + sizeof(int));
         return request.OnResponse(frame[reader.Position..], request.Version);
     }
 

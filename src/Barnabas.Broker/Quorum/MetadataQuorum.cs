@@ -100,7 +100,13 @@ internal sealed class MetadataQuorum : IControllerChannel
             member.Replica.EndOffset,
             member.Replica.Core.Voters.Count,
             member.Controller.IsActive)
+        {
+            Vote = member.Replica.Vote,
+            QueuedCommands = _inbox.Count,
+        }
         : null;
+
+    public QuorumCounters Counters { get; } = new();
 
     /// <summary>None also while this node is still the leader of the epoch but has resigned.</summary>
     public BrokerId Leader => Volatile.Read(ref _member)?.Replica.Core is { Role: not QuorumRole.Resigned } core
@@ -362,15 +368,19 @@ internal sealed class MetadataQuorum : IControllerChannel
     private QuorumMember Assemble(LoadedMetadata loaded)
     {
         var self = new ReplicaKey(_options.Controller.NodeId, _directory.Id);
-        var peers = new QuorumPeers(_options, self, _network, _addresses, _mailbox, OnAnswer);
-        var replica = new QuorumReplica(_options, _seams, self, loaded, peers, _room);
+        var peers = new QuorumPeers(_options, self, _network, _addresses, _mailbox, OnAnswer, Counters.Traffic);
+        var replica = new QuorumReplica(_options, _seams, self, loaded, peers, _room, Counters);
         var voters = new VoterAdministration(replica, self, _options, peers);
         return new QuorumMember
         {
             Replica = replica,
             Controller = new ActiveController(_options, _configs, _seams, loaded.Bootstrap, _room, _inbox, voters)
             {
-                CommandFaulted = (command, fault) => CommandFaulted?.Invoke(command, fault),
+                CommandFaulted = (command, fault) =>
+                {
+                    Counters.Faults.Increment();
+                    CommandFaulted?.Invoke(command, fault);
+                },
                 Activated = () => Activated?.Invoke(),
                 Fencing = FencingReasons.Set,
             },

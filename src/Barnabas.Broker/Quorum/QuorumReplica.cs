@@ -29,6 +29,8 @@ internal sealed class QuorumReplica
     private readonly ReplicaKey _self;
     private readonly IQuorumPeers _peers;
     private readonly RoomWatch _room;
+    private readonly QuorumCounters _counters;
+    private readonly CommitTimes _commitTimes;
     private readonly MetadataLog _log;
     private readonly VoterHistory _voters;
     private readonly SnapshotDownload _download;
@@ -38,6 +40,7 @@ internal sealed class QuorumReplica
     private bool _isRead;
     private bool _lacksCommitted;
     private int _leadingEpoch = -1;
+    private int _vote = -1;
 
     /// <param name="loaded">The content of the directory.</param>
     public QuorumReplica(
@@ -46,13 +49,16 @@ internal sealed class QuorumReplica
         ReplicaKey self,
         LoadedMetadata loaded,
         IQuorumPeers peers,
-        RoomWatch room)
+        RoomWatch room,
+        QuorumCounters counters)
     {
         _options = options;
         _time = seams.Time;
         _self = self;
         _peers = peers;
         _room = room;
+        _counters = counters;
+        _commitTimes = new CommitTimes(counters.CommitLatency, seams.Time);
         _log = loaded.Log;
         _voters = loaded.Voters;
         _download = new SnapshotDownload(seams.Disk, loaded.Log.Directory);
@@ -108,6 +114,9 @@ internal sealed class QuorumReplica
     /// truncated.
     /// </summary>
     public int LeadingEpoch => Volatile.Read(ref _leadingEpoch);
+
+    /// <summary>The node for which this one has voted in its epoch, or -1. From any thread.</summary>
+    public int Vote => Volatile.Read(ref _vote);
 
     /// <summary>Joins the quorum.</summary>
     public void Start(ElectionState? saved, VoterDoubts doubts, MonotonicTime now)
@@ -214,6 +223,7 @@ internal sealed class QuorumReplica
     public void Append(ReadOnlySpan<byte> batches, IEnumerable<MessageAndVersion> records, bool isNoOp)
     {
         long nowMs = _time.UnixMilliseconds;
+        (long before, MonotonicTime began) = (EndOffset, _time.Monotonic);
         try
         {
             _log.Append(batches, Epoch, nowMs, durable: !isNoOp || _isRead || _core.Voters.Count > 1);
@@ -226,6 +236,8 @@ internal sealed class QuorumReplica
 
         _room.OnRoom();
         Commits.Add(batches, records);
+        _counters.Appended.Add(EndOffset - before);
+        _commitTimes.OnAppended(EndOffset, began);
         CarryOut(_core.Step(new QuorumInput.Synced(EndOffset), Now));
     }
 
@@ -250,6 +262,7 @@ internal sealed class QuorumReplica
         if (step.LostLeadership)
         {
             Volatile.Write(ref _leadingEpoch, -1);
+            _commitTimes.OnLostLeadership();
         }
 
         if (step.Save is { } state)
@@ -277,6 +290,8 @@ internal sealed class QuorumReplica
 
         _interrupted = null;
         Deadline = step.Deadline;
+        _commitTimes.OnHighWatermark(_core.HighWatermark);
+        Volatile.Write(ref _vote, IsLeader ? _self.Id.Value : _core.Election.Voted?.Id.Value ?? -1);
         _peers.Update(_core.Voters);
         foreach (QuorumRequest request in step.Requests)
         {
@@ -459,6 +474,7 @@ internal sealed class QuorumReplica
         }
 
         _room.OnRoom();
+        _counters.Fetched.Add(EndOffset - before);
         bool votersChanged = false;
         foreach (RecordBatch batch in new RecordBatchIterator(records))
         {

@@ -17,6 +17,9 @@ internal sealed class ClientQuotas(QuotaSettings settings) : IMetadataSubscriber
     /// </summary>
     public const int MetersMax = 50_000;
 
+    /// <summary>Request time must not throttle a client for as long as its bytes may.</summary>
+    private static readonly TimeSpan RequestTimeThrottleMax = TimeSpan.FromSeconds(1);
+
     private readonly ConcurrentDictionary<(QuotaKind Kind, string? User, string? Client), QuotaMeter> _meters = new();
     private QuotaTable _table = QuotaTable.Empty;
     private long _forgottenAt;
@@ -72,6 +75,18 @@ internal sealed class ClientQuotas(QuotaSettings settings) : IMetadataSubscriber
             ? (long)Math.Clamp(quota.Limit * WindowOf(kind).TotalSeconds, 1, long.MaxValue / 2)
             : long.MaxValue;
 
+    /// <summary>The quotas of this kind that were used recently. User and client are null if all share one.</summary>
+    public IEnumerable<(string? User, string? Client, QuotaUsage Usage)> Usage(QuotaKind kind, MonotonicTime now)
+    {
+        foreach (((QuotaKind of, string? user, string? client), QuotaMeter meter) in _meters)
+        {
+            if (of == kind && meter.UsageAt(now) is { } usage)
+            {
+                yield return (user, client, usage);
+            }
+        }
+    }
+
     private TimeSpan WindowOf(QuotaKind kind) =>
         kind == QuotaKind.ControllerMutation ? settings.ControllerWindow : settings.Window;
 
@@ -88,7 +103,11 @@ internal sealed class ClientQuotas(QuotaSettings settings) : IMetadataSubscriber
         }
 
         (QuotaKind, string?, string?) key = _meters.Count < MetersMax ? (kind, user, client) : (kind, null, null);
-        return _meters.GetOrAdd(key, static (_, window) => new QuotaMeter(window), WindowOf(kind));
+        return _meters.GetOrAdd(
+            key,
+            static (of, window) =>
+                new QuotaMeter(window, of.Kind == QuotaKind.RequestTime ? RequestTimeThrottleMax : null),
+            WindowOf(kind));
     }
 
     private void Forget(MonotonicTime now)

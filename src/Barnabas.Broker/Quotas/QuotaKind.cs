@@ -1,7 +1,7 @@
 namespace Barnabas.Broker;
 
 /// <summary>What quotas limit, per second.</summary>
-internal enum QuotaKind
+public enum QuotaKind
 {
     /// <summary>Bytes of Produce requests.</summary>
     Produce,

@@ -11,13 +11,15 @@ namespace Barnabas.Broker;
 /// be used at once, as with the samples of Apache Kafka. A meter at that limit holds no information and can be removed.
 /// </remarks>
 /// <param name="window">(<c>quota.window.num</c> - 1) × <c>quota.window.size.seconds</c>.</param>
-internal sealed class QuotaMeter(TimeSpan window)
+/// <param name="throttleMax">The longest wait after a use; the rest of the debt remains. Null for no limit.</param>
+internal sealed class QuotaMeter(TimeSpan window, TimeSpan? throttleMax = null)
 {
     /// <summary>The maximum throttle time, whatever the amount.</summary>
     private static readonly TimeSpan DebtMax = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();
     private MonotonicTime _paidUntil;
+    private RecentUsage _usage;
 
     /// <summary>Records usage, and returns how long to throttle; zero if not at all.</summary>
     /// <param name="perSecond">The quota, above 0.</param>
@@ -31,7 +33,19 @@ internal sealed class QuotaMeter(TimeSpan window)
             MonotonicTime paid = from + TimeSpan.FromSeconds(seconds);
             MonotonicTime limit = now + DebtMax;
             _paidUntil = paid < limit ? paid : limit;
-            return Wait(now);
+            TimeSpan wait = Wait(now);
+            wait = wait > throttleMax ? throttleMax.Value : wait;
+            _usage.Add(amount, perSecond, wait, now);
+            return wait;
+        }
+    }
+
+    /// <inheritdoc cref="RecentUsage.Read"/>
+    public QuotaUsage? UsageAt(MonotonicTime now)
+    {
+        lock (_lock)
+        {
+            return _usage.Read(window, now);
         }
     }
 

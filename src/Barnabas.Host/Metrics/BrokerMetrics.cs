@@ -7,13 +7,10 @@ namespace Barnabas.Host;
 /// <summary>The counters of a broker under Kafka's names. Gauges are in <see cref="StateMetrics"/>.</summary>
 internal static class BrokerMetrics
 {
-    private const double MillisecondsPerMicrosecond = 0.001;
-
     public static void AddTo(MetricRegistry registry, BrokerNode broker)
     {
         AddTopics(registry, broker);
         AddReplication(registry, broker.Traffic.Replication);
-        AddRequests(registry, broker.ConnectionCounters);
         AddConnections(registry, broker.ConnectionCounters);
         AddGroups(registry, broker);
         AddTransactions(registry, broker);
@@ -63,36 +60,6 @@ internal static class BrokerMetrics
             if (topic.CountersIfAny is { } counters)
             {
                 yield return Sample.Of(counters[what], ("topic", topic.Name));
-            }
-        }
-    }
-
-    private static void AddRequests(MetricRegistry registry, ConnectionCounters connections)
-    {
-        const string Bean = "kafka.network:type=RequestMetrics,name=";
-        registry.Add(Bean + "RequestsPerSec", MetricKind.Count, "requests", () => CountRequests(connections));
-        AddTime("TotalTimeMs", static counters => counters.TotalTime);
-        AddTime("LocalTimeMs", static counters => counters.LocalTime);
-        AddTime("RequestQueueTimeMs", static counters => counters.QueueTime);
-
-        void AddTime(string name, Func<RequestCounters, Histogram> time) => registry.Add(
-            Bean + name,
-            MetricKind.Distribution,
-            "ms",
-            () => connections.Requests.Select(kind => Sample.Of(time(kind), ("request", kind.Name))),
-            MillisecondsPerMicrosecond);
-    }
-
-    private static IEnumerable<Sample> CountRequests(ConnectionCounters connections)
-    {
-        foreach (RequestCounters counters in connections.Requests)
-        {
-            for (int version = 0; version < counters.VersionLimit; version++)
-            {
-                if (counters.Of(version) is > 0 and var count)
-                {
-                    yield return Sample.Of(count, ("request", counters.Name), ("version", $"{version}"));
-                }
             }
         }
     }

@@ -55,6 +55,9 @@ public sealed record MetricName
         return new MetricName(bean, Sanitise(family.ToString()), labels);
     }
 
+    /// <summary>The same MBean under the name that other rules of the JMX exporter give it.</summary>
+    internal MetricName As(string family) => new(Bean, family, Labels);
+
     private static string WithoutSuffix(string name)
     {
         foreach (string suffix in (string[])["PerSec", "-total"])

@@ -18,7 +18,7 @@ public sealed class MetricRegistry(TimeProvider? time = null) : IDisposable
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly Lock _lock = new();
     private readonly Meter _meter = new(MeterName, BuildFacts.Version);
-    private readonly HashSet<string> _beans = new(StringComparer.Ordinal);
+    private readonly HashSet<(string Bean, string Family)> _names = [];
     private readonly List<Metric> _metrics = [];
 
     /// <summary>A copy of the metrics added so far, in that order.</summary>
@@ -49,16 +49,19 @@ public sealed class MetricRegistry(TimeProvider? time = null) : IDisposable
     /// Registers a metric with labels that is read on request, by any thread. <paramref name="scale"/> is the factor
     /// from recorded values of a distribution to <paramref name="unit"/>.
     /// </summary>
-    public void Add(string bean, MetricKind kind, string unit, Func<IEnumerable<Sample>> read, double scale = 1)
+    public void Add(string bean, MetricKind kind, string unit, Func<IEnumerable<Sample>> read, double scale = 1) =>
+        Add(MetricName.Parse(bean, kind), kind, unit, read, scale);
+
+    public void Dispose() => _meter.Dispose();
+
+    internal void Add(MetricName name, MetricKind kind, string unit, Func<IEnumerable<Sample>> read, double scale = 1)
     {
-        Metric metric = new(MetricName.Parse(bean, kind), kind, unit, read, _time) { Scale = scale };
+        Metric metric = new(name, kind, unit, read, _time) { Scale = scale };
         if (TryAdd(metric))
         {
             Publish(metric);
         }
     }
-
-    public void Dispose() => _meter.Dispose();
 
     /// <summary>
     /// For listeners within the process. Of a distribution it publishes the count and the 99th percentile.
@@ -96,7 +99,7 @@ public sealed class MetricRegistry(TimeProvider? time = null) : IDisposable
     {
         lock (_lock)
         {
-            if (_metrics.Count >= MetricsMax || !_beans.Add(metric.Name.Bean))
+            if (_metrics.Count >= MetricsMax || !_names.Add((metric.Name.Bean, metric.Name.Family)))
             {
                 return false;
             }

@@ -75,10 +75,11 @@ internal static class PartitionMetrics
             Math.Max(0, partition.Log.HighWatermark - partition.Log.LastStableOffset));
 
         void Add(string name, string unit, Func<Partition, double> read) => registry.Add(
-            "kafka.cluster:type=Partition,name=" + name, MetricKind.Value, unit, () => Read(broker, read));
+            "kafka.cluster:type=Partition,name=" + name, MetricKind.Value, unit, () => OfLed(broker, read));
     }
 
-    private static IEnumerable<Sample> Read(BrokerNode broker, Func<Partition, double> read)
+    /// <summary>One sample for each partition that this broker leads.</summary>
+    public static IEnumerable<Sample> OfLed(BrokerNode broker, Func<Partition, double> read)
     {
         foreach (Partition partition in broker.Gauges?.Partitions ?? [])
         {

@@ -21,11 +21,19 @@ internal static class ProcessMetrics
             MetricKind.Count,
             "collections",
             () => [Sample.Of(GC.CollectionCount(0))]);
+        AddOfLinux("process:type=open,name=fds", "files", ProcFiles.OpenFiles);
+        AddOfLinux("process:type=max,name=fds", "files", ProcFiles.OpenFilesMax);
+        // These only grow, but are gauges in Kafka.
+        AddOfLinux("kafka.server:type=KafkaServer,name=linux-disk-read-bytes", "bytes", ProcFiles.BytesRead);
+        AddOfLinux("kafka.server:type=KafkaServer,name=linux-disk-write-bytes", "bytes", ProcFiles.BytesWritten);
+
+        void AddOfLinux(string bean, string unit, Func<double?> read) =>
+            registry.Add(bean, MetricKind.Value, unit, () => read() is { } value ? [Sample.Of(value)] : []);
     }
 
     /// <summary>
-    /// The durations of reactor turns, in which the other connections of a reactor wait, and the number of connections
-    /// that were moved between reactors.
+    /// The durations of reactor turns, in which the other connections of a reactor wait, the idle share of the
+    /// reactors, and the number of connections that were moved between them.
     /// </summary>
     public static void AddReactors(MetricRegistry registry, TransportOptions transport)
     {
@@ -38,6 +46,23 @@ internal static class ProcessMetrics
             "barnabas:type=reactor,name=longest_turn_microseconds",
             "us",
             () => recent.Of(turns.Snapshot(), transport.Time.Monotonic).Quantile(1));
+
+        // Reactors do the work of Kafka's network threads and of its request handlers. Only those of Linux are timed.
+        RecentRate busy = new(() => turns.Snapshot().Sum, transport.Time);
+        AddIdle(
+            "kafka.network:type=SocketServer,name=NetworkProcessorAvgIdlePercent",
+            "kafka_network_socketserver_networkprocessoravgidle_percent");
+        AddIdle(
+            "kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent",
+            "kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent");
+
+        void AddIdle(string bean, string family) => registry.Add(
+            MetricName.Parse(bean, MetricKind.Value).As(family),
+            MetricKind.Value,
+            "ratio",
+            () => OperatingSystem.IsLinux()
+                ? [Sample.Of(Math.Max(0, 1 - (busy.PerSecond() / TimeSpan.MicrosecondsPerSecond / transport.Reactors)))]
+                : []);
     }
 
     private static double Read(Func<Process, double> read)

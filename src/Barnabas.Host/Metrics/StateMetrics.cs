@@ -1,6 +1,5 @@
 using Barnabas.Broker;
 using Barnabas.Metadata;
-using Barnabas.Raft;
 using Barnabas.Replication;
 using Barnabas.Storage;
 
@@ -18,35 +17,37 @@ internal static class StateMetrics
         TimeProvider time)
     {
         registry.Add("kafka.server:type=KafkaServer,name=BrokerState", "state", () => BrokerState(state()));
+        registry.Add("barnabas:type=node,name=problems", "problems", () => broker.Problems.Count);
         PartitionMetrics.AddTo(registry, broker, transactionTimeoutMax, time);
         AddLogs(registry, broker);
         AddWaiting(registry, broker);
         AddController(registry, broker, time);
-        AddQuorum(registry, broker);
     }
 
-    /// <summary>The free space of each log directory. A directory is left out if its file system fails.</summary>
-    public static void AddFreeSpace(MetricRegistry registry, IDisk disk, IReadOnlyList<string> directories)
+    /// <summary>The space of each log directory. A directory is left out if its file system fails.</summary>
+    public static void AddSpace(MetricRegistry registry, IDisk disk, IReadOnlyList<string> directories)
     {
-        registry.Add("barnabas:type=log_directory,name=free_bytes", MetricKind.Value, "bytes", Read);
+        const string Bean = "barnabas:type=log_directory,name=";
+        registry.Add(Bean + "free_bytes", MetricKind.Value, "bytes", () => Read(disk.FreeBytes));
+        registry.Add(Bean + "capacity_bytes", MetricKind.Value, "bytes", () => Read(disk.TotalBytes));
 
-        IEnumerable<Sample> Read()
+        IEnumerable<Sample> Read(Func<string, long> measure)
         {
             foreach (string directory in directories)
             {
-                if (FreeBytes(disk, directory) is { } free)
+                if (BytesOf(directory, measure) is { } bytes)
                 {
-                    yield return Sample.Of(free, ("directory", directory));
+                    yield return Sample.Of(bytes, ("directory", directory));
                 }
             }
         }
     }
 
-    private static long? FreeBytes(IDisk disk, string directory)
+    private static long? BytesOf(string directory, Func<string, long> measure)
     {
         try
         {
-            return disk.FreeBytes(directory);
+            return measure(directory);
         }
         catch (DiskException)
         {
@@ -162,36 +163,4 @@ internal static class StateMetrics
 
         return count;
     }
-
-    private static void AddQuorum(MetricRegistry registry, BrokerNode broker)
-    {
-        const string Bean = "kafka.server:type=raft-metrics,name=";
-        Add("current-leader", "node", static quorum => quorum.Leader);
-        Add("current-epoch", "epoch", static quorum => quorum.Epoch);
-        Add("high-watermark", "offset", static quorum => quorum.HighWatermark);
-        Add("log-end-offset", "offset", static quorum => quorum.LogEndOffset);
-        Add("number-of-voters", "nodes", static quorum => quorum.Voters);
-        // In Kafka the value is a text. Here it is a label, and the value is always 1.
-        registry.Add(
-            Bean + "current-state",
-            MetricKind.Value,
-            "state",
-            () => broker.Gauges?.Quorum is { } quorum ? [Sample.Of(1, ("state", NameOf(quorum.Role)))] : []);
-
-        void Add(string name, string unit, Func<QuorumFigures, double> read) => registry.Add(
-            Bean + name,
-            MetricKind.Value,
-            unit,
-            () => broker.Gauges?.Quorum is { } quorum ? [Sample.Of(read(quorum))] : []);
-    }
-
-    private static string NameOf(QuorumRole role) => role switch
-    {
-        QuorumRole.Leader => "leader",
-        QuorumRole.Follower => "follower",
-        QuorumRole.Candidate => "candidate",
-        QuorumRole.Prospective => "prospective",
-        QuorumRole.Resigned => "resigned",
-        _ => "unattached",
-    };
 }

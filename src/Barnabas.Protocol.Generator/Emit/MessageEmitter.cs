@@ -9,6 +9,7 @@ internal sealed class MessageEmitter
     private readonly ReadEmitter _read;
     private readonly WriteEmitter _write;
     private readonly JsonEmitter _json;
+    private readonly ErrorCodesEmitter _errorCodes;
 
     private MessageEmitter(MessageSchema message)
     {
@@ -17,6 +18,7 @@ internal sealed class MessageEmitter
         _read = new(message, _types, new(message), _code);
         _write = new(message, _types, _code);
         _json = new(message, _types, _code);
+        _errorCodes = new(message, _code);
     }
 
     public static string Emit(MessageSchema message) => new MessageEmitter(message).Emit();
@@ -54,8 +56,9 @@ internal sealed class MessageEmitter
         return _message.Kind switch
         {
             "response" when _message.Body.Fields.Exists(static field => field.Name == "ThrottleTimeMs") =>
-                "IThrottledResponse, " + own,
-            "request" or "response" => "IApiMessage, " + own,
+                "IThrottledResponse, IResponse, " + own,
+            "response" => "IResponse, " + own,
+            "request" => "IApiMessage, " + own,
             "metadata" or "coordinator-key" or "coordinator-value" => "IRecordMessage, " + own,
             _ => own,
         };
@@ -138,6 +141,7 @@ internal sealed class MessageEmitter
         _code.Close();
         _write.EmitTagBodies(_message.Body, _message.Versions);
         _json.Emit(_message.Body, _message.Versions);
+        _errorCodes.Emit(_message.Body);
     }
 
     private void EmitStruct(StructSchema nested)
@@ -158,6 +162,7 @@ internal sealed class MessageEmitter
         _code.Close();
         _write.EmitTagBodies(nested, known);
         _json.Emit(nested, known);
+        _errorCodes.Emit(nested);
         _code.Close();
     }
 

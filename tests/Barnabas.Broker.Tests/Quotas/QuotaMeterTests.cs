@@ -18,6 +18,27 @@ public sealed class QuotaMeterTests
     }
 
     [Fact]
+    public void The_usage_is_that_of_the_last_minute()
+    {
+        Assert.Null(_meter.UsageAt(Start));
+        _meter.Charge(1_000, perSecond: 100, Start);
+        _meter.Charge(200, perSecond: 100, Start);
+        Assert.Equal(new QuotaUsage(120, 100, TimeSpan.FromSeconds(1)), _meter.UsageAt(Start));
+        Assert.Equal(30, _meter.UsageAt(Start + TimeSpan.FromSeconds(40))?.Rate);
+        _meter.Charge(300, perSecond: 50, Start + TimeSpan.FromSeconds(45));
+        Assert.Equal(new QuotaUsage(10, 50, TimeSpan.Zero), _meter.UsageAt(Start + TimeSpan.FromSeconds(60)));
+        Assert.Null(_meter.UsageAt(Start + TimeSpan.FromSeconds(90)));
+    }
+
+    [Fact]
+    public void A_limit_on_the_throttle_time_does_not_forgive_the_debt()
+    {
+        QuotaMeter meter = new(TimeSpan.Zero, throttleMax: TimeSpan.FromSeconds(1));
+        Assert.Equal(TimeSpan.FromSeconds(1), meter.Charge(500, perSecond: 100, Start));
+        Assert.Equal(TimeSpan.FromSeconds(5), meter.WaitAt(Start));
+    }
+
+    [Fact]
     public void Over_a_long_time_it_is_the_quota()
     {
         MonotonicTime now = Start;

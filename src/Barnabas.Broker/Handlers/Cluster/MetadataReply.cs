@@ -28,6 +28,7 @@ internal sealed class MetadataReply(
             {
                 _made = describe(piece - 1);
                 _madeOf = piece;
+                CountErrors(piece, _made.ForEachErrorCode);
             }
 
             _made!.Write(ref writer, Version);

@@ -56,6 +56,7 @@ internal sealed class DescribeConfigsReply(
         {
             _made = Describe(message.Resources[index], denials[index]);
             _madeOf = index;
+            CountErrors(index + 1, _made.ForEachErrorCode);
         }
 
         return _made!;

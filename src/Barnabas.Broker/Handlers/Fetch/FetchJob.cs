@@ -150,6 +150,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     public void Fail(ErrorCode error)
     {
         Request request = _request;
+        request.Counters.Count(error);
         OutputBuffer output = request.BeginReply();
         FetchReply.Write(output, request.Version, throttleTimeMs: 0, error, 0, Reader.Isolation, []);
         Release();
@@ -420,7 +421,8 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
         int throttleTimeMs = Reader.Follower is null ? request.Throttle(_found) : 0;
         OutputBuffer output = request.BeginReply();
-        _traffic.OnFetched(Items, Reader.Follower?.Id);
+        request.Counters.Count(error);
+        _traffic.OnFetched(Items, Reader.Follower?.Id, request.Counters);
         Reader.Follower?.OnSent(Items, _mailbox.Now);
         FetchReply.Write(
             output,

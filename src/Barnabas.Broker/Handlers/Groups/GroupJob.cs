@@ -62,6 +62,7 @@ internal sealed class GroupJob<TExchange>(GroupJobPool<TExchange> pool) : WorkIt
             return;
         }
 
+        Exchange.ForEachErrorCode(_error, request.Counters.CountError);
         request.Throttle();
         OutputBuffer output = request.BeginReply();
         Exchange.WriteReply(output.Bytes, _error);

@@ -106,12 +106,7 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
     /// <summary>With acks=0 an error is reported by closing the connection, as in Apache Kafka.</summary>
     private void FinishWithoutReply()
     {
-        bool failed = false;
-        foreach (ref readonly ProduceItem item in Items)
-        {
-            failed |= item.Result.Error != ErrorCode.None;
-        }
-
+        bool failed = CountErrors();
         Request request = _request;
         Release();
         Connection connection = request.Connection;
@@ -127,6 +122,22 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
         {
             connection.Close();
         }
+    }
+
+    /// <summary>False if there are none.</summary>
+    private bool CountErrors()
+    {
+        bool failed = false;
+        foreach (ref readonly ProduceItem item in Items)
+        {
+            if (item.Result.Error != ErrorCode.None)
+            {
+                failed = true;
+                _request.Counters.Count(item.Result.Error);
+            }
+        }
+
+        return failed;
     }
 
     private bool AllAcknowledged()
@@ -213,6 +224,7 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
             return;
         }
 
+        CountErrors();
         int throttleTimeMs = request.Throttle();
         OutputBuffer output = request.BeginReply();
         ProduceReply.Write(output, request.Version, throttleTimeMs, Items);

@@ -106,6 +106,8 @@ internal ref struct ShareReply(
     {
         (int leader, int epoch) = acknowledged.Error == ErrorCode.NotLeaderOrFollower
             || item.Error == ErrorCode.NotLeaderOrFollower ? FindLeader(id) : (0, 0);
+        request.Counters.Count(item.Error);
+        request.Counters.Count(acknowledged.Error);
         int textBytes = SizeOf(acknowledged.Message);
         KafkaWriter writer = Begin(textBytes);
         writer.WriteInt32(id.Partition);

@@ -26,6 +26,7 @@ internal sealed class Connection : IConnectionHandler
 
     private bool _paused;
     private bool _handling;
+    private MonotonicTime _blockedAt;
 
     private TurnItem? _turn;
     private FlushItem? _flush;
@@ -288,7 +289,7 @@ internal sealed class Connection : IConnectionHandler
             return;
         }
 
-        Counters.OnAnswered(request.Api, request.IsFromFollower, request.Version, Counters.Now - request.ReceivedAt);
+        Counters.OnAnswered(request);
 
         while (_pending.Oldest is { IsAnswered: true } && _pending.TryTake(out Request? answered))
         {
@@ -332,6 +333,12 @@ internal sealed class Connection : IConnectionHandler
         else if (_output.IsBlocked != wasBlocked)
         {
             _transport.NotifyWhenWritable(_output.IsBlocked);
+            if (wasBlocked)
+            {
+                Counters.SendWaits.Record((Reactor.Now - _blockedAt).Ticks / TimeSpan.TicksPerMicrosecond);
+            }
+
+            _blockedAt = Reactor.Now;
         }
 
         if (_pending.Oldest is { Parked: LongReply next })

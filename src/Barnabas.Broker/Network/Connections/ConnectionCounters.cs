@@ -9,6 +9,7 @@ public sealed class ConnectionCounters(TimeProvider time)
     private readonly RequestCounters?[] _byKey = new RequestCounters?[128];
     private RequestCounters? _consumerFetches;
     private RequestCounters? _followerFetches;
+    private int _queued;
 
     public Counter Accepted { get; } = new();
 
@@ -28,6 +29,12 @@ public sealed class ConnectionCounters(TimeProvider time)
 
     public LoginCounters Logins { get; } = new();
 
+    /// <summary>How long responses waited each time a socket took no more bytes, in microseconds.</summary>
+    public Histogram SendWaits { get; } = new();
+
+    /// <summary>The long requests that wait for a thread. Other requests are handled where they are read.</summary>
+    public int QueuedRequests => Volatile.Read(ref _queued);
+
     /// <summary>
     /// The APIs that were used since the start. As in Kafka, a fetch counts for Fetch, and for FetchConsumer or
     /// FetchFollower.
@@ -44,6 +51,10 @@ public sealed class ConnectionCounters(TimeProvider time)
         return Volatile.Read(ref found) ?? Interlocked.CompareExchange(ref found, new(api), null) ?? found!;
     }
 
+    internal void OnQueued() => Interlocked.Increment(ref _queued);
+
+    internal void OnDequeued() => Interlocked.Decrement(ref _queued);
+
     /// <summary>The handler has returned; the response may follow later.</summary>
     /// <param name="isFromFollower">See <see cref="Request.IsFromFollower"/>.</param>
     internal void OnHandled(ApiKeyFacts api, bool isFromFollower, TimeSpan queued, TimeSpan taken)
@@ -57,14 +68,16 @@ public sealed class ConnectionCounters(TimeProvider time)
         }
     }
 
-    internal void OnAnswered(ApiKeyFacts api, bool isFromFollower, short version, TimeSpan taken)
+    internal void OnAnswered(Request request)
     {
-        Of(api).OnAnswered(taken);
-        if (api.Key == ApiKey.Fetch)
+        MonotonicTime now = Now;
+        (TimeSpan taken, TimeSpan waited) = (now - request.ReceivedAt, request.WaitedUntil(now));
+        Of(request.Api).OnAnswered(taken, waited);
+        if (request.Api.Key == ApiKey.Fetch)
         {
-            RequestCounters fetches = FetchesOf(api, isFromFollower);
-            fetches.Count(version);
-            fetches.OnAnswered(taken);
+            RequestCounters fetches = FetchesOf(request.Api, request.IsFromFollower);
+            fetches.Count(request.Version);
+            fetches.OnAnswered(taken, waited);
         }
     }
 

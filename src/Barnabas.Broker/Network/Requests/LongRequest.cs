@@ -33,12 +33,23 @@ internal class LongRequest(Request request, IMailbox mailbox, Func<bool> handle)
         return ticks >= 0 ? new TimeSpan(ticks) : now - _began;
     }
 
+    /// <summary>The time since the handler returned; zero while it runs.</summary>
+    public TimeSpan WaitedUntil(MonotonicTime now) => now - _began - HandlingTook(now);
+
+    /// <summary>Has the handler run on <see cref="Mailbox"/>.</summary>
+    public void Start()
+    {
+        request.Connection.Counters.OnQueued();
+        mailbox.Post(this);
+    }
+
     /// <summary>Runs the handler.</summary>
     public sealed override void Run()
     {
         ConnectionCounters counters = request.Connection.Counters;
         ApiKeyFacts api = request.Api;
         _began = counters.Now;
+        counters.OnDequeued();
         try
         {
             if (!handle())

@@ -108,6 +108,9 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     /// </summary>
     public OutputBuffer? HeldReply { get; private set; }
 
+    /// <summary>Those of its API. A handler that writes the response itself counts its errors there.</summary>
+    public RequestCounters Counters => Connection.Counters.Of(Api);
+
     private bool IsBulk => _long is BulkRequest;
 
     public void Open(
@@ -135,7 +138,7 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     public void HandleLong(Func<bool> handle)
     {
         _long = new LongRequest(this, Workspace.LongRequests, handle);
-        _long.Mailbox.Post(_long);
+        _long.Start();
     }
 
     /// <summary>
@@ -146,8 +149,11 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     {
         BulkRequest bulk = new(this, Workspace.BulkRequests, handle);
         (_long, _parked) = (bulk, bulk);
-        bulk.Mailbox.Post(bulk);
+        bulk.Start();
     }
+
+    /// <summary>The time since its handler returned; zero while that runs.</summary>
+    public TimeSpan WaitedUntil(MonotonicTime now) => _long?.WaitedUntil(now) ?? _cost.WaitedUntil(now);
 
     /// <summary>Working memory of the handler: that of the reactor, or new for a bulk request.</summary>
     public T Scratch<T>()
@@ -201,6 +207,11 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
         }
 
         TimeSpan wait = _cost.Charge(quotas, this, _long, fetchedBytes, controllerThrottleMs);
+        if (wait > TimeSpan.Zero)
+        {
+            Counters.OnThrottled(wait);
+        }
+
         if (_long is not null)
         {
             _long.MuteFor = wait;
@@ -380,6 +391,8 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
 
         if (_envelope is null)
         {
+            // Errors in an envelope are counted by the broker that passes them on.
+            (response as IResponse)?.ForEachErrorCode(Counters.CountError);
             return (response, version);
         }
 

@@ -6,9 +6,6 @@ namespace Barnabas.Broker;
 /// <summary>The time that a request has taken in its handler, and its charge to the quotas of the client.</summary>
 internal struct RequestCost
 {
-    /// <summary>Request time must not throttle a client for as long as its bytes may.</summary>
-    private static readonly TimeSpan RequestTimeThrottleMax = TimeSpan.FromSeconds(1);
-
     private MonotonicTime _began;
     private TimeSpan? _took;
     private TimeSpan _tookElsewhere;
@@ -22,6 +19,9 @@ internal struct RequestCost
     /// <summary>Part of the request was handled on another mailbox, after its handler had returned.</summary>
     public void Add(TimeSpan took) => _tookElsewhere += took;
 
+    /// <summary>The time since the handler returned; zero while it runs.</summary>
+    public readonly TimeSpan WaitedUntil(MonotonicTime now) => _took is { } took ? now - _began - took : TimeSpan.Zero;
+
     /// <summary>Charges request time and bytes; returns how long the client is throttled.</summary>
     /// <param name="offloaded">Null unless the request is long.</param>
     /// <param name="fetchedBytes">The size of the records in the reply.</param>
@@ -33,7 +33,6 @@ internal struct RequestCost
         (string user, string? clientId) = (request.Context.Principal.Name, request.ClientId);
         TimeSpan time = (offloaded?.HandlingTook(now) ?? _took ?? now - _began) + _tookElsewhere;
         TimeSpan forTime = quotas.Charge(QuotaKind.RequestTime, user, clientId, time.TotalSeconds * 100, now);
-        forTime = forTime < RequestTimeThrottleMax ? forTime : RequestTimeThrottleMax;
         TimeSpan forBytes = request.Api.Key switch
         {
             ApiKey.Produce => quotas.Charge(QuotaKind.Produce, user, clientId, request.FrameBytes, now),

@@ -21,6 +21,7 @@ internal abstract class LongReply(Request request, int pieces) : WorkItem, IPark
 
     private OutputBuffer _written = new();
     private int _next;
+    private int _counted;
     private long _size;
     private bool _isMeasured;
     private bool _isOnReactor;
@@ -103,6 +104,16 @@ internal abstract class LongReply(Request request, int pieces) : WorkItem, IPark
     }
 
     protected abstract void Write(ref KafkaWriter writer, int piece);
+
+    /// <summary>Counts the errors of the piece that is being produced, unless that was done before.</summary>
+    protected void CountErrors(int piece, Action<Action<ErrorCode>> forEachErrorCode)
+    {
+        if (piece >= _counted)
+        {
+            _counted = piece + 1;
+            forEachErrorCode(request.Counters.CountError);
+        }
+    }
 
     private void Measure()
     {

@@ -13,6 +13,8 @@ internal sealed class CommandInbox(int commandsMax)
 
     public bool IsEmpty => _waiting.IsEmpty;
 
+    public int Count => Volatile.Read(ref _count);
+
     /// <summary>Returns false and fails the command if too many are waiting.</summary>
     public bool TryAdd(in PendingCommand command)
     {

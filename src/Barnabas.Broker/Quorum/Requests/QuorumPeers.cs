@@ -16,7 +16,8 @@ internal sealed class QuorumPeers(
     PeerNetwork network,
     QuorumAddresses addresses,
     IMailbox mailbox,
-    Action<Action<QuorumMember, MonotonicTime>> turn) : IQuorumPeers
+    Action<Action<QuorumMember, MonotonicTime>> turn,
+    PeerTraffic traffic) : IQuorumPeers
 {
     /// <summary>How long a leader may delay the response to a fetch if there are no new records.</summary>
     private static readonly TimeSpan FetchWait = TimeSpan.FromMilliseconds(500);
@@ -190,6 +191,7 @@ internal sealed class QuorumPeers(
                 () => addresses.Find(node) is { } endpoint
                     ? new PeerAddress(expected, endpoint.Host, endpoint.Port, PeerListener.Controller)
                     : null);
+            channel.Traffic = traffic;
             _channels.Add((node, takesAnyNode), channel);
         }
 

@@ -1,4 +1,5 @@
 using Barnabas.Broker;
+using Barnabas.Metadata;
 
 namespace Barnabas.Host;
 
@@ -57,7 +58,7 @@ internal static class ConsumerLag
 
                 List<GroupPosition> positions = await read(new GroupPositions(groups, ends));
                 // An offset can be committed for a partition that does not exist.
-                positions.RemoveAll(one => !broker.Image.Topics.TryGet(one.Partition.Topic, out var topic)
+                positions.RemoveAll(one => !broker.Image.Topics.TryGet(one.Partition.Topic, out TopicImage? topic)
                     || !topic.TryGetPartition(one.Partition.Partition, out _));
                 return tracker.Update(positions, time.Monotonic);
             },
