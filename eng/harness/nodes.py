@@ -41,6 +41,12 @@ class Server:
     def state(self) -> State:
         return State.EXITED if self._process and self._process.poll() is not None else self._state
 
+    @property
+    def pid(self) -> int:
+        if self._process is None:
+            raise Failed(f"the server in {self.folder} is stopped")
+        return self._process.pid
+
     def start(self) -> None:
         self.kill()
         with self.log.open("ab") as log:
@@ -94,10 +100,11 @@ class ZooKeeper(Server):
 
 
 class Node(Server):
-    def __init__(self, system: systems.System, folder: Path, disk_names: tuple[str, ...], library: Path) -> None:
+    def __init__(self, system: systems.System, folder: Path, disk_names: tuple[str, ...], library: Path,
+                 megabytes: int = 32) -> None:
         self.system, self.properties = system, folder / "server.properties"
         self.port, self.controller_port = ports.take(), ports.take()
-        self.disks, prefix = mount_disks(folder, disk_names, library)
+        self.disks, prefix = mount_disks(folder, disk_names, library, megabytes)
         super().__init__(folder, (*prefix, *system.server, str(self.properties)))
 
     def format(self) -> None:
@@ -113,21 +120,23 @@ class Node(Server):
 class Cluster:
     """Three brokers with two data disks each, and in KRaft mode a disk for the metadata. Needs a mount namespace."""
 
-    def __init__(self, system: systems.System, layout: Layout, folder: Path, library: Path) -> None:
+    def __init__(self, system: systems.System, layout: Layout, folder: Path, library: Path,
+                 megabytes: int = 32) -> None:
         self.system, self.layout = system, layout
         disks = DATA_DISKS if layout == Layout.ZOOKEEPER else (*DATA_DISKS, METADATA_DISK)
-        self.brokers = {number: Node(system, folder / f"node-{number}", disks, library) for number in BROKERS}
+        self.brokers = {number: Node(system, folder / f"node-{number}", disks, library, megabytes)
+                        for number in BROKERS}
         self.nodes = dict(self.brokers)
         if layout == Layout.SEPARATE:
-            self.nodes[CONTROLLER] = Node(system, folder / f"node-{CONTROLLER}", (METADATA_DISK,), library)
+            self.nodes[CONTROLLER] = Node(system, folder / f"node-{CONTROLLER}", (METADATA_DISK,), library, megabytes)
         self.zookeeper = ZooKeeper(folder / "zookeeper") if layout == Layout.ZOOKEEPER else None
 
-    def start(self, settings: dict[str, str]) -> None:
+    def start(self, settings: dict[str, str], by_node: dict[int, dict[str, str]] | None = None) -> None:
         """Does not wait for the nodes."""
         if self.zookeeper:
             self.zookeeper.start()
         for number, node in self.nodes.items():
-            write_properties(node.properties, self._settings(number) | settings)
+            write_properties(node.properties, self._settings(number) | settings | (by_node or {}).get(number, {}))
             node.format()
         for node in self.nodes.values():
             node.start()

@@ -35,13 +35,13 @@ def shared_files(release: Release, zsh_folder: str) -> Tree:
 
 
 def documents() -> Tree:
-    """The manual, and the sample configurations."""
+    """The manual, the sample configurations, the dashboard and the alert rules."""
     tree = Tree()
     for path in [ROOT / "README.md", ROOT / "CHANGELOG.md", ROOT / "SECURITY.md", *(ROOT / "docs").rglob("*")]:
         if path.is_file():
             tree.file(str(path.relative_to(ROOT)), path)
-    for path in (HERE / "config").iterdir():
-        tree.file(f"config/{path.name}", path)
+    for path in [*(HERE / "config").iterdir(), *(HERE / "helm/monitoring").iterdir()]:
+        tree.file(f"{path.parent.name}/{path.name}", path)
     return tree
 
 

@@ -173,6 +173,7 @@ def all_parts() -> list[Part]:
         script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
 
         script("KafkaSuite.long", "long", "tests/KafkaSuite/run --clusters", load=CORES, minutes=240, packages=JAVA),
+        script("Monitoring", "long", "tests/Monitoring/run", load=CORES, packages=("prometheus", "openssl")),
         Part("Client.Simulation.long", "long",
              dotnet_test("Client.Simulation", "Client.Simulation.long", "ClientSimulationTests", hang_minutes=60),
              report="trx", timeout_minutes=60, environment={"BARNABAS_CLIENT_HOURS": "24"}),

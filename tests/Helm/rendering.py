@@ -4,8 +4,10 @@ from pathlib import Path
 
 from tools import sh
 
+MONITORING = ("monitoring.prometheusOperator=true,monitoring.dashboard=true,monitoring.labels.release=p,"
+              "monitoring.docsUrl=http://localhost/manual/,tls.secretName=t")
 VALID = (
-    "replicas=1", "replicas=5,rackLabel=", "controllers.dedicated=true,external.type=NodePort",
+    MONITORING, "replicas=1", "replicas=5,rackLabel=", "controllers.dedicated=true,external.type=NodePort",
     "tls.secretName=t,tls.issuerRef.name=i,auth.secretName=a,users.u.secretName=s,topics.t.partitions=3",
 )
 # Each error names its cause.
@@ -22,5 +24,9 @@ def check(chart: Path) -> None:
     for values in VALID:
         sh("helm", "lint", "--strict", chart, "--set", values)
         assert "kind: StatefulSet" in sh("helm", "template", chart, "--set", values)
+    monitoring = sh("helm", "template", "a", chart, "--show-only", "templates/monitoring.yaml", "--set", MONITORING)
+    for part in ('up{job="default/a-barnabas"}', "runbook_url: http://localhost/manual/monitoring.md#", "timeseries"):
+        assert part in monitoring, part
+    assert "job=~" not in monitoring
     for values, cause in INVALID.items():
         assert cause in (error := sh("helm", "template", chart, "--set", values, fails=True)), error

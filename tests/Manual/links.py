@@ -6,6 +6,7 @@ from functools import cache
 from pathlib import Path
 
 IGNORED = {".git", "bin", "node_modules", "obj", "out", "test-results"}
+ALERTS = "eng/packaging/helm/monitoring/alerts.yaml"
 
 
 def prose(path):
@@ -41,5 +42,11 @@ def broken(root):
                 problems.append(f"{page.relative_to(root)}: {link} leads nowhere")
             if target != page:
                 linked.add(target)
+    alerts = (root / ALERTS).read_text(encoding="utf-8")
+    remedies = re.findall(r"runbook_url: (\S+)#(\S+)", alerts)
+    problems += [f"{ALERTS}: {name}#{anchor} leads nowhere" for name, anchor in remedies
+                 if anchor not in anchors(root / name)]
+    if len(remedies) != alerts.count("- alert:"):
+        problems.append(f"{ALERTS}: an alert has no link to its remedy")
     return problems + [f"no page links to {page.relative_to(root)}"
                        for page in pages(root / "docs") if page not in linked]

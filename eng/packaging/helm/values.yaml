@@ -59,6 +59,16 @@ console:
   # Further host names under which browsers reach it.
   hosts: []
 
+monitoring:
+  # A PodMonitor, and a PrometheusRule with the alerts. It needs the Prometheus Operator.
+  prometheusOperator: false
+  # A ConfigMap with the dashboard, for Grafana's sidecar.
+  dashboard: false
+  # Of these three; whatever Prometheus and Grafana select them by.
+  labels: {}
+  # Where the folder docs of the manual is served; alerts link to their remedies there.
+  docsUrl: docs
+
 # By name: partitions, replicationFactor, config.
 topics: {}
 # By name: secretName, secretKey, acls.
