@@ -238,7 +238,7 @@ public sealed class LogDirectory : IDisposable
     public LogOpenResult OpenWithoutEnd(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
         OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.Any);
 
-    /// <summary>Opens a log that <see cref="LogOpenResult.LacksSealedSegments"/>, and reports the loss. Blocks.</summary>
+    /// <summary>Opens a log that <see cref="LogOpenResult.LacksSealedSegments"/>, and reports that. Blocks.</summary>
     public LogOpenResult OpenWithoutSegments(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
         OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.SealedSegments);
 
