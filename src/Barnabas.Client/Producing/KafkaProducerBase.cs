@@ -112,7 +112,7 @@ public abstract class KafkaProducerBase : IAsyncDisposable, IDisposable
     /// <param name="cancellation">Stops waiting, but not the operation: repeat the call to learn its outcome.</param>
     /// <exception cref="KafkaException">
     /// Nothing was committed, and the transaction must be aborted. With <see cref="ErrorCode.RequestTimedOut"/> the
-    /// outcome is not known yet: repeat the call.
+    /// outcome is not known yet: repeat the call. With <see cref="KafkaException.IsFatal"/> it may stay unknown.
     /// </exception>
     public Task CommitTransactionAsync(CancellationToken cancellation = default) =>
         Session.EndTransactionAsync(commit: true, cancellation);

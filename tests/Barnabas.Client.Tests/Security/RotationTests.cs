@@ -91,6 +91,33 @@ public sealed class RotationTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_commit_whose_response_is_lost_outlasts_refused_logins()
+    {
+        int commits = 0;
+        int logins = 0;
+        _broker.On<InitProducerIdRequest>(static _ => new InitProducerIdResponse { ProducerId = 7 });
+        _broker.On<AddPartitionsToTxnRequest>(static _ => new AddPartitionsToTxnResponse());
+        _broker.On<EndTxnRequest>(request =>
+        {
+            if (request.Committed && Interlocked.Increment(ref commits) == 1)
+            {
+                _accepts = _ => Interlocked.Increment(ref logins) > 3;
+                throw new IOException("The broker closes the connection.");
+            }
+
+            return new EndTxnResponse();
+        });
+        await using KafkaProducer<Null, string> producer = new(Options with
+        {
+            Sasl = SaslCredentials.Plain("alice", "secret"),
+            EnableIdempotence = true,
+            TransactionalId = "id",
+        });
+        await producer.RunTransactionAsync(token => producer.ProduceAsync("t", default, "tea", cancellation: token));
+        Assert.Equal(2, commits);
+    }
+
+    [Fact]
     public async Task A_revoked_token_is_replaced_and_the_call_succeeds()
     {
         await using KafkaProducer<Null, string> producer =

@@ -363,7 +363,8 @@ internal sealed class TransactionCoordinator(
     }
 
     // Retries until the result is final or the call is cancelled: a transaction that has begun must be ended, however
-    // long the coordinator is unavailable.
+    // long the coordinator is unavailable. After a commit was sent, a refused login is no result either, because the
+    // caller would repeat a transaction that may be committed.
     private async Task<TResponse> SendAsync<TResponse>(
         string what,
         Func<BrokerVersions, IApiMessage> request,
@@ -374,6 +375,7 @@ internal sealed class TransactionCoordinator(
         where TResponse : class, IMessage<TResponse>, new()
     {
         CoordinatorFinder coordinator = groupCoordinator ?? _coordinator;
+        bool mayHaveCommitted = false;
         for (int failures = 1; ; failures++)
         {
             ErrorCode error;
@@ -381,8 +383,10 @@ internal sealed class TransactionCoordinator(
             {
                 KafkaConnection connection = await coordinator.ConnectAsync(cancellation).ConfigureAwait(false);
                 Volatile.Write(ref _addsPartitionsOnWrite, connection.Versions.Feature("transaction.version") >= 2);
+                IApiMessage message = request(connection.Versions);
+                mayHaveCommitted = message is EndTxnRequest { Committed: true };
                 TResponse response = await connection
-                    .SendAsync<TResponse>(request(connection.Versions), highest, cancellation: cancellation)
+                    .SendAsync<TResponse>(message, highest, cancellation: cancellation)
                     .ConfigureAwait(false);
                 error = errorOf(response);
                 if (error == ErrorCode.None)
@@ -390,7 +394,7 @@ internal sealed class TransactionCoordinator(
                     return response;
                 }
             }
-            catch (KafkaException lost) when (lost.IsRetriable)
+            catch (KafkaException lost) when (lost.IsRetriable || (mayHaveCommitted && !lost.IsFatal))
             {
                 error = ErrorCode.CoordinatorNotAvailable;
             }
