@@ -55,6 +55,8 @@ internal static class KerberosProperties
             return null;
         }
 
+        // First, because the program may name a krb5.conf here, which .NET's binding must read too.
+        IKerberos kerberos = library();
         KerberosIdentity named = IdentityOf(reader);
         if (named is (null, null, null))
         {
@@ -69,7 +71,6 @@ internal static class KerberosProperties
             properties.Remove(PrincipalKey);
         }
 
-        IKerberos kerberos = library();
         return SaslCredentials.Kerberos(host =>
         {
             try

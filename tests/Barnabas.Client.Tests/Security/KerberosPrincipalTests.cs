@@ -63,7 +63,14 @@ public sealed class KerberosPrincipalTests : IKerberos, IDisposable
         Assert.Contains("Kerberos: alice with /a.keytab to s/broker", refusal.Message);
         Assert.Equal(isOutage, refusal.IsRetriable);
         Assert.Equal(!isOutage, refusal.Message.Contains("does /a.keytab have the current key of alice?"));
-        Assert.Null(KerberosProperties.Take(Properties("useTicketCache=true"), () => this));
+    }
+
+    [Fact]
+    public void The_program_configures_the_library_even_if_no_identity_is_named()
+    {
+        Lazy<IKerberos> library = new(() => this);
+        Assert.Null(KerberosProperties.Take(Properties("useTicketCache=true"), () => library.Value));
+        Assert.True(library.IsValueCreated);
     }
 
     public void Dispose()
