@@ -33,10 +33,11 @@ public sealed class MissingSegmentsTests
         }
 
         test = test.Restart();
-        PartitionLog log =
-            test.Directory.OpenWithoutSegments(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now).Log!;
+        test.Directory.RequireValidation(TestLog.Partition);
+        PartitionLog log = OpenWithoutSegments(test, isOnlyReplica: false).Log!;
         Assert.True(log.HasLostRecords);
-        Assert.Equal(new Offset(40), log.LogEndOffset);
+        Assert.Equal((Offset.Zero, new Offset(40)), (log.LogStartOffset, log.LogEndOffset));
+        Assert.Equal(segments.Sum(static segment => segment.Size) - segments[index].Size, log.ReadAll().Length);
         Assert.False(test.Restart().Open().HasLostRecords);
     }
 
@@ -51,7 +52,32 @@ public sealed class MissingSegmentsTests
         test = test.Restart();
 
         Assert.True(Open(test).LacksSealedSegments);
-        Assert.Null(test.Directory.OpenWithoutSegments(TestLog.Partition, TestLog.TopicId, test.Config, 0).Log);
+        Assert.Null(OpenWithoutSegments(test, isOnlyReplica: true).Log);
+    }
+
+    [Fact]
+    public void The_only_replica_starts_with_the_first_segment_that_is_left()
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        Stop(test, isClean: true);
+        test.Disk.DeleteFile(segments[0].Path);
+
+        PartitionLog log = OpenWithoutSegments(test.Restart(), isOnlyReplica: true).Log!;
+        Assert.Equal(segments[1].BaseOffset, log.LogStartOffset);
+    }
+
+    [Fact]
+    public void An_unclean_election_keeps_the_records_around_a_gap()
+    {
+        TestLog test = Filled();
+        Segment[] segments = test.Open().Contents.Segments.All;
+        Stop(test, isClean: true);
+        test.Disk.DeleteFile(segments[1].Path);
+        test = test.Restart();
+
+        test.Directory.AcceptLoss(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now);
+        Assert.Equal(new Offset(40), test.Open().LogEndOffset);
     }
 
     [Fact]
@@ -126,6 +152,9 @@ public sealed class MissingSegmentsTests
             test.Directory.WriteValidatedPositions();
         }
     }
+
+    private static LogOpenResult OpenWithoutSegments(TestLog test, bool isOnlyReplica) =>
+        test.Directory.OpenWithoutSegments(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now, isOnlyReplica);
 
     private static LogOpenResult Open(TestLog test) =>
         test.Directory.Open(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now);

@@ -254,7 +254,8 @@ internal sealed class ReplicaLogs(
 
     /// <summary>
     /// A follower whose log only lacks its end copies that again, as in Apache Kafka. One that lacks older segments
-    /// copies the whole log. The only replica is served without them, because no other disk has them (I-56).
+    /// copies the whole log. If no other replica is eligible it is served without them, because it may be the only one
+    /// with the newest records (I-56).
     /// </summary>
     private LogOpenResult OpenIn(
         LogDirectory directory, TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
@@ -262,9 +263,16 @@ internal sealed class ReplicaLogs(
         TopicIdPartition key = new(topicId, id.Partition);
         LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
         _damaged.Remove(key);
-        if (result.LacksSealedSegments && state.Replicas.Length == 1)
+        if (result.LacksSealedSegments && state.Isr.Concat(state.Elr).All(replica => replica == metadata.Self))
         {
-            result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds);
+            bool isOnlyReplica = state.Replicas.Length == 1;
+            result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds, isOnlyReplica);
+            if (result.Log is not null && !isOnlyReplica)
+            {
+                events.ClusterImpaired($"The replica of {id} lacks segments, but may be the only one with the newest "
+                    + "records. Consumers skip the gap while it leads. If another replica has those records, wait "
+                    + "until that is in sync, stop this node and move the folder away; it is then copied");
+            }
         }
 
         if (result is not { Error: ErrorCode.KafkaStorageError, IsTransient: false }
@@ -304,8 +312,8 @@ internal sealed class ReplicaLogs(
 
         _lost.AddIncomplete(id, topicId, "segments of the log are gone");
         events.ClusterImpaired($"The replica of {id} is copied from its leader again: {damage.Message}. The rest of it "
-            + $"is kept as {aside}; delete that when the replica is in sync. To make room, lower the retention of the "
-            + "topic instead of deleting files");
+            + $"is kept as {aside}; delete that when the replica is in sync, unless the leader was elected uncleanly. "
+            + "To make room, lower the retention of the topic instead of deleting files");
         return directory.Open(id, topicId, config, time.UnixMilliseconds);
     }
 

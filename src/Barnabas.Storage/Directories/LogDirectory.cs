@@ -206,8 +206,8 @@ public sealed class LogDirectory : IDisposable
             : null;
 
     /// <summary>
-    /// The operator accepts the loss of what cannot be read. A log that only lacks its end is opened as it is. Other
-    /// files are set aside, or forgotten if the directory has failed. Blocks.
+    /// The operator accepts the loss of what cannot be read. A log that only lacks segments or its end is opened as it
+    /// is. Other files are set aside, or forgotten if the directory has failed. Blocks.
     /// </summary>
     /// <returns>What was done, for the operator; null if nothing was.</returns>
     public string? AcceptLoss(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs)
@@ -223,7 +223,8 @@ public sealed class LogDirectory : IDisposable
             return $"it starts empty, without its files in {Path}";
         }
 
-        LogOpenResult opened = OpenWithoutEnd(partition, topicId, config, nowMs);
+        LogOpenResult opened = OpenWithoutSegments(partition, topicId, config, nowMs, isOnlyReplica: false);
+        opened = opened.Log is null ? OpenWithoutEnd(partition, topicId, config, nowMs) : opened;
         if (opened.Log is not { } log)
         {
             return !opened.IsTransient && SetAside(partition) is { } aside
@@ -239,8 +240,13 @@ public sealed class LogDirectory : IDisposable
         OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.Any);
 
     /// <summary>Opens a log that <see cref="LogOpenResult.LacksSealedSegments"/>, and reports that. Blocks.</summary>
-    public LogOpenResult OpenWithoutSegments(TopicPartition partition, Uuid topicId, LogConfig config, long nowMs) =>
-        OpenIncomplete(partition, topicId, config, nowMs, AcceptedLoss.SealedSegments);
+    /// <param name="isOnlyReplica">Otherwise it keeps its start offset, so that no follower deletes records.</param>
+    public LogOpenResult OpenWithoutSegments(
+        TopicPartition partition, Uuid topicId, LogConfig config, long nowMs, bool isOnlyReplica)
+    {
+        AcceptedLoss accepted = isOnlyReplica ? AcceptedLoss.SealedSegmentsOfOnlyReplica : AcceptedLoss.SealedSegments;
+        return OpenIncomplete(partition, topicId, config, nowMs, accepted);
+    }
 
     /// <summary>Opens a log that <see cref="Recover"/> has returned, once.</summary>
     public LogOpenResult Open(RecoveredLog recovered, LogConfig config) => _opener.Open(recovered, config);

@@ -117,7 +117,7 @@ internal sealed class LogOpener(
                 CleanShutdown = WasCleanShutdown,
                 KafkaRanHere = found.KafkaRanHere,
                 MustBeComplete = topicId == Uuid.MetadataTopic,
-                MayLackSealedSegments = accepted != AcceptedLoss.None,
+                AcceptedLoss = accepted,
                 NowMs = nowMs,
             },
             partition);

@@ -5,7 +5,10 @@ internal enum AcceptedLoss
 {
     None,
 
-    /// <summary>Its oldest segments, or records between two segments.</summary>
+    /// <summary>Its oldest segments, or records between two segments. It starts with the first segment left.</summary>
+    SealedSegmentsOfOnlyReplica,
+
+    /// <summary>The same, but it keeps its start offset: its followers would delete their records below that.</summary>
     SealedSegments,
 
     /// <summary>Those, and its end.</summary>

@@ -50,8 +50,7 @@ internal sealed record LogOpening
     /// </summary>
     public ValidatedPosition? LastPosition { get; init; }
 
-    /// <summary>Missing <see cref="SealedSegments"/> are only reported.</summary>
-    public bool MayLackSealedSegments { get; init; }
+    public AcceptedLoss AcceptedLoss { get; init; }
 
     /// <summary>
     /// Damage to committed records below <see cref="Validated"/> is treated like damage to synced ones. For the

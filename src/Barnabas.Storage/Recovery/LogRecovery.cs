@@ -38,22 +38,22 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             opening = opening with { Validated = null, LastPosition = null };
         }
 
-        string? missing = FindMissingSegments(files.Segments);
+        string? missing = MissingSegments.Find(opening, files.Segments, first => OpenSealed(first).Size);
+        if (missing is not null && opening.AcceptedLoss != AcceptedLoss.Any)
+        {
+            // They were flushed before the position was written. The gap must not be taken for a torn end.
+            Offset sealedEnd = opening.LastPosition!.SegmentBase;
+            opening = opening with { RecoveryPoint = Offset.Max(opening.RecoveryPoint, sealedEnd) };
+        }
+
         bool epochsKnown = files.HasEpochs
             && LoadEpochs()
             && (opening.CleanShutdown || EpochsReachStart(files.Segments));
         LoadSegments(files, epochsKnown);
-        if (opening.CleanShutdown
-            && opening.RecoveryPoint > Offset.Zero
-            && _endOffset != opening.RecoveryPoint
-            && !EndsBeforeStart())
+        RequireEndOfClosedLog();
+        if (missing is not null && MissingSegments.KeepStart(disk, opening, _segments[0].BaseOffset) is { } start)
         {
-            // The offsets of a batch are not covered by its checksum, so a single flipped bit could change the end of
-            // the log.
-            string lost = opening.RecoveryPoint > _endOffset
-                ? $"offsets {_endOffset} to {opening.RecoveryPoint.Value - 1} are missing: "
-                : "";
-            throw Damaged($"{lost}the log was closed at offset {opening.RecoveryPoint} and ends at {_endOffset}");
+            _segments.Insert(0, OpenUnread(start));
         }
 
         foreach (Segment segment in _segments)
@@ -98,29 +98,20 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             missing is null ? report : report with { MissingSegments = missing });
     }
 
-    /// <summary>Throws if records before the active segment are gone, unless that is accepted.</summary>
-    private string? FindMissingSegments(List<Offset> bases)
+    private void RequireEndOfClosedLog()
     {
-        // Apache Kafka deletes segments without updating the position.
-        if (opening is not { LastPosition: { Sealed: { } expected } last, KafkaRanHere: false } || bases.Count == 0)
+        if (opening.CleanShutdown
+            && opening.RecoveryPoint > Offset.Zero
+            && _endOffset != opening.RecoveryPoint
+            && !EndsBeforeStart())
         {
-            return null;
+            // The offsets of a batch are not covered by its checksum, so a single flipped bit could change the end of
+            // the log.
+            string lost = opening.RecoveryPoint > _endOffset
+                ? $"offsets {_endOffset} to {opening.RecoveryPoint.Value - 1} are missing: "
+                : "";
+            throw Damaged($"{lost}the log was closed at offset {opening.RecoveryPoint} and ends at {_endOffset}");
         }
-
-        string? missing = expected.FindMissingStart(bases[0], opening.LogStartOffset);
-        // Without the last segment, the log lacks its end, which is noticed later.
-        if (bases[0] == expected.FirstBase && bases.IndexOf(last.SegmentBase) is >= 0 and int count)
-        {
-            long lacking = expected.Bytes - bases.Take(count).Sum(baseOffset => (long)OpenSealed(baseOffset).Size);
-            missing = lacking > 0
-                ? $"{lacking} bytes before offset {last.SegmentBase} are missing: a segment file was deleted or "
-                    + "truncated"
-                : null;
-        }
-
-        return missing is null || opening.MayLackSealedSegments
-            ? missing
-            : throw new LogDamagedException($"{opening.Directory}: {missing}") { LacksSealedSegments = true };
     }
 
     /// <summary>Completes or removes what was interrupted, and returns the remaining files.</summary>

@@ -171,35 +171,38 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
-    public void The_last_leader_without_its_oldest_segment_waits_for_the_other_replica()
+    public void The_last_leader_without_its_oldest_segment_leads_and_the_other_replica_keeps_all_records()
     {
         Begin(replicas: [2, 3], segmentBytes: OneRecord);
         Stop(3);
+        Assert.Equal(3, Produce(2));
         Stop(2);
         _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
         Start(2);
         Start(3);
-        if (!Partition.HasLeader)
-        {
-            ElectUncleanly();
-        }
-
-        Wait();
         Assert.Equal(2, Partition.Isr.Length);
-        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
+        Assert.Equal([3, 4], [CountRecords(2), CountRecords(3)]);
+
+        // What the log advises.
+        Stop(2);
+        Lose(2, isNewDisk: false);
+        Start(2);
+        Assert.Equal([4, 4], [CountRecords(2), CountRecords(3)]);
     }
 
-    [Fact]
-    public void An_unclean_election_serves_replicas_that_all_lack_their_oldest_segment()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Replicas_that_all_lack_a_segment_serve_the_rest(int segment)
     {
         Begin(replicas: [2, 3], segmentBytes: OneRecord);
         Stop(3);
         Stop(2);
-        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
-        _nodes[2].Node.Disk.DeleteFile(SegmentPath(0));
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(segment));
+        _nodes[2].Node.Disk.DeleteFile(SegmentPath(segment));
         Start(2);
         Start(3);
-        ElectUncleanly();
+        Wait();
 
         Assert.Equal(2, Partition.Isr.Length);
         Assert.Equal([2, 2], [CountRecords(2), CountRecords(3)]);
@@ -219,8 +222,9 @@ public sealed class LostReplicaTests
 
     private static string SegmentPath(int baseOffset) => $"{Folder}/{baseOffset:D20}.log";
 
-    private int CountRecords(int broker) =>
-        StoredLog.Read(_nodes[broker - 1].Node.Disk.TakeSnapshot(Folder)!).Count();
+    /// <summary>If each segment has room for one.</summary>
+    private int CountRecords(int broker) => StoredLog.Segments(_nodes[broker - 1].Node.Disk.TakeSnapshot(Folder)!)
+        .Count(static segment => !segment.Content.IsEmpty);
 
     /// <summary>Starts the cluster, and writes three records.</summary>
     private void Begin(List<int> replicas, string? release = null, int? segmentBytes = null)
