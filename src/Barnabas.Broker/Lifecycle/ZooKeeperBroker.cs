@@ -49,7 +49,11 @@ internal sealed class ZooKeeperBroker
         _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
         _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
         {
-            Changed = _replicas.Services.Configs.SetRetentionPaused,
+            Changed = isPaused =>
+            {
+                _replicas.Services.Configs.SetRetentionPaused(isPaused);
+                source.LocalController.IsRetentionPaused = isPaused;
+            },
         };
         CopiedTopicIds ids = new(source.Session, _replicas.Ordered, _replicas.Services.Local.Disputed, source.Mailbox);
         _requests = new ControlRequestQueue(

@@ -41,7 +41,8 @@ internal sealed class ZooKeeperReplicas
             Services.Topics,
             Services.Coordinators,
             source.Brokers,
-            topic => AllowsUncleanElections(source.Image, shared.Configs, topic),
+            topic => !source.LocalController.IsRetentionPaused
+                && AllowsUncleanElections(source.Image, shared.Configs, topic),
             source.Problems,
             source.Mailbox);
         Supervision = new ReplicaSupervision(Orders, Unproven, outdated, missing, added, broker)

@@ -114,7 +114,7 @@ internal sealed class ControllerElection
             Finish($"ZooKeeper has the controller epoch {last.Epoch}, but the KRaft quorum had "
                 + $"{_context.LastQuorumEpoch()}, so it seems to be from a backup. Start the controllers, which "
                 + $"overwrite it. To give up their metadata instead, stop all brokers, remove {MigrationRules.Flag}, "
-                + "and follow steps 2 to 5 of 'Restore the ensemble' in the manual");
+                + "and follow steps 2 to 6 of 'Restore the ensemble' in the manual");
         }
         else if (holder is null)
         {

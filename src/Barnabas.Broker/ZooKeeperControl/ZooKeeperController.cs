@@ -21,6 +21,7 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
 
     // The broker publishes an image only after its subscribers have applied it, which a round may overtake.
     private volatile MetadataImage? _applied;
+    private volatile bool _isRetentionPaused;
     private ProbeResponder? _responder;
     private long _session;
     private bool _isStopped;
@@ -28,7 +29,12 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     public ZooKeeperController(ControllerContext context)
     {
         Func<MetadataImage> published = context.Tree.BrokerImage;
-        _context = context with { Tree = context.Tree with { BrokerImage = () => _applied ?? published() } };
+        ControlledTreeOptions tree = context.Tree with
+        {
+            BrokerImage = () => _applied ?? published(),
+            IsRetentionPaused = () => _isRetentionPaused,
+        };
+        _context = context with { Tree = tree };
         _wake = new ActionItem(Wake);
         context.Client.Subscribe(context.Mailbox, OnSessionChanged);
     }
@@ -36,6 +42,17 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     public bool IsActive => _term is not null;
 
     public string? Problem => _term?.Problem ?? _election?.Problem;
+
+    /// <summary>See <see cref="ControlledTreeOptions.IsRetentionPaused"/>.</summary>
+    public bool IsRetentionPaused
+    {
+        get => _isRetentionPaused;
+        set
+        {
+            _isRetentionPaused = value;
+            _context.Mailbox.Post(_wake);
+        }
+    }
 
     public void Start(long sessionId) => _context.Mailbox.Post(new ActionItem(() =>
     {

@@ -8,6 +8,7 @@ namespace Barnabas.Simulation.Tests;
 public sealed class RestoredRetentionTests
 {
     private const string Checks = "log.retention.check.interval.ms=500\nlog.initial.task.delay.ms=500\n";
+    private const string UncleanElections = "unclean.leader.election.enable";
     private const string ShortRetention = """{"version":1,"config":{"retention.ms":"20000"}}""";
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -111,6 +112,76 @@ public sealed class RestoredRetentionTests
         RestoreShortRetention(rig, () => rig.Configure(ShortRetention));
 
         AssertKept(rig, 1);
+    }
+
+    [Fact]
+    public void A_tree_that_a_tool_has_created_again_from_an_export_counts_as_restored()
+    {
+        BrokerRig rig = new BrokerRig(1, Checks).Start();
+
+        RestoreShortRetention(rig, () =>
+        {
+            // The znode has the old data, and a higher zxid than the broker has seen.
+            string path = ZnodePaths.BrokerStamp(new BrokerId(1));
+            byte[]? stamp = rig.Tree.Get(path)!.Data;
+            rig.Tree.Delete(path);
+            rig.Tree.Put(path, stamp, default);
+        });
+
+        AssertKept(rig, 1);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_restored_setting_causes_no_unclean_election_during_the_pause(bool doesBestReturn)
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.CreateTopic(1, [1, 2]);
+        Set(rig, UncleanElections, "true");
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        EnsembleBackup backup = Backup(rig);
+        Set(rig, UncleanElections, "false");
+        rig.Close(1);
+        rig.World.RunFor(Minute);
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
+        rig.Close(2);
+        Restore(rig, backup);
+
+        rig.Start(1);
+        rig.World.RunFor(Minute);
+
+        Assert.Equal(-1, rig.Leader);
+        if (doesBestReturn)
+        {
+            rig.Start(2);
+            rig.World.RunFor(Minute);
+        }
+        else
+        {
+            Resume(rig);
+        }
+
+        Assert.Equal(doesBestReturn ? 2 : 1, rig.Offset(rig.Leader, -1));
+    }
+
+    [Fact]
+    public void A_lost_replica_does_not_begin_empty_during_the_pause()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.CreateTopic(1, [2]);
+        Set(rig, UncleanElections, "true");
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
+        rig.Close(2);
+        rig[2].Node.Disk.Restore(SimulatedBroker.FirstDirectory, SimulatedSnapshot.Empty);
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+
+        rig.Start(2);
+        rig.World.RunFor(Minute);
+
+        Assert.NotEqual(ErrorCode.None, rig.Produce(2));
+        Resume(rig);
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
     }
 
     [Fact]

@@ -71,9 +71,14 @@ internal sealed class TreeStamp
     /// <summary>True if an earlier process has left a stamp in the log directories.</summary>
     public bool IsStored => _stored > 0;
 
-    /// <summary>True if the tree at the start lacks what the last process, or another broker since, has seen.</summary>
+    /// <summary>
+    /// True if the tree at the start lacks what the last process, or another broker since, has seen. A tool that loads
+    /// an export creates the znodes again, so their zxids say nothing about the age of their data.
+    /// </summary>
     public bool IsRestored(ZnodeTree tree) =>
-        _stored > 0 && StampIn(tree) < Math.Max(_stored, AnnouncementIn(tree));
+        _stored > 0
+        && (StampIn(tree) < Math.Max(_stored, AnnouncementIn(tree))
+            || tree.Find(ZnodePaths.BrokerStamp(_self))?.Czxid > _stored);
 
     /// <summary>Tells the brokers that start later of a restore, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)

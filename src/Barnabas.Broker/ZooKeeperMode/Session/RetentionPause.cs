@@ -4,9 +4,9 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Pauses retention and compaction while <see cref="ZnodePaths.RetentionPaused"/> exists (I-78). A broker creates it if
-/// the tree may be older than metadata that it has seen. The operator removes it, or a quorum that has written its own
-/// metadata to the tree. On the metadata mailbox.
+/// Pauses retention, compaction and automatic unclean elections while <see cref="ZnodePaths.RetentionPaused"/> exists
+/// (I-78). A broker creates it if the tree may be older than metadata that it has seen. The operator removes it, or a
+/// quorum that has written its own metadata to the tree. On the metadata mailbox.
 /// </summary>
 internal sealed class RetentionPause
 {
@@ -111,7 +111,8 @@ internal sealed class RetentionPause
 
     private void Warn() => _problems.Set(
         Subject,
-        "Retention and compaction are paused, so the disks fill up: ZooKeeper may have older limits than the cluster "
-        + "had, because it is from a backup or a KRaft quorum was lost. Repeat the lost changes with 'barnabas "
-        + "configs', and then run 'barnabas zookeeper resume-retention'");
+        "Retention and compaction are paused, so the disks fill up, and unclean.leader.election.enable is ignored: "
+        + "ZooKeeper may have older configurations than the cluster had, because it is from a backup or a KRaft "
+        + "quorum was lost. Repeat the lost changes with 'barnabas configs', and then run 'barnabas zookeeper "
+        + "resume-retention'");
 }

@@ -73,7 +73,8 @@ internal static class Elections
     }
 
     public static bool AllowsUnclean(ControllerStep step, string topic) =>
-        string.Equals(
+        !step.Options.IgnoresUncleanSetting()
+        && string.Equals(
             step.EffectiveTopicConfig(topic, "unclean.leader.election.enable"),
             "true",
             StringComparison.OrdinalIgnoreCase);

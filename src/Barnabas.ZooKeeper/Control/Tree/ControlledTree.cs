@@ -33,6 +33,7 @@ public sealed class ControlledTree
     private MetadataImage _configs = MetadataImage.Empty;
     private ImmutableSortedSet<(TopicIdPartition, BrokerId)> _offline = [];
     private bool _isLoaded;
+    private bool _isRetentionPaused;
     private bool _needsRepair;
 
     public ControlledTree(ZnodeTree tree, TermMemory memory, ControlledTreeOptions options, MonotonicTime now)
@@ -44,6 +45,7 @@ public sealed class ControlledTree
         {
             TopicNameConflict = NameConflict,
             BrokerEpochs = id => RegistrationTrace.EpochsOf(tree, id),
+            IgnoresUncleanSetting = () => _isRetentionPaused,
         };
         _observer = new TreeObserver(controller, options.Configs, options.Entropy, now);
         _brokers = new RegisteredBrokers(tree, memory);
@@ -76,6 +78,10 @@ public sealed class ControlledTree
     public void Begin(TreeChanges changes, IEnumerable<string> removable, MonotonicTime now)
     {
         (_now, _writes) = (now, new TreeWrites(_tree, _passwords));
+        // Before the configurations are copied: a pause ends only when the broker has the corrected ones.
+        bool isPaused = _options.IsRetentionPaused();
+        _needsRepair |= _isRetentionPaused && !isPaused;
+        _isRetentionPaused = isPaused;
         foreach (string topic in removable)
         {
             RemoveZnodes(topic);

@@ -12,6 +12,9 @@ public sealed record ControlledTreeOptions(ControllerOptions Controller, IConfig
     /// <summary>The metadata of this node's broker, with the configurations of all topics and brokers.</summary>
     public required Func<MetadataImage> BrokerImage { get; init; }
 
+    /// <summary>While true, the configurations may be from a backup, and allow no unclean election.</summary>
+    public Func<bool> IsRetentionPaused { get; init; } = static () => false;
+
     /// <summary>The id in the logs that this node's broker has of a topic; null if it has none.</summary>
     public Func<string, Uuid?> StoredTopicId { get; init; } = static _ => null;
 
