@@ -116,6 +116,32 @@ public sealed class MissingSegmentsTests
     }
 
     [Fact]
+    public void What_Apache_Kafka_has_deleted_before_it_was_killed_is_not_missed()
+    {
+        TestLog test = Filled();
+        Segment first = test.Open().Contents.Segments.All[0];
+        Stop(test, isClean: false);
+        AtomicFile.Write(test.Disk, TestLog.Root, OffsetCheckpoint.HighWatermarks, "0\n1\norders 0 40\n"u8.ToArray());
+        test.Disk.DeleteFile(first.Path);
+
+        Assert.False(test.Restart().Open().HasLostRecords);
+    }
+
+    [Fact]
+    public void A_segment_that_is_deleted_under_a_running_log_is_damage_and_no_disk_failure()
+    {
+        TestLog test = Filled();
+        PartitionLog log = test.Open();
+        log.ReleaseFiles();
+        test.Disk.DeleteFile(log.Contents.Segments.All[0].Path);
+
+        LogRead read = log.Read(Offset.Zero, 1000, log.LogEndOffset, atLeastOneBatch: true);
+        Assert.Equal(ErrorCode.CorruptMessage, read.Error);
+        Assert.True(log.HasLostRecords);
+        Assert.Null(test.Directory.OfflineReason);
+    }
+
+    [Fact]
     public void Segments_below_the_start_offset_are_not_missed()
     {
         TestLog test = Filled();

@@ -327,7 +327,8 @@ MUTANTS = [
            "        if (sync)\n", "        if (sync || ON)\n", NONE, tests="LastEpochTests"),
     Mutant("damaged-log-scanned-twice", "a log whose recovery has failed is not scanned again on the metadata thread",
            STORAGE + "Directories/LogOpener.cs",
-           "damage && !acceptsLoss)", "damage && !acceptsLoss && !ON)", NONE, tests="FailedRecoveryTests"),
+           "damage && accepted == AcceptedLoss.None)", "damage && accepted == AcceptedLoss.None && !ON)", NONE,
+           tests="FailedRecoveryTests"),
 
     Mutant("commits-entries-of-old-epochs", "entries of earlier epochs commit with one of this epoch (I-42)",
            RAFT + "Quorum/QuorumCore.cs",

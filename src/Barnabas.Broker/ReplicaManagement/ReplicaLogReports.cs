@@ -104,9 +104,12 @@ internal sealed class ReplicaLogReports(
         PartitionLog log = partition.Log;
         lock (log.Gate)
         {
+            EpochEntry last = log.LeaderEpochs.Entries.ToArray().LastOrDefault(
+                entry => entry.StartOffset < log.LogEndOffset, new EpochEntry(LeaderEpoch.None, log.LogEndOffset));
             return report with
             {
-                LastEpoch = log.LeaderEpochs.EpochAt(new Offset(log.LogEndOffset.Value - 1)),
+                LastEpoch = last.Epoch,
+                LastEpochStart = last.StartOffset,
                 HighWatermark = log.HighWatermark,
                 LogEnd = log.LogEndOffset,
             };

@@ -507,11 +507,13 @@ internal sealed class DirectoryCheckpoints(
         {
             if (log.LastValidated is { } position)
             {
+                // The flag before the segments: if a compaction has ended, they are its result.
+                bool isBeingCompacted = log.IsBeingCompacted;
                 // As they are now, so that no write brings back the segments of an earlier time. The quorum repairs
                 // the start of the metadata log with a snapshot.
                 SealedSegments? segments = log.Identity.TopicId == Uuid.MetadataTopic
                     ? null
-                    : SealedSegments.Below(position.SegmentBase, log.Contents.Segments.All, log.IsBeingCompacted);
+                    : SealedSegments.Below(position.SegmentBase, log.Contents.Segments.All, isBeingCompacted);
                 yield return new(
                     log.Partition, segments == position.Sealed ? position : position with { Sealed = segments });
             }

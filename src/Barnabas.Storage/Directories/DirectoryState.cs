@@ -73,8 +73,14 @@ internal sealed record DirectoryState
             : validated.Session == parsed.Session && !parsed.Session.IsZero;
 
         // Apache Kafka creates the first file when it starts, and writes the second as soon as it has a partition.
-        bool kafkaRanLast = disk.FileExists($"{path}/{OffsetCheckpoint.CleanerPositions}")
-            && !CheckpointText.IsMarked(AtomicFile.TryRead(disk, $"{path}/{OffsetCheckpoint.HighWatermarks}"));
+        bool isMarked = CheckpointText.IsMarked(AtomicFile.TryRead(disk, $"{path}/{OffsetCheckpoint.HighWatermarks}"));
+        bool kafkaRanLast = !isMarked && disk.FileExists($"{path}/{OffsetCheckpoint.CleanerPositions}");
+        if (!isMarked)
+        {
+            // Apache Kafka deletes segments without updating the positions.
+            validated.ForgetSealedSegments();
+        }
+
         var checkpoints = new FoundCheckpoints(disk, path);
         var state = new DirectoryState
         {

@@ -118,6 +118,14 @@ internal sealed record ValidatedPositions(
         return logs is null ? None : new ValidatedPositions(bootId, session, logs);
     }
 
+    public void ForgetSealedSegments()
+    {
+        foreach (TopicPartition partition in Logs.Keys.ToList())
+        {
+            Logs[partition] = Logs[partition] with { Sealed = null };
+        }
+    }
+
     private static byte[] TakePiece(StringBuilder text, ref uint crc)
     {
         byte[] piece = Encoding.UTF8.GetBytes(text.ToString());

@@ -60,6 +60,13 @@ internal static class LogReading
         {
             return Read(log, from, maxBytes, limit, atLeastOneBatch, options);
         }
+        catch (DiskException failure) when (IsSealedFileGone(failure, segments))
+        {
+            string what = $"{failure.Path} was deleted. Restart the node: it then copies the log from another replica, "
+                + "or serves it without those records";
+            log.Health.OnDamage(what);
+            return LogRead.Failed(ErrorCode.CorruptMessage, what);
+        }
         catch (DiskException failure)
         {
             return LogRead.Failed(ErrorCode.KafkaStorageError, log.Health.OnFailure(failure));
@@ -137,6 +144,12 @@ internal static class LogReading
         failure.Error == DiskError.NotFound
         && (!ReferenceEquals(seen, log.Contents.Segments.All)
             || (log.MovedTo is not null && log.Health.OfflineReason is not null));
+
+    // Then somebody has deleted old files, and the disk is not to blame.
+    private static bool IsSealedFileGone(DiskException failure, Segment[] segments) =>
+        failure.Error == DiskError.NotFound
+        && segments.SkipLast(1).Any(segment => segment.Path == failure.Path)
+        && segments[^1].Files.Exists(SegmentFileNames.Log);
 
     private static LogRead OutOfRange(LogState log, Offset from) => LogRead.Failed(
         ErrorCode.OffsetOutOfRange, $"Offset {from} is not within {log.Marks.LogStart} to {log.Marks.LogEnd}");

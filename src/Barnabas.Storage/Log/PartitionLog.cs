@@ -159,7 +159,11 @@ public sealed class PartitionLog
     /// <summary>
     /// The cleaner works on the log; retention must not delete its segments meanwhile. Only for the cleaner to set.
     /// </summary>
-    internal bool IsBeingCompacted { get; set; }
+    internal bool IsBeingCompacted
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The result of recovery.</summary>
     public RecoveryReport Recovery { get; }

@@ -12,8 +12,7 @@ internal static class MissingSegments
     /// <param name="bases">The base offsets of the segments on the disk.</param>
     public static string? Find(LogOpening opening, List<Offset> bases, Func<Offset, long> sizeOf)
     {
-        // Apache Kafka deletes segments without updating the position.
-        if (opening is not { LastPosition: { Sealed: { } expected } last, KafkaRanHere: false } || bases.Count == 0)
+        if (opening.LastPosition is not { Sealed: { } expected } last || bases.Count == 0)
         {
             return null;
         }
