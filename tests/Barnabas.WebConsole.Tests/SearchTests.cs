@@ -94,6 +94,20 @@ public sealed class SearchTests(OpenNode node)
     }
 
     [Fact]
+    public async Task An_export_fails_if_its_records_are_deleted_meanwhile()
+    {
+        // As hex, far more than the sockets buffer, so the export waits for this reader.
+        byte[] value = [.. Enumerable.Repeat((byte)0xff, 200_000)];
+        await node.Cluster.CreateTopicAsync("overtaken");
+        await node.ProduceAsync(
+            Enumerable.Range(0, 100).Select(_ => new ProducerRecord("overtaken") { Value = value }));
+        using HttpResponseMessage response = await Browser.SendAsync("records/export?topic=overtaken&valueFormat=hex");
+        response.EnsureSuccessStatusCode();
+        await Browser.PostAsync("topics/empty", new { name = "overtaken", confirm = "overtaken" });
+        await Assert.ThrowsAsync<HttpRequestException>(() => response.Content.CopyToAsync(Stream.Null));
+    }
+
+    [Fact]
     public async Task Fields_and_headers_are_filtered_with_or_without_case()
     {
         await node.Cluster.CreateTopicAsync("fields");

@@ -21,6 +21,7 @@ internal sealed class TopicReader
     private readonly Lock _lock = new();
     private readonly SortedDictionary<int, string> _problems = [];
     private volatile ClusterSnapshot _cluster;
+    private volatile bool _refusesGaps;
 
     private TopicReader(ApiCall call, Query query, string topic, ClusterSnapshot cluster)
     {
@@ -63,6 +64,9 @@ internal sealed class TopicReader
     /// <summary>Opens all partitions of a topic, whatever the parameters say.</summary>
     public static async Task<TopicReader> OpenAsync(ApiCall call, string topic) =>
         new(call, Query.Empty, topic, await call.Session.Calls.DescribeAsync(topic, call.Cancellation));
+
+    /// <summary>From now on a partition fails if records are deleted before they are read.</summary>
+    public void RefuseGaps() => _refusesGaps = true;
 
     public void ForgetWarnings()
     {
@@ -149,7 +153,9 @@ internal sealed class TopicReader
                 // Retention has overtaken the reader, or the log was truncated.
                 long start = (await OffsetQuestion.Start.AskAsync(_calls, [name], LeaderOf, _cancellation))
                     .GetValueOrDefault(name);
-                return start > range.Start ? Math.Min(start, range.End) : Note(partition, failure.Message);
+                return start <= range.Start ? Note(partition, failure.Message)
+                    : _refusesGaps ? Note(partition, $"Records of partition {partition} were deleted meanwhile.")
+                    : Math.Min(start, range.End);
             }
             catch (KafkaException failure) when (failure.IsRetriable || failure.ErrorCode == ErrorCode.CorruptMessage)
             {

@@ -28,6 +28,8 @@ internal sealed class RecordExport(ApiCall call, TopicReader reader, RecordMatch
             (ranges, lack) = await SelectAsync(ranges);
         }
 
+        // The name of the file is settled now, and could not say that records are missing.
+        reader.RefuseGaps();
         RecordCollector collector = new(matcher);
         foreach ((int partition, OffsetRange whole) in ranges)
         {

@@ -108,6 +108,12 @@ export default {
     const [file] = await Promise.all([page.waitForEvent("download"), tab.submit("Download")]);
     assert.equal(file.suggestedFilename(), "payments-incomplete.jsonl");
 
+    await tab.go("topics/payments?partition=99");
+    await tab.press("Export");
+    await tab.press("Download");
+    await tab.see(/partition must be/, tab.dialog);
+    await tab.press("Cancel");
+
     await tab.go("topics/payments?committed=true&text=pending");
     await tab.see("No record matches");
     await tab.see("ends before its first open transaction");

@@ -38,6 +38,7 @@ export function remedyLink({ kind, nodes: [node], topic, group }: Remedy): [stri
     case "Diagnose":
       return ofGroup("The group", "offsets") ?? partitions();
     case "AddReplicas":
+    case "AddPartitions":
       return partitions();
     case "GrantPermission":
       return ["ACLs", href(["acls"])];
@@ -47,7 +48,10 @@ export function remedyLink({ kind, nodes: [node], topic, group }: Remedy): [stri
       return ofGroup("Members of the group", "members");
     case "ChangeGroupConfig":
       return ofGroup("Configuration of the group", "configuration");
+    case "ChangeBrokerConfig":
+      return ofNode("Configuration of node", "configuration");
     case "ResetOffsets":
+    case "DeleteOffsets":
       return ofGroup("Offsets of the group", "offsets");
     case "ChangeTopicConfig":
       return topic === null ? null : ["Configuration of the topic", href(["topics", topic, "configuration"])];

@@ -1,4 +1,4 @@
-import { apiUrl } from "../../api/http";
+import { apiUrl, send } from "../../api/http";
 import { FormDialog } from "../../ui/FormDialog";
 import type { FormValues } from "../../ui/FormValues";
 import { Input, Row, Select } from "../../ui/fields";
@@ -18,6 +18,9 @@ export function Export({ topic }: { topic: string }) {
   async function download(values: FormValues) {
     const link = document.createElement("a");
     const file = { format: values.text("format"), limit: values.number("limit"), from: values.text("from") };
+    // A page cannot read why a download has failed, so it first asks for one record of the same partitions.
+    const trial = { ...sourceParams(topic), since: filterParams().since, ...file, limit: 1 };
+    await (await send(apiUrl("records/export", trial), {})).arrayBuffer();
     link.href = apiUrl("records/export", { ...sourceParams(topic), ...filterParams(), ...file });
     link.download = "";
     link.click();
@@ -27,7 +30,8 @@ export function Export({ topic }: { topic: string }) {
     <FormDialog title="Export records" action="Download" onSubmit={download}>
       <p>
         The file has {isFiltered() ? "the matches" : "the records"} of the chosen partitions, in the chosen formats. If
-        there are more than the limit, it has “incomplete” in its name.
+        there are more than the limit, it has “incomplete” in its name. The download fails if a partition becomes
+        unreadable, or if records are deleted before they are read.
       </p>
       {!sourceParams(topic).committed && (
         <p class="muted">It includes records of aborted and open transactions. JSON Lines marks them; CSV does not.</p>
