@@ -150,6 +150,18 @@ public sealed class GroupDiagnosisTests
         Assert.Contains("did not move in partition t-0", finding.Cause);
     }
 
+    [Fact]
+    public void A_group_that_stays_before_the_last_offset_is_named_unless_that_can_be_a_known_marker()
+    {
+        GroupSample first = Sample("consumer", 500, 0, [499, 500]);
+        GroupSample last = Sample("consumer", 500, 10, [499, 500]);
+        HealthFinding finding = Only(first, last);
+        Assert.Equal(
+            ("group-last-offset", true, "t-0"), (finding.Code, finding.IsInferred, finding.Partitions.Single()));
+        Assert.Empty(GroupDiagnosis.Of(first, last, None with { WithMarkers = Both.ToHashSet() }, []).Findings);
+        Assert.Empty(GroupDiagnosis.Of(first, Sample("consumer", 501, 10, [500, 501]), None, []).Findings);
+    }
+
     private static HealthFinding Only(GroupSample first, GroupSample last) =>
         Assert.Single(GroupDiagnosis.Of(first, last, None, []).Findings);
 

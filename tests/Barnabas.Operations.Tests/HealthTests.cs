@@ -117,6 +117,17 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public void A_full_disk_counts_against_a_stop_before_a_write_has_failed()
+    {
+        ClusterStatus cluster = Healthy.WithBroker(3, static _ => NewBroker(3, free: 0)).WithPartitions(static one =>
+            one with { Replicas = [.. one.Replicas.Select(static log => log with { Directory = "/data" })] });
+        IReadOnlyList<HealthFinding> findings = StopCheck.Check(cluster, 1).Findings;
+        Assert.Equal(["quorum-lost", "partition-below-minimum"], findings.Select(static one => one.Code));
+        Assert.Equal(RemedyKind.FreeDiskSpace, findings[1].Remedies[0].Kind);
+        Assert.True(StopCheck.Check(cluster, 3).IsSafe);
+    }
+
+    [Fact]
     public void A_failed_replica_that_counts_as_in_sync_is_reported_and_cannot_take_over()
     {
         ReportedReason reason = new(2, "replica-offline", "its log is offline");

@@ -44,7 +44,7 @@ public sealed class Diagnoser(ClusterClient client)
         GroupSample first = await SampleAsync(group, cancellation).ConfigureAwait(false);
         GroupSample last = first;
         if (first is { Group.Members.Count: > 0, OffsetsProblem: null }
-            && (first.Lags().Any(static one => one.Lag > GroupLag.Negligible)
+            && (first.Lags().Any(static one => one.Lag > 0)
                 || first.Partitions().Any(one => one.HighWatermark > 0 && !first.Positions.ContainsKey(one.Id))))
         {
             await Task.Delay(Watch, client.Time, cancellation).ConfigureAwait(false);

@@ -42,7 +42,7 @@ internal static class GroupDiagnosis
     {
         ShareWaits waits = new(last);
         GroupDescription group = last.Group;
-        GroupLag lag = new(first, last, transactions.Open, waits);
+        GroupLag lag = new(first, last, transactions, waits);
         List<string> facts =
         [
             $"A {group.Type} group in the state {group.State} with {Count(group.Members.Count, "member")}"

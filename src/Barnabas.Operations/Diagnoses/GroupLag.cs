@@ -22,11 +22,12 @@ internal sealed class GroupLag
 
     private readonly HashSet<TopicPartition> _moving;
     private readonly HashSet<TopicPartition> _pending;
+    private readonly IReadOnlySet<TopicPartition> _withMarkers;
     private readonly ILookup<TopicPartition, GroupMemberDescription> _owners;
 
-    public GroupLag(
-        GroupSample first, GroupSample last, IReadOnlyList<TransactionStatus> transactions, ShareWaits waits)
+    public GroupLag(GroupSample first, GroupSample last, OpenTransactions transactions, ShareWaits waits)
     {
+        _withMarkers = transactions.WithMarkers;
         _waits = waits;
         _group = last.Group;
         _watched = last.Cluster.Time - first.Cluster.Time;
@@ -60,7 +61,7 @@ internal sealed class GroupLag
         // A consumer that is stuck behind a transaction has read up to it, or has nothing that it could commit.
         Blocking =
         [
-            .. transactions.Where(open => new TopicPartition(open.Topic, open.Partition) is var id
+            .. transactions.Open.Where(open => new TopicPartition(open.Topic, open.Partition) is var id
                 && (!last.Positions.TryGetValue(id, out long position)
                     || (position <= open.FirstOffset
                         && (open.FirstOffset - position <= Negligible || !_moving.Contains(id))))),
@@ -115,9 +116,15 @@ internal sealed class GroupLag
             .. _changes.Where(one => (one.IsNew || one.LagBefore > Negligible) && one.Lag > Negligible
                 && !_waits.Explains(one.Partition.Id, one.Lag)),
         ];
+        HashSet<TopicPartition> blocked =
+        [
+            .. Blocking.Select(static one => new TopicPartition(one.Topic, one.Partition)),
+            .. _pending.Except(_moving),
+            .. _waits.WithoutState,
+        ];
         if (_group.Members.Count == 0)
         {
-            return lagging.Length == 0 ? [] :
+            return lagging.Length == 0 ? BeforeLastOffset(blocked) :
             [
                 Finding(
                     Severity.Warning,
@@ -128,12 +135,6 @@ internal sealed class GroupLag
             ];
         }
 
-        HashSet<TopicPartition> blocked =
-        [
-            .. Blocking.Select(static one => new TopicPartition(one.Topic, one.Partition)),
-            .. _pending.Except(_moving),
-            .. _waits.WithoutState,
-        ];
         lagging = [.. lagging.Where(change => !blocked.Contains(change.Partition.Id))];
         Change[] uncommitted = [.. _uncommitted.Where(change => !blocked.Contains(change.Partition.Id))];
 
@@ -151,6 +152,7 @@ internal sealed class GroupLag
             .. Stalled(stalled),
             .. Trend([.. lagging.Except(stalled), .. waiting], isComplete: stalled.Length == 0),
             .. Uncommitted([.. uncommitted.Except(waiting)]),
+            .. BeforeLastOffset(blocked),
         ];
         return findings.Select(
             static one => one with { IsInferred = one.IsInferred || one.Code == "group-stalled" });
@@ -160,6 +162,30 @@ internal sealed class GroupLag
     private string? WorkerOf(Change change) => _group.Type == GroupSample.Share
         ? _owners.Contains(change.Partition.Id) ? GroupSample.Share : null
         : _owners[change.Partition.Id].FirstOrDefault()?.MemberId;
+
+    /// <summary>A leader forgets old producers, so a partition may end with a marker that is not known.</summary>
+    private IEnumerable<HealthFinding> BeforeLastOffset(HashSet<TopicPartition> blocked)
+    {
+        Change[] still =
+        [
+            .. _changes.Where(one => one is { LagBefore: Negligible, Lag: > 0, HasMoved: false, Partition.Id: var id }
+                && !_withMarkers.Contains(id) && !blocked.Contains(id) && !_waits.HasDeadLetters(id)),
+        ];
+        if (still.Length > 0)
+        {
+            bool isEmpty = _group.Members.Count == 0;
+            HealthFinding finding = Finding(
+                Severity.Info,
+                "group-last-offset",
+                still,
+                (isEmpty ? "it has no members" : $"it has not moved there for {Duration(_watched)}")
+                + "; its next offset is a record that it has not finished, or the marker of a transaction",
+                isEmpty
+                    ? Step(RemedyKind.AddConsumers, "Start its consumers")
+                    : Step(RemedyKind.CheckClient, "Check whether a member is stuck on a record, or commits rarely"));
+            yield return finding with { IsInferred = true };
+        }
+    }
 
     /// <summary>A consumer that began at the end of a log commits nothing until a record arrives.</summary>
     private IEnumerable<HealthFinding> Uncommitted(Change[] changes)
@@ -249,7 +275,10 @@ internal sealed class GroupLag
                     ? Step(RemedyKind.AddConsumers, "Add consumers, or make them faster")
                     : Step(
                         RemedyKind.AddPartitions,
-                        "Make the consumers faster, or add partitions: there are no more of them than members"));
+                        "Make the consumers faster, or add partitions: there are no more of them than members") with
+                    {
+                        Topic = behind.MaxBy(static one => one.Lag)!.Partition.Topic,
+                    });
         }
         else if (isComplete && byGain.Contains(true))
         {

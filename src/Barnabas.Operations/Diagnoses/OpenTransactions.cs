@@ -15,6 +15,9 @@ internal sealed record OpenTransactions(IReadOnlyList<TransactionStatus> Open, s
 
     private const int FindingsMax = 10;
 
+    /// <summary>The partitions that are known to have markers of transactions.</summary>
+    public IReadOnlySet<TopicPartition> WithMarkers { get; init; } = new HashSet<TopicPartition>();
+
     /// <summary>One finding for each producer.</summary>
     public IEnumerable<HealthFinding> Findings(ClusterStatus cluster)
     {

@@ -10,9 +10,6 @@ internal static class PartitionDiagnosis
     /// <summary>An in-sync follower that is usually this far behind delays acknowledgements noticeably.</summary>
     private const long SlowMs = 100;
 
-    /// <summary>With less room, the next write may fail.</summary>
-    private const long RoomBytesMin = 1_000_000;
-
     public static Diagnosis OfTopic(PartitionEvidence evidence)
     {
         ClusterStatus cluster = evidence.Cluster;
@@ -106,11 +103,10 @@ internal static class PartitionDiagnosis
         return $"Broker {replica.Broker}: {string.Join(", ", parts.OfType<string>())}";
     }
 
-    /// <summary>A broker reports a full disk only after a write has failed.</summary>
     private static IEnumerable<HealthFinding> FullDisks(ClusterStatus cluster) => cluster.Brokers
         .Where(static broker => broker.UnwritableDirectories.Count == 0)
         .SelectMany(static broker => broker.Disks
-            .Where(static disk => disk is { FreeBytes: < RoomBytesMin, Replicas: > 0 })
+            .Where(static disk => disk is { IsFull: true, Replicas: > 0 })
             .Select(disk => NodeChecks.Filling(broker.Id, disk)))
         .OfType<HealthFinding>();
 

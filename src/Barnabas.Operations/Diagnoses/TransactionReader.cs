@@ -11,6 +11,7 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
     private readonly Dictionary<int, BrokerInfo> _brokers =
         NodeReports.Answering(cluster).ToDictionary(static broker => broker.Id);
 
+    private readonly HashSet<TopicPartition> _withMarkers = [];
     private string? _gap;
 
     public async Task<OpenTransactions> ReadAsync(IEnumerable<PartitionStatus> partitions)
@@ -19,7 +20,7 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
         List<TransactionStatus> open = await ReadOpenAsync(asked).ConfigureAwait(false);
         if (open.Count == 0)
         {
-            return new OpenTransactions([], _gap);
+            return new OpenTransactions([], _gap) { WithMarkers = _withMarkers };
         }
 
         List<long> producers = [.. open.Select(static one => one.ProducerId).Distinct()];
@@ -42,7 +43,10 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
                     .Select(one => Complete(one, known[one.ProducerId].FirstOrDefault(), areAllHeard, cluster.Time))
                     .OrderBy(static one => one.Started ?? one.LastWrite).ThenBy(static one => one.Partition),
             ],
-            _gap);
+            _gap)
+        {
+            WithMarkers = _withMarkers,
+        };
 
         static (string, int, long, long) KeyOf(TransactionStatus one) =>
             (one.Topic, one.Partition, one.ProducerId, one.FirstOffset);
@@ -98,6 +102,11 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
                 foreach (DescribeProducersResponse.PartitionResponse partition in topic.Partitions)
                 {
                     _gap ??= partition.ErrorCode == 0 ? null : $"topic {topic.Name}: {(ErrorCode)partition.ErrorCode}";
+                    if (partition.ActiveProducers.Exists(static one => one.CoordinatorEpoch >= 0))
+                    {
+                        _withMarkers.Add(new(topic.Name, partition.PartitionIndex));
+                    }
+
                     open.AddRange(partition.ActiveProducers.Where(static one => one.CurrentTxnStartOffset >= 0)
                         .Select(one => new TransactionStatus(
                             topic.Name,

@@ -64,8 +64,7 @@ public static class StopCheck
         int[] missing =
         [
             .. voters.Where(voter => voter.Id != node
-                && (!voter.IsHealthy || voter.IsConfirmed == false || cluster.FindBroker(voter.Id)
-                    is { State: BrokerState.Unreachable or BrokerState.Down } or { UnwritableDirectories.Count: > 0 }))
+                && (!voter.IsHealthy || voter.IsConfirmed == false || IsImpaired(cluster.FindBroker(voter.Id))))
                 .Select(static voter => voter.Id),
         ];
         int left = voters.Count - 1 - missing.Length;
@@ -98,7 +97,8 @@ public static class StopCheck
             .ToDictionary(static broker => broker.Id);
         bool Stays(ReplicaStatus replica) => replica.IsInSync
             && others.TryGetValue(replica.Broker, out BrokerStatus? broker)
-            && ReplicaTrouble.OfStorage(broker, replica) is null;
+            && ReplicaTrouble.OfStorage(broker, replica) is null
+            && !IsOnFullDisk(broker, replica);
 
         var losses = cluster.Partitions()
             .Where(partition => partition.FindReplica(node)?.IsInSync == true)
@@ -139,6 +139,17 @@ public static class StopCheck
         }
     }
 
+    private static bool IsImpaired(BrokerStatus? broker) =>
+        broker is { State: BrokerState.Unreachable or BrokerState.Down } or { UnwritableDirectories.Count: > 0 }
+        || broker?.Disks.Any(static disk => disk.IsFull) == true;
+
+    private static bool IsOnFullDisk(BrokerStatus broker, ReplicaStatus replica) =>
+        broker.Disks.Any(disk => disk.IsFull && disk.Path == replica.Directory);
+
+    private static Remedy FirstStep(BrokerStatus broker, ReplicaStatus replica) => IsOnFullDisk(broker, replica)
+        ? Remedy.ForNode(RemedyKind.FreeDiskSpace, broker.Id, $"Make room on the disk of broker {broker.Id}")
+        : ReplicaTrouble.Of(broker, replica).Remedies[0];
+
     private static Remedy AddReplicas(int node) => Remedy.ForNode(
         RemedyKind.AddReplicas,
         node,
@@ -147,7 +158,7 @@ public static class StopCheck
     private static IEnumerable<Remedy> BringBack(ClusterStatus cluster, PartitionStatus[] partitions, int[] missing) =>
         partitions.SelectMany(static partition => partition.Replicas).Where(one => missing.Contains(one.Broker))
             .DistinctBy(static one => one.Broker)
-            .Select(one => ReplicaTrouble.Of(cluster.FindBroker(one.Broker)!, one).Remedies[0])
+            .Select(one => FirstStep(cluster.FindBroker(one.Broker)!, one))
             .Where(static step => step.Kind != RemedyKind.Wait)
             .Append(new Remedy(
                 RemedyKind.Wait,

@@ -7,9 +7,14 @@ namespace Barnabas.Operations;
 public sealed record DiskStatus(
     string Path, bool IsOnline, long? TotalBytes, long? FreeBytes, long LogBytes, int Replicas)
 {
+    private const long RoomBytesMin = 1_000_000;
+
     /// <summary>It gets no new replicas (KIP-1066).</summary>
     public bool IsCordoned { get; init; }
 
     /// <summary>Why it is offline, if the broker tells.</summary>
     public string? OfflineReason { get; init; }
+
+    /// <summary>The next write may fail. A broker reports a full disk only after one has.</summary>
+    internal bool IsFull => FreeBytes < RoomBytesMin;
 }
