@@ -124,7 +124,7 @@ internal sealed class ZooKeeperBroker
         string[] paths =
         [
             .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
-            ZnodePaths.Restored, ZnodePaths.RolledBack,
+            ZnodePaths.Restored, ZnodePaths.RolledBack, ZnodePaths.MigrationCopy,
         ];
         ZnodeTree traces = new();
         TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
@@ -181,7 +181,9 @@ internal sealed class ZooKeeperBroker
     {
         bool isUnderQuorum = ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
         // A broker that is started in KRaft mode before the copy is refused, and has seen nothing.
-        bool wasRefused = _replicas.Stamp.IsStored && _lastQuorum.ControllerEpoch < 0;
+        bool wasRefused = _replicas.Stamp.IsStored
+            && _lastQuorum.ControllerEpoch < 0
+            && !_replicas.Stamp.IsOlderThan(tree, ZnodePaths.MigrationCopy);
         return _leftovers.HasRunInKRaftMode
             && (isUnderQuorum || !(wasRefused || tree.Contains(ZnodePaths.RolledBack)));
     }
@@ -212,6 +214,7 @@ internal sealed class ZooKeeperBroker
 
         _startedUnderQuorum = contents.Controller is { IsKRaft: true };
         bool isRestored = _replicas.Stamp.IsRestored(tree);
+        _replicas.Stamp.ContinueSequence(tree);
         _startedPaused = _pause.IsPaused;
         _replicas.Services.Applier.Open();
         if (isRestored)

@@ -114,8 +114,10 @@ public sealed class RestoredRetentionTests
         AssertKept(rig, 1);
     }
 
-    [Fact]
-    public void A_tree_that_a_tool_has_created_again_from_an_export_counts_as_restored()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_tree_that_a_tool_has_loaded_from_an_export_counts_as_restored(bool createsZnodes)
     {
         BrokerRig rig = new BrokerRig(1, Checks).Start();
 
@@ -124,7 +126,11 @@ public sealed class RestoredRetentionTests
             // The znode has the old data, and a higher zxid than the broker has seen.
             string path = ZnodePaths.BrokerStamp(new BrokerId(1));
             byte[]? stamp = rig.Tree.Get(path)!.Data;
-            rig.Tree.Delete(path);
+            if (createsZnodes)
+            {
+                rig.Tree.Delete(path);
+            }
+
             rig.Tree.Put(path, stamp, default);
         });
 
@@ -355,6 +361,31 @@ public sealed class RestoredRetentionTests
         Assert.Null(rig.Cluster.Tree.Get(ZnodePaths.RetentionPaused));
         Assert.DoesNotContain(rig.Cluster.Brokers.SelectMany(static broker => broker.Events), NamesCommand);
         Assert.Empty(MetadataLogs(rig.Cluster[2], null));
+    }
+
+    [Fact]
+    public void A_broker_that_knew_the_quorum_only_in_KRaft_mode_pauses_retention_too()
+    {
+        DualWriteRig rig = new();
+        string original = rig.Cluster[2].Quorum;
+        rig.Stop(2);
+        rig.Quorum.Controllers[0].Start();
+        rig.Stop(1);
+        rig.Start(1);
+        rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        rig.Start(2, inKRaftMode: true);
+        rig.Stop(2);
+        rig.Stop(1);
+        rig.Quorum.Stop();
+        rig.Quorum.ReleaseTree();
+        rig.Configure(2, inKRaftMode: false);
+        rig.Cluster[2].Quorum = original;
+
+        rig.Cluster.Start(2);
+        rig.Cluster.World.RunFor(Minute);
+
+        Assert.Contains(rig.Cluster[2].Problems, NamesCommand);
+        Assert.Single(MetadataLogs(rig.Cluster[2], null));
     }
 
     private static bool NamesCommand(string text) =>

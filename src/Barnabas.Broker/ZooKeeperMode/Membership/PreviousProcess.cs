@@ -1,5 +1,3 @@
-using System.Globalization;
-
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Storage;
@@ -29,8 +27,7 @@ internal sealed class PreviousProcess(LogDirectories directories, BrokerId self)
     /// <param name="tree">Has the <see cref="Paths"/>.</param>
     public void Check(ZnodeTree tree, MetadataImage image, ReplicaOrders orders, UnprovenReplicas unproven)
     {
-        long last = Paths.Max(path =>
-            long.TryParse(tree.Find(path)?.Data, CultureInfo.InvariantCulture, out long epoch) ? epoch : -1);
+        long last = Paths.Max(path => StampZnode.Decode(tree.Find(path)?.Data).BrokerEpoch);
         _isMarked = _unproven.Read().Count > 0;
         bool isProven = !_isMarked
             && directories.All.All(directory => directory.WasCleanShutdown && directory.IntactBrokerEpoch >= last);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 using Barnabas.Kernel;
 using Barnabas.Storage;
@@ -16,6 +15,9 @@ namespace Barnabas.Broker;
 internal sealed class TreeStamp
 {
     private const string Purpose = "a restore of ZooKeeper";
+
+    /// <summary>Begins the second line of the file; the first is the zxid.</summary>
+    private const string SequencePrefix = "sequence ";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
@@ -34,6 +36,10 @@ internal sealed class TreeStamp
     /// <summary>The zxid of the last process; 0 if there is none, or if it was Apache Kafka.</summary>
     private readonly long _stored;
 
+    /// <summary>The <see cref="StampZnode.Sequence"/> of that write.</summary>
+    private readonly long _storedSequence;
+
+    private long _sequence;
     private long _epoch = -1;
     private Action<bool>? _whenWritten;
 
@@ -47,9 +53,9 @@ internal sealed class TreeStamp
     {
         (_self, _client, _mailbox) = (self, client, mailbox);
         _file = new MirroredFile(directories, ".barnabas-zookeeper-stamp").ResetAfterKafka();
-        _stored = _file.Read()
-            .Select(static line => long.TryParse(line, CultureInfo.InvariantCulture, out long zxid) ? zxid : 0)
-            .DefaultIfEmpty().Max();
+        List<string> lines = _file.Read();
+        _stored = Highest(lines, "");
+        _sequence = _storedSequence = Highest(lines, SequencePrefix);
         _retry = new ActionTimer(Save);
         _timeout = new ActionTimer(EndWait);
         _restored = new OwnZnode(session, ZnodePaths.Restored, Purpose, problems, mailbox)
@@ -59,7 +65,7 @@ internal sealed class TreeStamp
         _znode = new OwnZnode(session, ZnodePaths.BrokerStamp(self), Purpose, problems, mailbox)
         {
             Content = () => MayRenew?.Invoke() == true && _restored.IsCurrent
-                ? Encoding.UTF8.GetBytes(Text(_epoch))
+                ? new StampZnode(_epoch, ++_sequence).Encode()
                 : null,
             Written = OnWritten,
         };
@@ -73,12 +79,20 @@ internal sealed class TreeStamp
 
     /// <summary>
     /// True if the tree at the start lacks what the last process, or another broker since, has seen. A tool that loads
-    /// an export creates the znodes again, so their zxids say nothing about the age of their data.
+    /// an export creates or overwrites the znodes, so their zxids say nothing about the age of their data.
     /// </summary>
     public bool IsRestored(ZnodeTree tree) =>
         _stored > 0
         && (StampIn(tree) < Math.Max(_stored, AnnouncementIn(tree))
-            || tree.Find(ZnodePaths.BrokerStamp(_self))?.Czxid > _stored);
+            || (tree.Find(ZnodePaths.BrokerStamp(_self)) is { } stamp
+                && (stamp.Czxid > _stored || StampZnode.Decode(stamp.Data).Sequence < _storedSequence)));
+
+    /// <summary>True if a znode exists, and was written after the last stamp of the last process.</summary>
+    public bool IsOlderThan(ZnodeTree tree, string path) => tree.Find(path)?.Mzxid > _stored;
+
+    /// <summary>Before the first write. A disk that is absent now may return with a higher sequence.</summary>
+    public void ContinueSequence(ZnodeTree tree) =>
+        _sequence = Math.Max(_sequence, StampZnode.Decode(tree.Find(ZnodePaths.BrokerStamp(_self))?.Data).Sequence);
 
     /// <summary>Tells the brokers that start later of a restore, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)
@@ -95,7 +109,7 @@ internal sealed class TreeStamp
         && tree.Find(ZnodePaths.PartitionState(id.Topic, id.Partition)) is { } state
         && tree.Find(ZnodePaths.Topic(id.Topic))?.Mzxid > Math.Max(_stored, state.Czxid);
 
-    /// <summary>Writes the znode, with the broker's epoch as its data.</summary>
+    /// <summary>Writes the znode, with the broker's epoch in its data.</summary>
     public void Renew(long epoch)
     {
         _epoch = epoch;
@@ -139,6 +153,11 @@ internal sealed class TreeStamp
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
+    private static long Highest(List<string> lines, string prefix) => lines
+        .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(line => long.TryParse(line[prefix.Length..], CultureInfo.InvariantCulture, out long value) ? value : 0)
+        .DefaultIfEmpty().Max();
+
     private static long AnnouncementIn(ZnodeTree tree) => tree.Find(ZnodePaths.Restored)?.Mzxid ?? 0;
 
     /// <summary>The former znode is the later one if an earlier release has run on this tree since.</summary>
@@ -146,10 +165,10 @@ internal sealed class TreeStamp
         tree.Find(ZnodePaths.BrokerStamp(_self))?.Mzxid ?? 0,
         tree.Find(ZnodePaths.FormerBrokerStamp(_self))?.Mzxid ?? 0);
 
-    private void OnWritten(long zxid)
+    private void OnWritten(long zxid, byte[] data)
     {
         _client.SetWitness(new ZooKeeperWitness(ZnodePaths.BrokerStamp(_self), zxid));
-        if (!_file.Write([Text(zxid)]))
+        if (!_file.Write([Text(zxid), SequencePrefix + Text(StampZnode.Decode(data).Sequence)]))
         {
             _mailbox.Arm(_retry, RetryInterval);
         }

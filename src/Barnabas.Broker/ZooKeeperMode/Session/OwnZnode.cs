@@ -20,8 +20,8 @@ internal sealed class OwnZnode(
     /// <summary>The data to write; null if the write must wait.</summary>
     public Func<byte[]?>? Content { get; set; }
 
-    /// <summary>Called with the zxid of each write.</summary>
-    public Action<long>? Written { get; set; }
+    /// <summary>Called with the zxid and the data of each write.</summary>
+    public Action<long, byte[]>? Written { get; set; }
 
     /// <summary>True if ZooKeeper has confirmed a write that was begun after the last change.</summary>
     public bool IsCurrent => _written == _changes;
@@ -53,11 +53,11 @@ internal sealed class OwnZnode(
         if (session is { Obstacle: null, Current: { } tree } && Content?.Invoke() is { } data)
         {
             long changes = _changes;
-            tree.SetData(path, data, ZnodeStat.AnyVersion, set => OnWritten(tree, set, changes));
+            tree.SetData(path, data, ZnodeStat.AnyVersion, set => OnWritten(tree, set, data, changes));
         }
     }
 
-    private void OnWritten(IZooKeeper tree, ZooKeeperResult result, long changes)
+    private void OnWritten(IZooKeeper tree, ZooKeeperResult result, byte[] data, long changes)
     {
         if (result.Error == ZooKeeperError.NoNode)
         {
@@ -81,7 +81,7 @@ internal sealed class OwnZnode(
         {
             _written = changes;
             problems.Clear(path);
-            Written?.Invoke(result.Stat.Mzxid);
+            Written?.Invoke(result.Stat.Mzxid, data);
         }
     }
 
