@@ -72,9 +72,10 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         _leaderless = [.. _leaderless.Where(id => _image.FindPartition(id) is { HasLeader: false })];
         List<string> messages = [.. _leaderless
             .Where(_atLastCheck.Contains)
-            .GroupBy(id => Explain(_image.FindPartition(id)!), NameOf)
+            .GroupBy(id => Explain(_image.FindPartition(id)!, election: ""))
             .Where(static waiting => waiting.Key is not null)
-            .Select(static waiting => $"No leader for {PartitionNames.Of(waiting)}: {waiting.Key}")];
+            .Select(waiting => $"No leader for {PartitionNames.Of(waiting.Select(NameOf))}: "
+                + Explain(_image.FindPartition(waiting.First())!, UncleanElection([.. waiting])))];
         bool isDue = mailbox.Now - _reportedAt >= RepeatInterval;
         foreach (string message in messages.Where(message => isDue || !_reported.Contains(message)))
         {
@@ -90,22 +91,34 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         }
     }
 
-    /// <summary>The whole command, so that it can be copied.</summary>
-    private string UncleanElection()
+    /// <summary>
+    /// A command to copy. It names a partition if there are others without a leader, because those may wait for a
+    /// broker that returns.
+    /// </summary>
+    private string UncleanElection(TopicIdPartition[] waiting)
     {
+        TopicPartition name = NameOf(waiting[0]);
         string address = _image.Brokers.Values.FirstOrDefault(static broker => broker.IsActive)
             is { Endpoints: [var first, ..] }
                 ? $"{(first.Host.Contains(':') ? $"[{first.Host}]" : first.Host)}:{first.Port}"
                 : "HOST:PORT";
-        return "'barnabas leader-election --election-type unclean --all-topic-partitions "
-            + $"--bootstrap-server {address}'";
+        string Command(string partitions) =>
+            $"'barnabas leader-election --election-type unclean {partitions} --bootstrap-server {address}'";
+
+        if (waiting.Length == _leaderless.Count)
+        {
+            return Command("--all-topic-partitions");
+        }
+
+        string one = Command($"--topic {name.Topic} --partition {name.Partition}");
+        return waiting.Length > 1 ? $"{one}, repeated for each of these partitions," : one;
     }
 
     private TopicPartition NameOf(TopicIdPartition id) =>
         new(_image.Topics.TryGet(id.TopicId, out TopicImage? topic) ? topic.Name : "", id.Partition);
 
     /// <summary>Null if the metadata show no reason to wait.</summary>
-    private string? Explain(PartitionImage partition)
+    private string? Explain(PartitionImage partition, string election)
     {
         BrokerId[] complete = [.. partition.Isr, .. partition.Elr];
         BrokerRegistration[] awaited = [.. _image.Brokers.Values.Where(broker =>
@@ -117,7 +130,7 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
                 ? "no running replica is known to have all committed records"
                 : "no replica is known to be complete, and one that is down may have more than the others";
             return $"{why}. Start {down}. If it is running already, its log says why it cannot join, such as a full "
-                + $"disk. If the data there are gone for good, {UncleanElection()} elects the best of the running "
+                + $"disk. If the data there are gone for good, {election} elects the best of the running "
                 + "replicas, which may lose records";
         }
 
@@ -125,7 +138,7 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         return offline.Length == 0
             ? null
             : $"the replica is offline or lost on {offline}, whose log says why. Stop the node, then mount the disk, "
-                + $"correct log.dirs or run 'barnabas fsck'. If the data are gone for good, {UncleanElection()} "
+                + $"correct log.dirs or run 'barnabas fsck'. If the data are gone for good, {election} "
                 + "continues without them";
     }
 

@@ -71,6 +71,21 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
+    public void The_suggested_election_leaves_out_partitions_that_wait_for_another_broker()
+    {
+        Begin(replicas: [2]);
+        _client!.CreateTopic(_nodes[0], "other", [3]);
+        Stop(3);
+        Stop(2);
+        Lose(2, isNewDisk: false);
+        Start(2);
+        Wait();
+
+        string advice = _nodes[0].Events.Last(static line => line.Contains("offline or lost on broker 2"));
+        Assert.Contains("unclean --topic t --partition 0 ", advice);
+    }
+
+    [Fact]
     public void A_folder_that_is_brought_back_is_served_again()
     {
         Begin(replicas: [2]);
