@@ -43,6 +43,7 @@ internal sealed class ReplicaLogs(
         Partition opened;
         Uuid assigned = wanted.DirectoryOf(metadata.Self);
         TopicIdPartition key = new(topicId, id.Partition);
+        reports.SetTail(key, null);
         bool isTiered = inForce.IsTiered;
         if (!_isOpened && !isTiered)
         {
@@ -170,6 +171,7 @@ internal sealed class ReplicaLogs(
             _lost.Remove(id);
             _damaged.Remove(id);
             reports.Remove(id);
+            reports.SetTail(id, null);
         }
 
         ids ??= partitions.ConvertAll(static partition => partition.Id);
@@ -254,7 +256,7 @@ internal sealed class ReplicaLogs(
 
     /// <summary>
     /// A follower whose log only lacks its end copies that again, as in Apache Kafka. One that lacks older segments
-    /// copies the whole log. If no other replica is eligible it is served without them, because it may be the only one
+    /// copies the whole log. The only eligible replica is served without them, because it may be the only one
     /// with the newest records (I-56).
     /// </summary>
     private LogOpenResult OpenIn(
@@ -263,9 +265,9 @@ internal sealed class ReplicaLogs(
         TopicIdPartition key = new(topicId, id.Partition);
         LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
         _damaged.Remove(key);
-        if (result.LacksSealedSegments && state.Isr.Concat(state.Elr).All(replica => replica == metadata.Self))
+        bool isOnlyReplica = state.Replicas.Length == 1;
+        if (result.LacksSealedSegments && (isOnlyReplica || state.Isr.Union(state.Elr).SequenceEqual([metadata.Self])))
         {
-            bool isOnlyReplica = state.Replicas.Length == 1;
             result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds, isOnlyReplica);
             if (result.Log is not null && !isOnlyReplica)
             {
@@ -285,6 +287,7 @@ internal sealed class ReplicaLogs(
         if (!IsOutOfSyncFollower(state))
         {
             _damaged.Add(key);
+            reports.SetTail(key, result.Tail);
         }
         else if (result.LacksSealedSegments)
         {
@@ -312,7 +315,7 @@ internal sealed class ReplicaLogs(
 
         _lost.AddIncomplete(id, topicId, "segments of the log are gone");
         events.ClusterImpaired($"The replica of {id} is copied from its leader again: {damage.Message}. The rest of it "
-            + $"is kept as {aside}; delete that when the replica is in sync, unless the leader was elected uncleanly. "
+            + $"is kept as {aside}; delete that when the replica is in sync, unless the leader lacks records too. "
             + "To make room, lower the retention of the topic instead of deleting files");
         return directory.Open(id, topicId, config, time.UnixMilliseconds);
     }

@@ -206,6 +206,30 @@ public sealed class LostReplicaTests
     }
 
     [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    public void After_a_kill_of_all_replicas_the_complete_one_leads(int segment, bool restartsTwice)
+    {
+        Begin(replicas: [2, 3], segmentBytes: OneRecord);
+        Wait();
+        _nodes.ForEach(static node => node.Stop(SimulatedEnd.Kill));
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(segment));
+        Start(1);
+        Start(2);
+        if (restartsTwice)
+        {
+            Stop(2);
+            Start(2);
+        }
+
+        Start(3);
+        Wait();
+        Assert.Equal(2, Partition.Isr.Length);
+        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(1)]
     public void Replicas_that_all_lack_a_segment_serve_the_rest(int segment)
