@@ -83,8 +83,8 @@ def excuse(topic: str, ours: Subject, here: Observation, kafka: Subject, there: 
     if replicas <= history.lost:
         return "all replicas have lost their log"
     kafka_has_lost = history.acknowledged - (there.records or set())
-    if ours.cluster.layout == Layout.ZOOKEEPER and there.partition.leader in history.emptied and kafka_has_lost:
-        return "the last in-sync replica has an empty disk, and Kafka has elected it"
+    if ours.cluster.layout == Layout.ZOOKEEPER and replicas & history.emptied and kafka_has_lost:
+        return "waits for a replica with an empty disk, where Kafka has lost acknowledged records"
     if present & history.complete or (history.allows_unclean_leader and present - history.lost):
         return None
     if replicas & history.lost and not any(history.held[broker] for broker in replicas - history.lost):
