@@ -14,7 +14,6 @@ internal sealed class ReplicaLogReports(
     CompletenessMarks marks, UnreadableLogs unreadable, IReplicaMetadata metadata, LogDirectories directories)
 {
     private readonly SortedDictionary<TopicIdPartition, BrokerHeartbeatRequest.ReplicaLog> _reports = [];
-    private readonly Dictionary<TopicIdPartition, LogTail> _tails = [];
     private bool _hasChanged;
 
     /// <summary>Called with all reports after they have changed. Neither they nor the array are modified.</summary>
@@ -56,16 +55,6 @@ internal sealed class ReplicaLogReports(
     /// <inheritdoc cref="UnreadableLogs.OnOpened"/>
     public void OnOpened(Partition partition, LogDirectory home) => unreadable.OnOpened(partition, home);
 
-    /// <summary>Where a log ends that could not be opened; null if that is unknown, or the log is gone.</summary>
-    public void SetTail(TopicIdPartition id, LogTail? tail)
-    {
-        _tails.Remove(id);
-        if (tail is not null)
-        {
-            _tails[id] = tail;
-        }
-    }
-
     /// <summary>The broker is registered with this epoch. Blocks.</summary>
     public void OnRegistered(long epoch)
     {
@@ -105,31 +94,25 @@ internal sealed class ReplicaLogReports(
         ReplicaLog report = new(epoch, ReplicaLogState.Unreadable)
         {
             StoredBytes = directories.All.Max(directory => directory.StoredBytes(partition.Id)),
-            UnreadableSince = partition.IsOnline ? -1 : unreadable.Since(partition),
         };
-        return TailOf(partition) is { } tail
-            ? report with
-            {
-                LastEpoch = tail.LastEpoch.Epoch,
-                LastEpochStart = tail.LastEpoch.StartOffset,
-                HighWatermark = tail.HighWatermark,
-                LogEnd = tail.LogEnd,
-            }
-            : report;
-    }
-
-    /// <summary>Known for a log that has failed while it was open, or that only lacks older segments.</summary>
-    private LogTail? TailOf(Partition partition)
-    {
         if (!partition.IsOnline)
         {
-            return _tails.GetValueOrDefault(new TopicIdPartition(partition.TopicId, partition.Id.Partition));
+            return report with { UnreadableSince = unreadable.Since(partition) };
         }
 
+        // It has failed while it was open, so this process knows where it ends.
         PartitionLog log = partition.Log;
         lock (log.Gate)
         {
-            return LogTail.Of(log.LeaderEpochs, log.HighWatermark, log.LogEndOffset);
+            EpochEntry last = log.LeaderEpochs.Entries.ToArray().LastOrDefault(
+                entry => entry.StartOffset < log.LogEndOffset, new EpochEntry(LeaderEpoch.None, log.LogEndOffset));
+            return report with
+            {
+                LastEpoch = last.Epoch,
+                LastEpochStart = last.StartOffset,
+                HighWatermark = log.HighWatermark,
+                LogEnd = log.LogEndOffset,
+            };
         }
     }
 
@@ -154,6 +137,7 @@ internal sealed class ReplicaLogReports(
             LastEpochStart = last.StartOffset,
             LogStart = log.LogStartOffset,
             HasDeletedRecords = log.LogStartOffset > log.FirstSegmentBase,
+            HasGap = log.Recovery.MissingSegments is not null,
             HighWatermark = log.HighWatermark,
             LogEnd = log.LogEndOffset,
             CompleteAsOf = marks.CompleteAsOf(new TopicIdPartition(partition.TopicId, partition.Id.Partition), log),

@@ -43,7 +43,6 @@ internal sealed class ReplicaLogs(
         Partition opened;
         Uuid assigned = wanted.DirectoryOf(metadata.Self);
         TopicIdPartition key = new(topicId, id.Partition);
-        reports.SetTail(key, null);
         bool isTiered = inForce.IsTiered;
         if (!_isOpened && !isTiered)
         {
@@ -117,6 +116,20 @@ internal sealed class ReplicaLogs(
                 : _damaged.Contains(id) && isReported && IsOutOfSyncFollower(state));
     }
 
+    /// <summary>True if a log was opened without some of its segments, and is no longer needed (I-56).</summary>
+    public bool MustCopyAgain(Partition partition, PartitionImage state) =>
+        partition is { IsOnline: true, HasFailed: false, Log.Recovery.MissingSegments: not null }
+        && IsOutOfSyncFollower(state);
+
+    /// <summary>Sets such a log aside when it has been stopped. Its replica is then lost until it is copied.</summary>
+    public void SetGapAside(Partition partition)
+    {
+        if (directories.Holding(partition.Log)?.CloseAndSetAside(partition.Id) is { } aside)
+        {
+            OnGapSetAside(partition.Id, partition.TopicId, partition.Log.Recovery.MissingSegments!, aside);
+        }
+    }
+
     /// <summary>True if a replica without a leader is reported as unreadable.</summary>
     public bool IsUnreadable(Partition partition) =>
         reports.Find(new TopicIdPartition(partition.TopicId, partition.Id.Partition))?.State
@@ -171,7 +184,6 @@ internal sealed class ReplicaLogs(
             _lost.Remove(id);
             _damaged.Remove(id);
             reports.Remove(id);
-            reports.SetTail(id, null);
         }
 
         ids ??= partitions.ConvertAll(static partition => partition.Id);
@@ -256,8 +268,7 @@ internal sealed class ReplicaLogs(
 
     /// <summary>
     /// A follower whose log only lacks its end copies that again, as in Apache Kafka. One that lacks older segments
-    /// copies the whole log. The only eligible replica is served without them, because it may be the only one
-    /// with the newest records (I-56).
+    /// copies the whole log. A replica that may be needed for its newest records is opened without them (I-56).
     /// </summary>
     private LogOpenResult OpenIn(
         LogDirectory directory, TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
@@ -265,15 +276,15 @@ internal sealed class ReplicaLogs(
         TopicIdPartition key = new(topicId, id.Partition);
         LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
         _damaged.Remove(key);
-        bool isOnlyReplica = state.Replicas.Length == 1;
-        if (result.LacksSealedSegments && (isOnlyReplica || state.Isr.Union(state.Elr).SequenceEqual([metadata.Self])))
+        if (result.LacksSealedSegments && !IsOutOfSyncFollower(state))
         {
+            bool isOnlyReplica = state.Replicas.Length == 1;
             result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds, isOnlyReplica);
             if (result.Log is not null && !isOnlyReplica)
             {
-                events.ClusterImpaired($"The replica of {id} lacks segments, but may be the only one with the newest "
-                    + "records. Consumers skip the gap while it leads. If another replica has those records, wait "
-                    + "until that is in sync, stop this node and move the folder away; it is then copied");
+                events.ClusterImpaired($"The replica of {id} lacks segments. It leads only if no other replica has as "
+                    + "much, and consumers then skip the gap. It is copied again when another broker leads; to bring "
+                    + "that about, restart this node when the other replicas are in sync");
             }
         }
 
@@ -287,7 +298,6 @@ internal sealed class ReplicaLogs(
         if (!IsOutOfSyncFollower(state))
         {
             _damaged.Add(key);
-            reports.SetTail(key, result.Tail);
         }
         else if (result.LacksSealedSegments)
         {
@@ -313,11 +323,16 @@ internal sealed class ReplicaLogs(
             return damage with { IsTransient = directory.OfflineReason is null };
         }
 
-        _lost.AddIncomplete(id, topicId, "segments of the log are gone");
-        events.ClusterImpaired($"The replica of {id} is copied from its leader again: {damage.Message}. The rest of it "
-            + $"is kept as {aside}; delete that when the replica is in sync, unless the leader lacks records too. "
-            + "To make room, lower the retention of the topic instead of deleting files");
+        OnGapSetAside(id, topicId, damage.Message!, aside);
         return directory.Open(id, topicId, config, time.UnixMilliseconds);
+    }
+
+    private void OnGapSetAside(TopicPartition id, Uuid topicId, string gap, string aside)
+    {
+        _lost.AddIncomplete(id, topicId, "segments of the log are gone");
+        events.ClusterImpaired($"The replica of {id} is copied from its leader again: {gap}. The rest of it is kept as "
+            + $"{aside}; delete that when the replica is in sync, unless the leader lacks records too, or was elected "
+            + "uncleanly. To make room, lower the retention of the topic instead of deleting files");
     }
 
     private void Assign(TopicIdPartition id, PartitionImage state, Uuid directory)

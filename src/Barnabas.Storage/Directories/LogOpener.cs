@@ -84,7 +84,7 @@ internal sealed class LogOpener(
         catch (LogDamagedException damage)
         {
             LogOpenResult failed = LogOpenResult.Failed(ErrorCode.KafkaStorageError, damage.Message);
-            return failed with { LacksSealedSegments = damage.LacksSealedSegments, Tail = damage.Tail };
+            return failed with { LacksSealedSegments = damage.LacksSealedSegments };
         }
         catch (DiskException failure)
         {

@@ -6,9 +6,6 @@ namespace Barnabas.Storage;
 /// </summary>
 public sealed class LogDamagedException(string message) : Exception(message)
 {
-    /// <summary>Records before the active segment are gone.</summary>
+    /// <summary>Records before the active segment are gone. The rest of the log was not checked.</summary>
     public bool LacksSealedSegments { get; init; }
-
-    /// <summary>Null unless that is the only damage.</summary>
-    public LogTail? Tail { get; init; }
 }

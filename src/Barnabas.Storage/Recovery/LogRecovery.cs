@@ -26,7 +26,6 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
     private long _bytesValidated;
     private long _bytesCut;
     private string? _reason;
-    private string? _missing;
 
     /// <summary>Throws <see cref="DiskException"/> or <see cref="LogDamagedException"/>.</summary>
     public OpenedLog Open()
@@ -39,8 +38,8 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             opening = opening with { Validated = null, LastPosition = null };
         }
 
-        _missing = MissingSegments.Find(opening, files.Segments, first => OpenSealed(first).Size);
-        if (_missing is not null && opening.AcceptedLoss != AcceptedLoss.Any)
+        string? missing = MissingSegments.Find(opening, files.Segments, first => OpenSealed(first).Size);
+        if (missing is not null && opening.AcceptedLoss != AcceptedLoss.Any)
         {
             // They were flushed before the position was written. The gap must not be taken for a torn end.
             Offset sealedEnd = opening.LastPosition!.SegmentBase;
@@ -52,7 +51,11 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             && (opening.CleanShutdown || EpochsReachStart(files.Segments));
         LoadSegments(files, epochsKnown);
         RequireEndOfClosedLog();
-        RefuseOrKeepGap();
+        if (missing is not null && MissingSegments.KeepStart(disk, opening, _segments[0].BaseOffset) is { } start)
+        {
+            _segments.Insert(0, OpenUnread(start));
+        }
+
         foreach (Segment segment in _segments)
         {
             if (segment.Size == 0 && !opening.IsNew)
@@ -92,25 +95,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             _epochsOnDisk,
             opening.IsNew,
             opening.CleanShutdown && !opening.IsNew,
-            _missing is null ? report : report with { MissingSegments = _missing });
-    }
-
-    /// <summary>When the end of the log is known, which an election needs even if the log is refused.</summary>
-    private void RefuseOrKeepGap()
-    {
-        if (_missing is not null && opening.AcceptedLoss == AcceptedLoss.None)
-        {
-            throw new LogDamagedException($"{opening.Directory}: {_missing}")
-            {
-                LacksSealedSegments = true,
-                Tail = LogTail.Of(_epochs, opening.HighWatermark, _endOffset),
-            };
-        }
-
-        if (_missing is not null && MissingSegments.KeepStart(disk, opening, _segments[0].BaseOffset) is { } start)
-        {
-            _segments.Insert(0, OpenUnread(start));
-        }
+            missing is null ? report : report with { MissingSegments = missing });
     }
 
     private void RequireEndOfClosedLog()
@@ -595,7 +580,5 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             opening.NowMs);
     }
 
-    private LogDamagedException Damaged(string message) => _missing is null
-        ? new($"{opening.Directory}: {message}")
-        : new($"{opening.Directory}: {_missing}; {message}") { LacksSealedSegments = true };
+    private LogDamagedException Damaged(string message) => new($"{opening.Directory}: {message}");
 }

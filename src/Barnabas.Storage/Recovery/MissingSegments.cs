@@ -5,7 +5,10 @@ namespace Barnabas.Storage;
 /// <summary>Compares the files of a log with the <see cref="SealedSegments"/> that it had (I-56).</summary>
 internal static class MissingSegments
 {
-    /// <summary>Describes the records before the active segment that are gone; null if there are none.</summary>
+    /// <summary>
+    /// Describes the records before the active segment that are gone; null if there are none. Throws
+    /// <see cref="LogDamagedException"/> unless the loss is accepted.
+    /// </summary>
     /// <param name="bases">The base offsets of the segments on the disk.</param>
     public static string? Find(LogOpening opening, List<Offset> bases, Func<Offset, long> sizeOf)
     {
@@ -24,7 +27,9 @@ internal static class MissingSegments
                 + "truncated";
         }
 
-        return missing;
+        return missing is null || opening.AcceptedLoss != AcceptedLoss.None
+            ? missing
+            : throw new LogDamagedException($"{opening.Directory}: {missing}") { LacksSealedSegments = true };
     }
 
     /// <summary>

@@ -200,31 +200,26 @@ public sealed class LostReplicaTests
 
         // What the log advises.
         Stop(2);
-        Lose(2, isNewDisk: false);
         Start(2);
+        Wait();
         Assert.Equal([4, 4], [CountRecords(2), CountRecords(3)]);
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(0, true)]
-    [InlineData(1, true)]
-    public void After_a_kill_of_all_replicas_the_complete_one_leads(int segment, bool restartsTwice)
+    [InlineData(0, 2, 3)]
+    [InlineData(0, 3, 2)]
+    [InlineData(1, 3, 2)]
+    public void After_a_kill_of_all_replicas_the_complete_one_leads(int segment, int first, int second)
     {
         Begin(replicas: [2, 3], segmentBytes: OneRecord);
         Wait();
         _nodes.ForEach(static node => node.Stop(SimulatedEnd.Kill));
         _nodes[1].Node.Disk.DeleteFile(SegmentPath(segment));
         Start(1);
-        Start(2);
-        if (restartsTwice)
-        {
-            Stop(2);
-            Start(2);
-        }
-
-        Start(3);
+        Start(first);
+        Start(second);
         Wait();
+
         Assert.Equal(2, Partition.Isr.Length);
         Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
     }

@@ -209,6 +209,7 @@ internal sealed class OrderedReplicas(
         LogStartOffset = log.LogStartOffset,
         HasDeletedRecords = log.HasDeletedRecords,
         StoredBytes = log.StoredBytes,
+        HasGap = log.HasGap,
     };
 
     private TreeTopic FindReplicas(TreeTopic topic, List<(TopicPartition, Uuid, PartitionImage)> replicas)

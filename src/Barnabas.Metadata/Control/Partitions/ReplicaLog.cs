@@ -22,6 +22,9 @@ public readonly record struct ReplicaLog(LeaderEpoch CurrentLeaderEpoch, Replica
     /// </summary>
     public bool HasDeletedRecords { get; init; }
 
+    /// <summary>Older segments were deleted from outside (I-56).</summary>
+    public bool HasGap { get; init; }
+
     /// <summary>After a crash it is that of the last checkpoint, so it may be too low.</summary>
     public Offset HighWatermark { get; init; }
 
@@ -58,6 +61,7 @@ public readonly record struct ReplicaLog(LeaderEpoch CurrentLeaderEpoch, Replica
         HighWatermark = new Offset(message.HighWatermark),
         LogEnd = new Offset(message.LogEndOffset),
         StoredBytes = message.StoredBytes,
+        HasGap = message.HasGap,
         UnreadableSince = message.UnreadableSince,
         CompleteAsOf = message.CompleteAsOf,
     };
@@ -75,16 +79,24 @@ public readonly record struct ReplicaLog(LeaderEpoch CurrentLeaderEpoch, Replica
         HighWatermark = HighWatermark.Value,
         LogEndOffset = LogEnd.Value,
         StoredBytes = StoredBytes,
+        HasGap = HasGap,
         UnreadableSince = UnreadableSince,
         CompleteAsOf = CompleteAsOf,
     };
 
     /// <summary>
-    /// True if this log should lead rather than the other one: it is ahead, or it is as complete and knows of a
-    /// deletion that the other one has forgotten in a crash.
+    /// True if this log should lead rather than the other one: it is ahead. If neither is, only the other one has a
+    /// gap, or this one knows of a deletion that the other one has forgotten in a crash.
     /// </summary>
-    public bool IsBetterThan(in ReplicaLog other) =>
-        IsAheadOf(other) || (HasDeletedRecords && LogStart > other.LogStart && !other.IsAheadOf(this));
+    public bool IsBetterThan(in ReplicaLog other)
+    {
+        if (IsAheadOf(other) || other.IsAheadOf(this))
+        {
+            return IsAheadOf(other);
+        }
+
+        return HasGap != other.HasGap ? other.HasGap : HasDeletedRecords && LogStart > other.LogStart;
+    }
 
     /// <summary>True if this log may have committed records that the other one lacks.</summary>
     public bool IsAheadOf(in ReplicaLog other)

@@ -179,7 +179,7 @@ public static class UncleanRecovery
     private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
 
-    /// <summary>True if the end of an unreadable log is known, and it would not win the comparison anyway.</summary>
+    /// <summary>True if a log has failed while it was open, and would not win the comparison anyway.</summary>
     private static bool HasFailedBehind(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
         ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable } failed

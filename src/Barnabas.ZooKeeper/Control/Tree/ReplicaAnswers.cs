@@ -37,6 +37,7 @@ internal sealed class ReplicaAnswers
             LogStartOffset = log.LogStartOffset,
             HasDeletedRecords = log.HasDeletedRecords,
             StoredBytes = log.StoredBytes,
+            HasGap = log.HasGap,
         });
     }
 
