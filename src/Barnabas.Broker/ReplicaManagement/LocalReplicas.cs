@@ -189,12 +189,6 @@ internal sealed class LocalReplicas(
             Stop(partition);
             partition = null;
         }
-        else if (partition is not null && logs.MustCopyAgain(partition, wanted))
-        {
-            Stop(partition);
-            logs.SetGapAside(partition);
-            partition = null;
-        }
 
         bool isOpened = partition is null;
         if (partition is null)

@@ -79,10 +79,10 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         directories.All[0].RememberLost([partition]);
     }
 
-    /// <summary>A follower continues without a part of its log, and may get nothing from its leader.</summary>
-    public void AddIncomplete(TopicPartition partition, Uuid topicId, string reason) =>
+    /// <summary>A follower continues without the end of its log, and may get nothing from its leader.</summary>
+    public void AddShortened(TopicPartition partition, Uuid topicId) =>
         _lost[new TopicIdPartition(topicId, partition.Partition)] =
-            new LostReplica(partition, ReplicaLogState.Lost, reason);
+            new LostReplica(partition, ReplicaLogState.Lost, "the end of the log is gone");
 
     /// <summary>All replicas that the broker had before its start were checked. Blocks.</summary>
     public void FinishChecks()

@@ -116,20 +116,6 @@ internal sealed class ReplicaLogs(
                 : _damaged.Contains(id) && isReported && IsOutOfSyncFollower(state));
     }
 
-    /// <summary>True if a log was opened without some of its segments, and is no longer needed (I-56).</summary>
-    public bool MustCopyAgain(Partition partition, PartitionImage state) =>
-        partition is { IsOnline: true, HasFailed: false, Log.Recovery.MissingSegments: not null }
-        && IsOutOfSyncFollower(state);
-
-    /// <summary>Sets such a log aside when it has been stopped. Its replica is then lost until it is copied.</summary>
-    public void SetGapAside(Partition partition)
-    {
-        if (directories.Holding(partition.Log)?.CloseAndSetAside(partition.Id) is { } aside)
-        {
-            OnGapSetAside(partition.Id, partition.TopicId, partition.Log.Recovery.MissingSegments!, aside);
-        }
-    }
-
     /// <summary>True if a replica without a leader is reported as unreadable.</summary>
     public bool IsUnreadable(Partition partition) =>
         reports.Find(new TopicIdPartition(partition.TopicId, partition.Id.Partition))?.State
@@ -267,8 +253,8 @@ internal sealed class ReplicaLogs(
         && !state.Elr.Contains(metadata.Self);
 
     /// <summary>
-    /// A follower whose log only lacks its end copies that again, as in Apache Kafka. One that lacks older segments
-    /// copies the whole log. A replica that may be needed for its newest records is opened without them (I-56).
+    /// A follower whose log only lacks its end copies that again, as in Apache Kafka. A log that lacks older segments
+    /// is opened without them (I-56). It is not copied unasked: they were probably deleted because the disk is full.
     /// </summary>
     private LogOpenResult OpenIn(
         LogDirectory directory, TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
@@ -276,15 +262,15 @@ internal sealed class ReplicaLogs(
         TopicIdPartition key = new(topicId, id.Partition);
         LogOpenResult result = directory.Open(id, topicId, config, time.UnixMilliseconds);
         _damaged.Remove(key);
-        if (result.LacksSealedSegments && !IsOutOfSyncFollower(state))
+        if (result.LacksSealedSegments)
         {
             bool isOnlyReplica = state.Replicas.Length == 1;
             result = directory.OpenWithoutSegments(id, topicId, config, time.UnixMilliseconds, isOnlyReplica);
             if (result.Log is not null && !isOnlyReplica)
             {
-                events.ClusterImpaired($"The replica of {id} lacks segments. It leads only if no other replica has as "
-                    + "much, and consumers then skip the gap. It is copied again when another broker leads; to bring "
-                    + "that about, restart this node when the other replicas are in sync");
+                events.ClusterImpaired($"The replica of {id} lacks segments, and consumers skip the gap while it "
+                    + "leads. The other replicas keep what they have. If a complete one is in sync, stop this node and "
+                    + "move the folder away; it is then copied. To make room, lower the retention of the topic");
             }
         }
 
@@ -299,40 +285,15 @@ internal sealed class ReplicaLogs(
         {
             _damaged.Add(key);
         }
-        else if (result.LacksSealedSegments)
-        {
-            return CopyAgain(directory, id, topicId, config, result);
-        }
         else if (directory.OpenWithoutEnd(id, topicId, config, time.UnixMilliseconds) is { Log: { } log } opened)
         {
-            _lost.AddIncomplete(id, topicId, "the end of the log is gone");
+            _lost.AddShortened(id, topicId);
             events.ClusterImpaired($"The replica of {id} is copied from its leader again, beginning at offset "
                 + $"{log.LogEndOffset}: {result.Message}");
             return opened;
         }
 
         return result;
-    }
-
-    private LogOpenResult CopyAgain(
-        LogDirectory directory, TopicPartition id, Uuid topicId, LogConfig config, LogOpenResult damage)
-    {
-        if (directory.SetAside(id) is not { } aside)
-        {
-            // Unless the directory has failed, the disk is full.
-            return damage with { IsTransient = directory.OfflineReason is null };
-        }
-
-        OnGapSetAside(id, topicId, damage.Message!, aside);
-        return directory.Open(id, topicId, config, time.UnixMilliseconds);
-    }
-
-    private void OnGapSetAside(TopicPartition id, Uuid topicId, string gap, string aside)
-    {
-        _lost.AddIncomplete(id, topicId, "segments of the log are gone");
-        events.ClusterImpaired($"The replica of {id} is copied from its leader again: {gap}. The rest of it is kept as "
-            + $"{aside}; delete that when the replica is in sync, unless the leader lacks records too, or was elected "
-            + "uncleanly. To make room, lower the retention of the topic instead of deleting files");
     }
 
     private void Assign(TopicIdPartition id, PartitionImage state, Uuid directory)

@@ -160,7 +160,7 @@ public sealed class LostReplicaTests
     [InlineData(1, false, null)]
     [InlineData(1, true, null)]
     [InlineData(0, false, "3.6")]
-    public void A_follower_without_an_old_segment_copies_the_log_before_it_is_in_sync(
+    public void A_replica_without_an_old_segment_makes_no_other_one_delete_its_records(
         int segment, bool isKilled, string? release)
     {
         Begin(replicas: [2, 3], release, segmentBytes: OneRecord);
@@ -180,9 +180,11 @@ public sealed class LostReplicaTests
         Assert.Equal(2, Partition.Isr.Length);
         Stop(2);
         Start(2);
+        // Longer than retention takes to remove segments below the start offset.
+        _world.RunFor(TimeSpan.FromMinutes(6));
 
-        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
-        Assert.Contains(_nodes[2].Node.Disk.List(SimulatedBroker.FirstDirectory), static n => n.Contains("-stray"));
+        Assert.Contains(_nodes[2].Events, static line => line.Contains("t-0 lacks segments"));
+        Assert.Equal([3, 2], [CountRecords(2), CountRecords(3)]);
     }
 
     [Fact]
@@ -200,8 +202,8 @@ public sealed class LostReplicaTests
 
         // What the log advises.
         Stop(2);
+        Lose(2, isNewDisk: false);
         Start(2);
-        Wait();
         Assert.Equal([4, 4], [CountRecords(2), CountRecords(3)]);
     }
 
@@ -220,8 +222,7 @@ public sealed class LostReplicaTests
         Start(second);
         Wait();
 
-        Assert.Equal(2, Partition.Isr.Length);
-        Assert.Equal([3, 3], [CountRecords(2), CountRecords(3)]);
+        Assert.Equal((3, 2), (Partition.Leader.Value, Partition.Isr.Length));
     }
 
     [Theory]
