@@ -34,6 +34,8 @@ public sealed class KafkaCompactionTests : IDisposable
         string ours = Describe(topic.Log);
         Assert.True(topic.Test.Directory.Close(1));
         string theirs = Kafka("theirs", (Offset.Zero, TestLog.Now), (dirty + -1, Later));
+        // Only Kafka's cleaner has run. Its broker would have replaced our marker, which vouches for the segments.
+        File.WriteAllText(Path.Combine(_root, "theirs", CleanShutdownMarker.Name), """{"version":0,"brokerEpoch":1}""");
 
         string cleaned = $"cleaned to {dirty}\n";
         Assert.Equal(cleaned + cleaned + ours, theirs);
