@@ -25,9 +25,9 @@ internal sealed class SubmittedCommand(
 
     /// <summary>
     /// How often a command that waits for its response checks who leads. A machine that has become silent answers
-    /// nothing more, and is replaced after a few seconds.
+    /// nothing more, and is replaced within a second.
     /// </summary>
-    private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(50);
 
     private RunTimer? _timer;
     private MonotonicTime? _deadline;

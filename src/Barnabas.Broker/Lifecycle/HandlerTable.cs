@@ -107,7 +107,8 @@ internal static class HandlerTable
         NodeRuntime runtime,
         Func<IReadOnlyList<string>> problems,
         FormerBrokers? former = null,
-        ControllerReasons? controller = null)
+        ControllerReasons? controller = null,
+        Witness? witness = null)
     {
         ReplicaServices replicas = runtime.Replicas;
         node.Reasons.Add(
@@ -131,6 +132,7 @@ internal static class HandlerTable
         table.Add(new DescribeClusterHandler(cluster, runtime.Source, report, load, node.Reasons, logs)
         {
             Former = former,
+            Witness = witness,
             IsMigrating = controller is null ? null : controller.IsMigrating,
         });
     }

@@ -17,6 +17,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
     private readonly NodeServices _node;
     private readonly LogDirectories _directories;
     private readonly Action<string> _fail;
+    private readonly SilenceDetector? _silence;
 
     /// <param name="fail">Called with the reason if the broker cannot register.</param>
     public KRaftMetadataSource(NodeServices node, NodeStorage storage, Action<string> fail)
@@ -40,9 +41,15 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
         };
         Controller = OpenChannel("controller", RequestTimeout, node.Control, awaitsBroker: true);
+        _silence = node.Configuration.Quorum.SilenceTimeout > TimeSpan.Zero
+            ? new SilenceDetector(node.Configuration, Quorum, node.Peers, node.Seams, events.ClusterChanged)
+            : null;
     }
 
     public MetadataQuorum Quorum { get; }
+
+    /// <summary>Null if the detection of silent machines is off.</summary>
+    public Witness? Witness => _silence?.Witness;
 
     /// <summary>Set before the start.</summary>
     public ReplicaServices Replicas { get; set; } = null!;
@@ -69,6 +76,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
     {
         Quorum.WhenCaughtUp(whenCaughtUp);
         Quorum.Start();
+        _silence?.Start();
     }
 
     public IBrokerRegistration CreateRegistration(
@@ -97,6 +105,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             Events = _node.Events,
             Failed = _fail,
         };
+        _silence?.AddBroker(registration.Lease, Replicas.Brokers, Replicas.Topics);
         Replicas.Yielding.Start(new KRaftYielding(
             Quorum, registration.Lease, Replicas.Assignments, _directories, Replicas.Topics, _node.Self));
         Replicas.Unwritable.Start(
@@ -104,7 +113,11 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         return registration;
     }
 
-    public void Stop(Action whenStopped) => Quorum.Stop(whenStopped);
+    public void Stop(Action whenStopped)
+    {
+        _silence?.Stop();
+        Quorum.Stop(whenStopped);
+    }
 
     /// <param name="purpose">Part of the client id.</param>
     /// <param name="home">Where commands wait.</param>

@@ -105,7 +105,8 @@ internal sealed class KRaftNode : IClusterNode
         _source.Subscribe(upgrade);
         Runtime.Replicas.Applier.Open();
         BrokerServer broker = new(_node, _shared, _source, Runtime.Replicas);
-        HandlerTable.AddDescribeCluster(broker.Handlers, _node, _shared.Cluster, Runtime, () => Problems);
+        HandlerTable.AddDescribeCluster(
+            broker.Handlers, _node, _shared.Cluster, Runtime, () => Problems, witness: _source.Witness);
         HandlerTable.AddQuorumAdministration(broker.Handlers, _node, _source);
         Runtime.StartBroker(broker);
     }

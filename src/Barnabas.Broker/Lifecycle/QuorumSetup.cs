@@ -57,6 +57,7 @@ internal static class QuorumSetup
             ReplicationFactorDefault = (short)topics.ReplicationFactorDefault,
             BrokerSessionTimeout = quorum.BrokerSessionTimeout,
             DelaysUnstableBrokers = quorum.DeathDetectionEnabled,
+            DetectsSilence = quorum.SilenceTimeout > TimeSpan.Zero,
             IdleIntervalMax = quorum.IdleRecordInterval ?? TimeSpan.Zero,
             LeaderImbalanceCheckInterval = quorum.LeaderImbalanceCheckInterval,
             UncleanElectionCheckInterval = quorum.UncleanElectionCheckInterval,

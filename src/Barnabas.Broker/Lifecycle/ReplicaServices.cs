@@ -33,6 +33,7 @@ internal sealed class ReplicaServices
         Brokers = new BrokerStandings(node.Self)
         {
             LagMax = configuration.Replication.LagMax,
+            Time = node.Seams.Time,
             EpochsMayFall = configuration.ZooKeeper is { IsMigrationEnabled: true },
         };
         Assignments = new DirectoryAssignments(source.Controller, source.Mailbox, node.Self)

@@ -49,7 +49,18 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
         IReadOnlyList<IReactor> reactors = seams.Network.Reactors;
         lock (_lock)
         {
-            IReactor reactor = beside?.Reactor ?? reactors[_next++ % reactors.Count];
+            return OpenOn(beside?.Reactor ?? reactors[_next++ % reactors.Count], name, address);
+        }
+    }
+
+    /// <summary>A channel on the first reactor, which does not count in the distribution.</summary>
+    public PeerChannel OpenForPings(BrokerId self, Func<PeerAddress?> address) =>
+        OpenOn(seams.Network.Reactors[0], $"node-{self}-ping", address);
+
+    private PeerChannel OpenOn(IReactor reactor, string name, Func<PeerAddress?> address)
+    {
+        lock (_lock)
+        {
             PeerChannel channel = new(this, workspaces.Of(reactor), name, address);
             _channels.Add(channel);
             if (_isClosed)

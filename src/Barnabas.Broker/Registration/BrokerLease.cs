@@ -24,7 +24,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// </summary>
     private static readonly TimeSpan EagerInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The interval while a directory cannot be written: each heartbeat may hand over partitions.</summary>
+    /// <summary>The interval while heartbeats report an unwritable directory or a silent broker.</summary>
     private static readonly TimeSpan HandoverInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly IControllerChannel _controller;
@@ -45,6 +45,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     private bool _isLeaving;
     private bool _isBusy;
     private bool _hadUnwritable;
+    private bool _hadSilent;
 
     /// <summary>The request that is under way lacks something that the controller waits for.</summary>
     private bool _isRequestOutdated;
@@ -97,6 +98,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// <summary>Runs an action when the image that is being applied counts as applied.</summary>
     public Action<Action> WhenApplied { get; init; } = static action => action();
 
+    /// <summary>Adds the silent brokers to each heartbeat. Set before the start.</summary>
+    public Witness? Witness { get; set; }
+
     public void Start() => Run(Send);
 
     /// <summary>The broker is ready to serve and wants to be unfenced.</summary>
@@ -119,7 +123,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     public void ReportOffline(Uuid directory)
     {
         Run(() => _offlineDirectories.Add(directory));
-        ReportDirectories();
+        ReportNow();
     }
 
     /// <summary>Reports the logs of partitions without a leader from now on, beginning immediately.</summary>
@@ -164,12 +168,12 @@ internal sealed class BrokerLease : IMetadataSubscriber
         if (isYielding != _isYielding)
         {
             _isYielding = isYielding;
-            ReportDirectories();
+            ReportNow();
         }
     }
 
-    /// <summary>What heartbeats say of the log directories has changed: the next one goes out at once.</summary>
-    public void ReportDirectories() => Run(() =>
+    /// <summary>What heartbeats report has changed: the next one goes out at once.</summary>
+    public void ReportNow() => Run(() =>
     {
         _isHeartbeatDue = true;
         if (Epoch >= 0)
@@ -267,7 +271,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
             _hadUnwritable = unwritable.Count > 0;
             // Never the last one: the broker would not count for a replication factor, even after it has stopped.
             bool cordonsUnwritable = _isUnwritableIgnored && Usable().Except(unwritable).Any();
-            var command = new BrokerHeartbeatCommand(new BrokerHeartbeatRequest
+            BrokerHeartbeatRequest request = new()
             {
                 BrokerId = _registration.BrokerId,
                 BrokerEpoch = Epoch,
@@ -278,7 +282,10 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 CordonedLogDirs = [.. cordonsUnwritable ? Cordoned().Union(unwritable) : Cordoned()],
                 UnwritableLogDirs = ReportsUnwritable ? unwritable : [],
                 ReplicaLogs = _logs.Take(),
-            });
+            };
+            Witness?.AddReport(request);
+            _hadSilent = request.SilentBrokers.Count > 0;
+            var command = new BrokerHeartbeatCommand(request);
             _controller.Submit(command, new ResponseReceived(this, command), _mailbox);
         }
     }
@@ -301,7 +308,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
         Wait();
     }
 
-    private void OnHeartbeat(BrokerHeartbeatResponse response)
+    private void OnHeartbeat(BrokerHeartbeatRequest request, BrokerHeartbeatResponse response)
     {
         _isBusy = false;
         if ((ErrorCode)response.ErrorCode == ErrorCode.StaleBrokerEpoch)
@@ -316,6 +323,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 Confirmed?.Invoke(until);
             }
 
+            Witness?.OnAcknowledged(request.SilenceVersion, response.MetadataOffset);
             _isUnwritableIgnored = _hadUnwritable && !response.AcceptsUnwritable;
             bool differs = IsFenced != response.IsFenced || MayStop != response.ShouldShutDown;
             IsFenced = response.IsFenced;
@@ -351,7 +359,8 @@ internal sealed class BrokerLease : IMetadataSubscriber
             || _logs.IsUrgent;
         // A refused broker retries at increasing intervals, up to a third of a second.
         TimeSpan eager = EagerInterval * (1 << Math.Min(_refusals, 4));
-        TimeSpan usual = HandoverInterval < _interval && Unwritable().Any() ? HandoverInterval : _interval;
+        bool handsOver = _hadSilent || Unwritable().Any();
+        TimeSpan usual = HandoverInterval < _interval && handsOver ? HandoverInterval : _interval;
         _mailbox.Arm(_beat, isEager && eager < usual ? eager : usual);
     }
 
@@ -372,6 +381,6 @@ internal sealed class BrokerLease : IMetadataSubscriber
 
     private sealed class ResponseReceived(BrokerLease owner, BrokerHeartbeatCommand command) : WorkItem
     {
-        public override void Run() => owner.OnHeartbeat(command.Response);
+        public override void Run() => owner.OnHeartbeat((BrokerHeartbeatRequest)command.Message, command.Response);
     }
 }

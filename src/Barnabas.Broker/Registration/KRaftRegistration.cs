@@ -60,7 +60,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
                 .Where(static directory => directory is { OfflineReason: null, IsCordoned: false })
                 .Select(static directory => directory.Id),
         };
-        unwritable.Changed += _lease.ReportDirectories;
+        unwritable.Changed += _lease.ReportNow;
     }
 
     public required IBrokerEvents Events { get; init; }
@@ -82,7 +82,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
 
     public void ReportOffline(Uuid directory) => _lease.ReportOffline(directory);
 
-    public void ReportCordoned() => _lease.ReportDirectories();
+    public void ReportCordoned() => _lease.ReportNow();
 
     public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs) => _lease.ReportLogs(logs);
 

@@ -51,7 +51,14 @@ public static class BarnabasKeys
         Key<bool>("barnabas.death.detection.enable", Bool, "true", Medium, Fixed,
             "Whether a node whose process has ended is replaced at once, as controller and as broker, instead of " +
             "after controller.quorum.fetch.timeout.ms and broker.session.timeout.ms. A broker that is lost again and " +
-            "again is then taken back later each time, up to half a minute, unless a partition needs it.");
+            "again is then taken back later each time, up to half a minute, unless a partition needs it. " +
+            "False also turns barnabas.silence.timeout.ms off.");
+
+    public static readonly ConfigKey<int> SilenceTimeoutMs =
+        Key<int>("barnabas.silence.timeout.ms", Int, "500", Medium, Fixed,
+            "In KRaft mode, a broker or active controller that several nodes have not heard for this long is " +
+            "replaced. The time grows by itself, up to eight times, while gaps recur. Use the same value on all nodes.",
+            Between(100, 600_000));
 
     public static readonly ConfigKey<IReadOnlyList<string>> AbsentVoters =
         Key<IReadOnlyList<string>>("barnabas.quorum.absent.voters", Names, "", Medium, Fixed,
@@ -76,6 +83,7 @@ public static class BarnabasKeys
         RecoveryWaitMs,
         DiskHangTimeoutMs,
         DeathDetectionEnable,
+        SilenceTimeoutMs,
         AbsentVoters,
         TelemetryReceiver,
     ];

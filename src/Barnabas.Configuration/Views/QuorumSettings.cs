@@ -12,6 +12,9 @@ public sealed record QuorumSettings
     /// <summary>A node whose process has ended is replaced without waiting for timeouts.</summary>
     public required bool DeathDetectionEnabled { get; init; }
 
+    /// <summary>The shortest time after which a silent node is replaced; zero leaves it to Kafka's timeouts.</summary>
+    public TimeSpan SilenceTimeout { get; init; }
+
     /// <summary>The ids of voters for which a voter with a new disk does not wait.</summary>
     public IReadOnlyList<int> AbsentVoters { get; init; } = [];
 
@@ -70,6 +73,9 @@ public sealed record QuorumSettings
         ElectionTimeout = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumElectionTimeoutMs.In(values)),
         FetchTimeout = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumFetchTimeoutMs.In(values)),
         DeathDetectionEnabled = BarnabasKeys.DeathDetectionEnable.In(values),
+        SilenceTimeout = BarnabasKeys.DeathDetectionEnable.In(values)
+            ? Durations.OfMilliseconds(BarnabasKeys.SilenceTimeoutMs.In(values))
+            : TimeSpan.Zero,
         AbsentVoters =
             [.. BarnabasKeys.AbsentVoters.In(values).Select(static id => int.Parse(id, CultureInfo.InvariantCulture))],
         ElectionBackoffMax = Durations.OfMilliseconds(QuorumKeys.ControllerQuorumElectionBackoffMaxMs.In(values)),

@@ -56,6 +56,9 @@ public sealed record ControllerOptions
     /// </summary>
     public bool DelaysUnstableBrokers { get; init; }
 
+    /// <summary>Whether a broker gives way when its <see cref="Witnesses"/> report it as silent.</summary>
+    public bool DetectsSilence { get; init; }
+
     /// <summary>
     /// <c>metadata.max.idle.interval.ms</c>: how often a NoOp record is written to an idle log, so that followers see
     /// an advancing offset. Zero means never.

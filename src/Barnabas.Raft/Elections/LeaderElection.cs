@@ -261,6 +261,27 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
         }
     }
 
+    /// <summary>The leader, or the last one, does not answer pings. Only for a replica that may stand.</summary>
+    public void OnLeaderSilent(BrokerId leader, MonotonicTime now)
+    {
+        switch (Role)
+        {
+            case QuorumRole.Follower when State.Leader == leader:
+                HearsLeader = false;
+                Hasten(now + _pauses.AfterDeath(voters.Current, leader));
+                break;
+            case QuorumRole.Prospective:
+                // The others may have noticed the silence since they refused.
+                _votes.ForgetRefusals();
+                break;
+            case QuorumRole.Candidate when !_votes.IsLost(voters.Current) && voters.Current.Find(leader) is { } silent:
+                // Otherwise a split vote would last for a whole election timeout.
+                _votes.GiveUpOn(silent);
+                Count(now);
+                break;
+        }
+    }
+
     /// <summary><see cref="Deadline"/> has passed without a leader, or without contact to it.</summary>
     /// <inheritdoc cref="OnVotersChanged"/>
     public void OnTimeout(bool mayStand, MonotonicTime now)

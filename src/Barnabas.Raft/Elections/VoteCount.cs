@@ -17,6 +17,24 @@ internal sealed class VoteCount
 
     public void Record(ReplicaKey voter, bool isGranted) => _votes[voter] = isGranted;
 
+    /// <summary>Counts a voter as refusing, unless it has responded.</summary>
+    public void GiveUpOn(Voter voter)
+    {
+        if (Find(voter) is null)
+        {
+            Record(voter.Key, isGranted: false);
+        }
+    }
+
+    /// <summary>The voters that have refused are asked again.</summary>
+    public void ForgetRefusals()
+    {
+        foreach (ReplicaKey voter in _votes.Keys.Where(voter => !_votes[voter]).ToList())
+        {
+            _votes.Remove(voter);
+        }
+    }
+
     public bool IsWon(VoterSet voters) => CountGranted(voters) >= voters.Majority;
 
     /// <summary>True if the outstanding votes are not sufficient for a majority.</summary>

@@ -162,6 +162,7 @@ public sealed class QuorumCore
             case QuorumInput.Synced synced: OnSynced(synced); break;
             case QuorumInput.VotersChanged: OnVotersChanged(); break;
             case QuorumInput.Resigned: Resign(); break;
+            case QuorumInput.LeaderSilent silent: OnLeaderSilent(silent); break;
             case QuorumInput.VoteRequested vote: _step.Reply = _election.Handle(vote, now); break;
             case QuorumInput.EpochBegun begun: _step.Reply = _election.Handle(begun, now); break;
             case QuorumInput.EpochEnded ended: _step.Reply = _election.Handle(ended, now); break;
@@ -434,6 +435,25 @@ public sealed class QuorumCore
             {
                 _election.OnLeaderDead(MayStand, _now);
             }
+        }
+    }
+
+    private void OnLeaderSilent(QuorumInput.LeaderSilent silent)
+    {
+        if (LastHeardLeader is { } heard && heard.Id == silent.Leader && heard.At > silent.Since)
+        {
+            return;
+        }
+
+        if (MayStand)
+        {
+            _election.OnLeaderSilent(silent.Leader, _now);
+        }
+        else if (Leader == silent.Leader || Leader == BrokerId.None)
+        {
+            // An observer looks for the successor. The bootstrap server that it asked last may be the silent node.
+            _open.Suspect(silent.Leader);
+            _search.StopWaiting();
         }
     }
 

@@ -17,6 +17,9 @@ public abstract record QuorumInput
     /// <summary>The leader must resign, because the node stops or is not a voter any more.</summary>
     public sealed record Resigned : QuorumInput;
 
+    /// <summary>The leader, or the last one before an election, has answered no ping since a time. Repeated.</summary>
+    public sealed record LeaderSilent(BrokerId Leader, MonotonicTime Since) : QuorumInput;
+
     /// <summary>A vote request, or a pre-vote request if <paramref name="IsPreVote"/> is true.</summary>
     /// <param name="Voter">The intended recipient; null if the request does not contain it.</param>
     public sealed record VoteRequested(

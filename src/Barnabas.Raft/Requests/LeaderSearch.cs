@@ -10,6 +10,9 @@ internal sealed class LeaderSearch(QuorumOptions options, OpenRequests open)
     private int _attempts;
     private BrokerId _last = BrokerId.None;
 
+    /// <summary>Allows the next request although the last one is outstanding.</summary>
+    public void StopWaiting() => _last = BrokerId.None;
+
     /// <summary>The next node to ask; null if a request is outstanding or all were asked recently.</summary>
     /// <param name="except">The last known leader, which is asked anyway.</param>
     /// <param name="next">When to call this again.</param>

@@ -69,6 +69,15 @@ internal sealed class OpenRequests(QuorumOptions options)
         return true;
     }
 
+    /// <summary>The peer counts as failing until it responds.</summary>
+    public void Suspect(BrokerId peer)
+    {
+        if (_peers.TryGetValue(peer, out Peer known) && known.Failures == 0)
+        {
+            _peers[peer] = known with { Failures = 1 };
+        }
+    }
+
     /// <summary>Ignores the outstanding response, and allows a new request immediately.</summary>
     public void Forget(BrokerId peer) => _peers.Remove(peer);
 

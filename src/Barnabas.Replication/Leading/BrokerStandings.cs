@@ -18,6 +18,8 @@ public sealed class BrokerStandings(BrokerId self)
 
     private MetadataImage _image = MetadataImage.Empty;
     private long _confirmedUntil;
+    private long _witnessedUntil = MonotonicTime.Never.Ticks;
+    private long _acknowledgesAloneUntil = MonotonicTime.Never.Ticks;
     private bool _isLeaving;
     private bool _isStalled;
 
@@ -47,6 +49,23 @@ public sealed class BrokerStandings(BrokerId self)
         set => Volatile.Write(ref _confirmedUntil, value.Ticks);
     }
 
+    /// <summary>Until when this broker cannot have been replaced for its silence (I-58).</summary>
+    public MonotonicTime WitnessedUntil
+    {
+        get => new(Volatile.Read(ref _witnessedUntil));
+        set => Volatile.Write(ref _witnessedUntil, value.Ticks);
+    }
+
+    /// <summary>Until when records with acks=1 are acknowledged without the followers.</summary>
+    public MonotonicTime AcknowledgesAloneUntil
+    {
+        get => new(Volatile.Read(ref _acknowledgesAloneUntil));
+        set => Volatile.Write(ref _acknowledgesAloneUntil, value.Ticks);
+    }
+
+    /// <summary>Null if <see cref="AcknowledgesAloneUntil"/> is never set.</summary>
+    public TimeProvider? Time { get; init; }
+
     /// <summary>
     /// Set before this broker asks for its controlled shutdown: from then on others may lead its partitions before it
     /// knows.
@@ -70,7 +89,12 @@ public sealed class BrokerStandings(BrokerId self)
     public Func<Partition, bool> IsYielding { get; set; } = static _ => false;
 
     /// <summary>False if other brokers may lead the partitions of this one already, which it would not know.</summary>
-    public bool IsConfirmed(MonotonicTime now) => ConfirmedUntil > now && !IsLeaving && !IsStalled;
+    public bool IsConfirmed(MonotonicTime now) =>
+        ConfirmedUntil > now && WitnessedUntil > now && !IsLeaving && !IsStalled;
+
+    /// <summary>Reads the clock, because the process may have been paused since the current turn began.</summary>
+    internal bool AcknowledgesAlone() =>
+        AcknowledgesAloneUntil is var until && (until == MonotonicTime.Never || Time!.Monotonic < until);
 
     /// <summary>
     /// Whether a follower may join the in-sync replicas: it is not fenced or shutting down, and the fetching process is

@@ -356,6 +356,9 @@ public sealed class Partition
     /// <summary>False if another broker may be the leader already, which this one would not know.</summary>
     public bool IsConfirmed(MonotonicTime now) => _brokers.IsConfirmed(now) && !Leader.MayBeReassigned();
 
+    /// <summary>False while acks=1 waits for the followers, because one of them may lead already (I-58).</summary>
+    public bool AcknowledgesAlone() => _brokers.AcknowledgesAlone() || Leader.IsOnlyInSync();
+
     /// <summary>
     /// The answer to a client whose offset or sequence is ahead of this log: <paramref name="error"/>, which makes it
     /// start over or give up. If this broker may have been replaced without knowing it, a new leader may have what is

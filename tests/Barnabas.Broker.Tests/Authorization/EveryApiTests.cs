@@ -64,7 +64,10 @@ public sealed partial class EveryApiTests : IDisposable
     public void The_manual_lists_exactly_the_permissions_that_matter_to_each_API()
     {
         SortedSet<string> observed = new(StringComparer.Ordinal);
+        // Not among the cases, which are also compared with Apache Kafka.
+        ApiCase ping = new("Ping of a broker", static _ => new DescribeClusterRequest { PingBrokerId = 77 });
         foreach ((ApiCase request, short[] versions) in Cases(_cluster, isReal: false)
+            .Append((Case: ping, Versions: ping.VersionsOf(_cluster)))
             // Both listeners have the same handlers, but log levels need different permissions.
             .DistinctBy(static one => (one.Case.Name, one.Case.IsForController && one.Case.Name.Contains("Logger"))))
         {

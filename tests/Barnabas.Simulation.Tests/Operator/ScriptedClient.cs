@@ -28,11 +28,11 @@ internal sealed class ScriptedClient(SimulatedWorld world)
         Assert.Equal(0, Ask<CreateTopicsResponse>(node, request, 7).Topics[0].ErrorCode);
     }
 
-    /// <summary>One record to partition 0, with acks=all.</summary>
-    public (ErrorCode Error, long Offset) Produce(SimulatedBroker leader, string topic)
+    /// <summary>One record to partition 0.</summary>
+    public (ErrorCode Error, long Offset) Produce(SimulatedBroker leader, string topic, short acks = -1)
     {
         byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _seams.Time);
-        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
+        ProduceRequest request = new() { Acks = acks, TimeoutMs = 5000 };
         request.TopicData.Add(new() { Name = topic, PartitionData = [new() { Records = batch }] });
         var answer = Ask<ProduceResponse>(leader, request, 9).Responses[0].PartitionResponses[0];
         return ((ErrorCode)answer.ErrorCode, answer.BaseOffset);

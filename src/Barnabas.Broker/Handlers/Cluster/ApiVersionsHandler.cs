@@ -50,6 +50,12 @@ internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher 
             return false;
         }
 
+        if (message.IsPing)
+        {
+            request.Reply(new ApiVersionsResponse());
+            return true;
+        }
+
         if (request.Version >= 3)
         {
             if (!IsSoftwareText(message.ClientSoftwareName) || !IsSoftwareText(message.ClientSoftwareVersion))

@@ -26,14 +26,23 @@ internal sealed class DescribeClusterHandler(
     /// <summary>Whether the controller of this broker is a node of a quorum. Null in KRaft mode.</summary>
     public Func<bool>? IsMigrating { get; init; }
 
+    /// <summary>Answers the pings of other brokers. Null if this one does not detect silence.</summary>
+    public Witness? Witness { get; init; }
+
     protected override AccessRule<DescribeClusterRequest> Requires =>
-        InHandler(Permission.Cluster(AccessOperation.Describe));
+        InHandler(Permission.Cluster(AccessOperation.Describe), Permission.Cluster(AccessOperation.ClusterAction));
 
     protected override bool IsLong(short version, DescribeClusterRequest message) =>
         message.RecentEventsMax > 0 || message.IncludeReasons || message.IncludeTraffic || message.LogTimeoutMs > 0;
 
     protected override void Handle(Request request, DescribeClusterRequest message)
     {
+        if (message.PingBrokerId >= 0)
+        {
+            request.Reply(AnswerPing(request, message));
+            return;
+        }
+
         if (EndpointTypes.Refuse(EndpointTypes.Brokers, message.EndpointType, request.Version) is { } refusal)
         {
             request.Reply(refusal);
@@ -95,6 +104,11 @@ internal sealed class DescribeClusterHandler(
             request.Reply(response);
         }
     }
+
+    private DescribeClusterResponse AnswerPing(Request request, DescribeClusterRequest ping) =>
+        request.AllowsOnCluster(AccessOperation.ClusterAction)
+            ? Witness?.OnPing(new BrokerId(ping.PingBrokerId), ping.PingBrokerEpoch) ?? new()
+            : new() { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed };
 
     private void ReplyWithQuorum(Request request, DescribeClusterResponse response)
     {

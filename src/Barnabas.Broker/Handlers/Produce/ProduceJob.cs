@@ -7,8 +7,9 @@ namespace Barnabas.Broker;
 /// <summary>
 /// A produce request between its appends and its response. With acks=0 or acks=1 it ends immediately; with acks=all it
 /// waits until the high watermark has passed the appended records, and with <c>flush.messages</c> until they are on the
-/// disk. Later requests of the connection are appended meanwhile. Pooled per reactor and accessed only there; that of a
-/// bulk request is used once, on the mailbox for these. Apache Kafka calls it DelayedProduce.
+/// disk. A leader that may have been replaced waits with acks=1, too. Later requests of the connection are appended
+/// meanwhile. Pooled per reactor and accessed only there; that of a bulk request is used once, on the mailbox for
+/// these. Apache Kafka calls it DelayedProduce.
 /// </summary>
 internal sealed class ProduceJob : WorkItem, IParkedRequest
 {
@@ -158,6 +159,8 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
     private bool IsAcknowledged(ref ProduceItem item)
     {
         Partition partition = item.Partition!;
+        // Before the leadership is read: a lease is renewed only after a new leader has been applied.
+        bool isLeaderEnough = Acks == 1 && partition.AcknowledgesAlone();
         bool isDecided = partition.IsDecided(item.Result, out ErrorCode error);
         if (error == ErrorCode.NotLeaderOrFollower || (error != ErrorCode.None && Acks != 1))
         {
@@ -166,7 +169,7 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
             return true;
         }
 
-        if ((Acks == 1 || isDecided) && (!item.AwaitsFlush || partition.IsFlushed(item.Result.LastOffset + 1)))
+        if ((isLeaderEnough || isDecided) && (!item.AwaitsFlush || partition.IsFlushed(item.Result.LastOffset + 1)))
         {
             return true;
         }

@@ -54,7 +54,7 @@ internal sealed class QuorumMembership
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
             IsStalled = () => unwritable.IsStalled,
         };
-        unwritable.Changed += _lease.ReportDirectories;
+        unwritable.Changed += _lease.ReportNow;
         _lease.Changed = () =>
         {
             (long epoch, bool mayStop) = (_lease.Epoch, _lease.MayStop);

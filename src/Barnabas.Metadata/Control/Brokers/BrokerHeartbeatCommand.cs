@@ -66,6 +66,7 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         session.UnwritableDirectories = [.. Request.UnwritableLogDirs];
         step.IsAtomic = false;
         UncleanRecovery.Store(step.Image, broker.Id, session, Request.ReplicaLogs);
+        SilenceReports.Store(step, session, Request);
 
         long registeredAt = step.Image.RegistrationOffsets.GetValueOrDefault(broker.Id, broker.Epoch);
         bool isCaughtUp = Request.CurrentMetadataOffset >= registeredAt;
@@ -94,6 +95,8 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         }
 
         AddPartitionChanges(step, broker);
+        SilenceReports.AddHandover(step, session);
+        Response.MetadataOffset = Request.SilenceVersion > 0 ? step.NextOffset - 1 : -1;
         Response.AcceptsUnwritable = Request.UnwritableLogDirs.Count > 0;
         Response.IsCaughtUp = isCaughtUp;
         Response.IsFenced = to is BrokerStanding.Fenced or BrokerStanding.ShutDownNow;

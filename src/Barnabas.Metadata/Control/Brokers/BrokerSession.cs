@@ -38,6 +38,18 @@ internal sealed class BrokerSession
     /// <summary>The log directories that were full or hanging at the last heartbeat.</summary>
     public IReadOnlyList<Uuid> UnwritableDirectories { get; set; } = [];
 
+    /// <summary>The brokers that this one has last reported as silent, with their epochs.</summary>
+    public IReadOnlyList<(BrokerId Id, long Epoch)> SilentBrokers { get; set; } = [];
+
+    /// <summary>The version of that report.</summary>
+    public int SilenceVersion { get; set; }
+
+    /// <summary>Enough witnesses report this broker as silent.</summary>
+    public bool IsSilent { get; set; }
+
+    /// <summary>Its own reports do not count before this time.</summary>
+    public MonotonicTime TrustedFrom { get; set; }
+
     /// <summary>In ZooKeeper mode: all log directories are full or hang.</summary>
     public bool IsUnwritable { get; set; }
 

@@ -2,7 +2,9 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Metadata;
 
-/// <summary>Where records can be written: false where a broker has reported a full or hanging disk (I-54).</summary>
+/// <summary>
+/// Where records can be written: false where a broker has reported a full or hanging disk (I-54), or is silent (I-57).
+/// </summary>
 internal static class Writability
 {
     /// <summary>True if the broker has a directory for a new replica.</summary>
@@ -16,6 +18,11 @@ internal static class Writability
     public static bool OfDirectory(ControllerStep step, BrokerId broker, Uuid directory)
     {
         BrokerSession? session = SessionOf(step, broker);
+        if (session is { IsSilent: true })
+        {
+            return false;
+        }
+
         if (session?.UnwritableDirectories is not { Count: > 0 } unwritable)
         {
             return session is not { IsUnwritable: true };

@@ -1,0 +1,116 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Drives this node's part in the detection of silent machines, and passes its own lease to its partitions. It runs on
+/// a reactor, where pings are received too, so a stalled node knows that it could hear nobody.
+/// </summary>
+internal sealed class SilenceDetector : TimerItem
+{
+    private const int PingsPerTimeout = 5;
+
+    /// <summary>The interval while there is nobody to ping, as on a single node.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
+
+    private readonly IReactor _reactor;
+    private readonly QuorumSettings _settings;
+    private readonly ControllerWatch _controller;
+    private readonly WitnessLeases _leases;
+    private LocalBroker? _broker;
+    private MonotonicTime _dueAt;
+    private MonotonicTime _doubtEndsAt = MonotonicTime.Never;
+
+    public SilenceDetector(
+        NodeConfiguration configuration, MetadataQuorum quorum, PeerNetwork peers, NodeSeams seams, Action<string> log)
+    {
+        _reactor = seams.Network.Reactors[0];
+        _settings = configuration.Quorum;
+        BrokerId self = new(configuration.NodeId);
+        TimeSpan timeout = _settings.SilenceTimeout;
+        Witness = new Witness(self, timeout, seams.Time, () => quorum.CommittedImage, log);
+        _controller = new ControllerWatch(self, quorum, peers, timeout, _settings.FetchTimeout, _reactor);
+        _leases = new WitnessLeases(
+            self, peers, configuration.InterBrokerListenerName, timeout, () => quorum.Image, _reactor, PublishLease);
+    }
+
+    public Witness Witness { get; }
+
+    /// <summary>From any thread.</summary>
+    public void Start() => _reactor.Post(new ActionItem(() => Arm(TimeSpan.Zero)));
+
+    /// <summary>This node's broker is about to register. From any thread.</summary>
+    public void AddBroker(BrokerLease registration, BrokerStandings standings, LocalTopics topics)
+    {
+        registration.Witness = Witness;
+        Witness.Changed = registration.ReportNow;
+        _reactor.Post(new ActionItem(() => _broker = new LocalBroker(registration, standings, topics)));
+    }
+
+    /// <summary>From any thread.</summary>
+    public void Stop() => _reactor.Post(new ActionItem(() => _reactor.Disarm(this)));
+
+    public override void Fire()
+    {
+        MonotonicTime now = _reactor.Now;
+        TimeSpan delay = now - _dueAt;
+        _controller.Tick(now, delay);
+        Witness.Tick(now, delay);
+        if (_broker?.Registration.Epoch is >= 0 and long epoch)
+        {
+            _leases.Tick(epoch);
+            PublishLease();
+        }
+
+        Arm(_controller.IsWatching || _leases.HasWitnesses ? _settings.SilenceTimeout / PingsPerTimeout : IdleInterval);
+    }
+
+    private void Arm(TimeSpan interval)
+    {
+        _dueAt = _reactor.Now + interval;
+        _reactor.Arm(this, interval);
+    }
+
+    /// <summary>
+    /// Without a lease, acks=1 waits for the followers. A broker that has run for a whole session timeout without one
+    /// may be the only survivor, and acknowledges alone again, as Apache Kafka does throughout.
+    /// </summary>
+    private void PublishLease()
+    {
+        (MonotonicTime now, MonotonicTime until) = (_reactor.Now, _leases.Until);
+        bool wasPaused = now - _dueAt >= _settings.SilenceTimeout;
+        if (until > now || wasPaused)
+        {
+            _doubtEndsAt = MonotonicTime.Never;
+        }
+        else if (_doubtEndsAt == MonotonicTime.Never)
+        {
+            _doubtEndsAt = now + _settings.BrokerSessionTimeout;
+        }
+
+        BrokerStandings standings = _broker!.Standings;
+        bool wereHeldBack = standings.AcknowledgesAloneUntil <= now;
+        standings.WitnessedUntil = until;
+        standings.AcknowledgesAloneUntil = now >= _doubtEndsAt ? now + _settings.SilenceTimeout : until;
+        if (wereHeldBack && standings.AcknowledgesAloneUntil > now)
+        {
+            NotifyProducers(_broker.Topics);
+        }
+    }
+
+    private static void NotifyProducers(LocalTopics topics)
+    {
+        foreach (Partition partition in topics.Partitions())
+        {
+            if (partition is { IsOnline: true, Leadership.IsLocal: true }
+                && partition.Log.HighWatermark < partition.Log.LogEndOffset)
+            {
+                partition.NotifyWaiters();
+            }
+        }
+    }
+
+    private sealed record LocalBroker(BrokerLease Registration, BrokerStandings Standings, LocalTopics Topics);
+}

@@ -1,0 +1,188 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Machines that hang or are cut off, so that no connection closes (I-57, I-58). Times are virtual.</summary>
+public sealed class SilentMachineTests
+{
+    private const string Topic = "orders";
+
+    private SimulatedWorld _world = null!;
+    private SimulatedCluster _cluster = null!;
+    private ScriptedClient _client = null!;
+    private SimulatedBroker _leader = null!;
+    private SimulatedBroker[] _followers = [];
+
+    private PartitionImage State => _cluster.Newest(Topic, 0)!;
+
+    private SimulatedBroker Controller =>
+        _cluster.Nodes.Single(static node => node.Gauges.Quorum is { Role: Raft.QuorumRole.Leader });
+
+    [Theory]
+    [InlineData(3, 0, 0, false)]
+    [InlineData(3, 0, 0, true)]
+    [InlineData(5, 0, 0, true)]
+    [InlineData(3, 0, 3, true)]
+    [InlineData(0, 1, 3, false)]
+    public void Writes_resume_within_a_second(int combined, int controllers, int brokers, bool isController)
+    {
+        for (int seed = 1; seed <= 6; seed++)
+        {
+            Start(new(combined, controllers, brokers) { HasDynamicVoters = seed % 2 == 0 }, isController, seed);
+            Run(seed * 17);
+            MonotonicTime start = _world.Now;
+            _leader.Node.Pause();
+            Await(() => _followers.All(node => !StateOn(node).Isr.Contains(new BrokerId(_leader.Id))));
+            Assert.Equal((ErrorCode.None, 1), _client.Produce(_followers[0], Topic));
+            Assert.InRange((_world.Now - start).TotalMilliseconds, 400, 1000);
+
+            _leader.Node.Resume();
+            Await(_cluster.IsWhole);
+        }
+    }
+
+    [Fact]
+    public void A_silent_follower_delays_writes_for_less_than_a_second()
+    {
+        Start(new(0, 1, 3));
+        MonotonicTime start = _world.Now;
+        _world.Links.Isolate(_followers[0].Node);
+        Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic).Error);
+        Assert.InRange((_world.Now - start).TotalMilliseconds, 400, 1000);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Short_pauses_and_one_bad_link_move_nothing(bool isController)
+    {
+        Start(new(3, 0, 0), isController);
+        (int, int) Epochs() => (State.PartitionEpoch, Controller.Gauges.Quorum!.Value.Epoch);
+        (int, int) before = Epochs();
+        _world.Links.Cut(_leader.Node, _followers[0].Node);
+        Run(5000);
+        _world.Links.HealAll();
+        Run(5000);
+        for (int round = 0; round < 10; round++)
+        {
+            Pause(300, _leader);
+            Run(1013);
+        }
+
+        Pause(1500, [.. _cluster.Nodes]);
+        Run(2000);
+        Assert.Equal(before, Epochs());
+    }
+
+    [Fact]
+    public void A_leader_that_only_its_followers_cannot_reach_gives_way_and_keeps_what_only_it_has()
+    {
+        Start(new(0, 1, 3));
+        _client.CreateTopic(_leader, "single", [_leader.Id]);
+        Array.ForEach(_followers, follower => _world.Links.CutOneWay(follower.Node, _leader.Node));
+        Run(1000);
+        Assert.Equal(_followers.Select(static node => node.Id), State.Isr.Select(static id => id.Value));
+        Assert.Equal(ErrorCode.None, _client.Produce(_leader, "single", acks: 1).Error);
+
+        int epoch = State.PartitionEpoch;
+        Run(30_000);
+        Assert.Equal(epoch, State.PartitionEpoch);
+        _world.Links.HealAll();
+        Await(_cluster.IsWhole);
+    }
+
+    [Fact]
+    public void A_false_alarm_elects_nobody_uncleanly()
+    {
+        Start(new(0, 1, 3) { Properties = "unclean.leader.election.enable=true" });
+        _client.CreateTopic(_leader, "pair", [_leader.Id, _followers[0].Id]);
+        _world.Links.Cut(_leader.Node, _followers[0].Node);
+        Await(() => _client.Produce(_leader, "pair").Error == ErrorCode.None);
+
+        Pause(3000, _leader);
+        Assert.NotEqual(_leader.Id, State.Leader.Value);
+        Assert.Equal(_leader.Id, _cluster.Newest("pair", 0)!.Leader.Value);
+    }
+
+    [Theory]
+    [InlineData(1500)]
+    [InlineData(20_000)]
+    public void A_leader_that_wakes_acknowledges_nothing_before_it_knows_that_it_still_leads(int pauseMs)
+    {
+        Start(new(0, 1, 3));
+        // Its witnesses hear it again, but it does not learn of its successor.
+        _world.Links.Cut(_leader.Node, Controller.Node);
+        Pause(pauseMs, _leader);
+        Assert.NotEqual(_leader.Id, State.Leader.Value);
+        Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_leader, Topic, acks: 1).Error);
+    }
+
+    [Fact]
+    public void The_only_survivor_acknowledges_alone_after_a_session_timeout()
+    {
+        Start(new(3, 0, 0));
+        Array.ForEach(_followers, static follower => follower.Node.Pause());
+        Run(1000);
+        Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_leader, Topic, acks: 1).Error);
+        MonotonicTime start = _world.Now;
+        Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic, acks: 1).Error);
+        Assert.InRange((_world.Now - start).TotalSeconds, 3, 4);
+    }
+
+    [Fact]
+    public void Repeated_alarms_back_off_for_a_while()
+    {
+        Start(new(0, 1, 3));
+        bool LeavesIsr()
+        {
+            int before = State.PartitionEpoch;
+            Pause(800, _leader);
+            Run(4000);
+            return State.PartitionEpoch != before;
+        }
+
+        Assert.Equal([true, true, false, false], [LeavesIsr(), LeavesIsr(), LeavesIsr(), LeavesIsr()]);
+        Run(60_000);
+        Assert.True(LeavesIsr());
+    }
+
+    [Fact]
+    public void Without_the_detection_the_session_timeout_applies()
+    {
+        Start(new(0, 1, 3) { Properties = "barnabas.death.detection.enable=false" });
+        Pause(6000, _leader);
+        Assert.Equal((_leader.Id, 3), (State.Leader.Value, State.Isr.Length));
+    }
+
+    private static PartitionImage StateOn(SimulatedBroker node) =>
+        node.Image.Topics.TryGet(Topic, out TopicImage? topic) && topic.TryGetPartition(0, out PartitionImage? state)
+            ? state
+            : throw new InvalidOperationException();
+
+    /// <param name="isController">Whether the leader of the partition is the active controller.</param>
+    private void Start(ClusterLayout layout, bool isController = false, int seed = 1)
+    {
+        _world = new SimulatedWorld((ulong)seed);
+        _cluster = new SimulatedCluster(_world, layout, new Findings(_world));
+        _client = new ScriptedClient(_world);
+        _cluster.Revive();
+        Await(_cluster.IsWhole);
+        _leader = _cluster.Brokers.First(node => (node == Controller) == isController);
+        _followers = [.. _cluster.Brokers.Where(node => node != _leader).TakeLast(2)];
+        _client.CreateTopic(_leader, Topic, [_leader.Id, .. _followers.Select(static node => node.Id)]);
+        Run(7000);
+        Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic).Error);
+    }
+
+    private void Pause(int milliseconds, params SimulatedBroker[] nodes)
+    {
+        Array.ForEach(nodes, static node => node.Node.Pause());
+        Run(milliseconds);
+        Array.ForEach(nodes, static node => node.Node.Resume());
+    }
+
+    private void Run(int milliseconds) => _world.RunFor(TimeSpan.FromMilliseconds(milliseconds));
+
+    private void Await(Func<bool> condition) => Assert.True(_cluster.Settle(condition, "settle"), _cluster.Describe());
+}
