@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Protocol;
 
 namespace Barnabas.Client;
@@ -48,6 +49,27 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
         int broker, ConnectionPurpose purpose, BrokerAddress address, CancellationToken cancellation) =>
         OpenOnce(broker, purpose, address).WaitAsync(cancellation);
 
+    /// <summary>The connections to known brokers that have waited for longer than usual.</summary>
+    public IReadOnlyList<(int Broker, ConnectionSlot Slot, MonotonicTime Since)> Overdue(MonotonicTime now)
+    {
+        KeyValuePair<(int Broker, ConnectionPurpose Purpose), ConnectionSlot>[] slots;
+        lock (_gate)
+        {
+            slots = [.. _slots];
+        }
+
+        List<(int, ConnectionSlot, MonotonicTime)> overdue = [];
+        foreach (((int broker, _), ConnectionSlot slot) in slots)
+        {
+            if (broker >= 0 && slot.Wait is { } wait && wait.IsOverdue(now))
+            {
+                overdue.Add((broker, slot, wait.Since));
+            }
+        }
+
+        return overdue;
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync().ConfigureAwait(false);
@@ -92,8 +114,12 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
             int failures = known && slot!.Address == address ? slot.FailuresBefore : 0;
             using (CallerContext.Leave())
             {
-                Task<KafkaConnection> opening = OpenAfterPauseAsync(broker, purpose, address, failures);
-                _slots[(broker, purpose)] = new ConnectionSlot(address, opening, failures);
+                TimeSpan pause = failures > 0 ? _backoff.Wait(failures, options.Entropy) : TimeSpan.Zero;
+                // It has no timer and no link, so it need not be disposed.
+                CancellationTokenSource attempt = new();
+                Task<KafkaConnection> opening = OpenAfterPauseAsync(broker, purpose, address, pause, attempt.Token);
+                _slots[(broker, purpose)] =
+                    new ConnectionSlot(address, opening, failures, attempt, options.Time.Monotonic + pause);
                 return opening;
             }
         }
@@ -101,21 +127,18 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
 
     // A group member must reach its coordinator in time, whatever the application does to the thread pool.
     private ClientOptions OptionsFor(ConnectionPurpose purpose) =>
-        purpose != ConnectionPurpose.Data && options is ConsumerOptions or ShareConsumerOptions
+        purpose is not (ConnectionPurpose.Data or ConnectionPurpose.Failover)
+        && options is ConsumerOptions or ShareConsumerOptions
             ? options with { HasOwnThread = true }
             : options;
 
     private async Task<KafkaConnection> OpenAfterPauseAsync(
-        int broker, ConnectionPurpose purpose, BrokerAddress address, int failures)
+        int broker, ConnectionPurpose purpose, BrokerAddress address, TimeSpan pause, CancellationToken abandoned)
     {
         // The caller holds the lock: do not connect under it.
         await CallerContext.SwitchToThreadPool();
-        if (failures > 0)
-        {
-            await Task.Delay(_backoff.Wait(failures, options.Entropy), options.Time, _closing.Token)
-                .ConfigureAwait(false);
-        }
-
+        await Task.Delay(pause, options.Time, _closing.Token).ConfigureAwait(false);
+        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, abandoned);
         try
         {
             BrokerIdentity? expected =
@@ -123,10 +146,14 @@ internal sealed class BrokerConnections(ClientOptions options) : IAsyncDisposabl
                     ? new BrokerIdentity(cluster, broker)
                     : null;
             KafkaConnection connection = await KafkaConnection
-                .OpenAsync(address, OptionsFor(purpose), _closing.Token, expected).ConfigureAwait(false);
+                .OpenAsync(address, OptionsFor(purpose), end.Token, expected).ConfigureAwait(false);
             _areChecking = connection.Versions.Pick(ApiKey.ApiVersions) >= BrokerIdentity.LowestVersion;
             _failure = null;
             return connection;
+        }
+        catch (OperationCanceledException) when (!_closing.IsCancellationRequested)
+        {
+            throw ConnectionSlot.Abandoned(address);
         }
         catch (KafkaException error)
         {

@@ -17,4 +17,7 @@ internal enum ConnectionPurpose
 
     /// <summary>A tool reads whole replicas. A quota then delays everything else on the connection.</summary>
     ReplicaReads,
+
+    /// <summary>Metadata while a response is overdue, which must not wait behind that.</summary>
+    Failover,
 }

@@ -1,7 +1,16 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Client;
 
 /// <summary>One connection of the pool: being opened, open, or failed and to be replaced.</summary>
-internal sealed class ConnectionSlot(BrokerAddress address, Task<KafkaConnection> opening, int failures)
+/// <param name="attempt">Ends the opening.</param>
+/// <param name="connectsAt">When the opening begins, after the backoff.</param>
+internal sealed class ConnectionSlot(
+    BrokerAddress address,
+    Task<KafkaConnection> opening,
+    int failures,
+    CancellationTokenSource attempt,
+    MonotonicTime connectsAt)
 {
     public BrokerAddress Address { get; } = address;
 
@@ -15,4 +24,28 @@ internal sealed class ConnectionSlot(BrokerAddress address, Task<KafkaConnection
     /// </summary>
     public int FailuresBefore =>
         !Opening.IsCompletedSuccessfully ? Math.Min(failures + 1, 30) : Opening.Result.IsRetired ? 0 : 1;
+
+    /// <summary>Null if the broker owes nothing.</summary>
+    public ResponseWait? Wait => Opening switch
+    {
+        { IsCompleted: false } => new ResponseWait(connectsAt, ResponseWait.Default),
+        { IsCompletedSuccessfully: true } => Opening.Result.Wait,
+        _ => null,
+    };
+
+    public static KafkaException Abandoned(BrokerAddress address) =>
+        new(ErrorCode.NetworkException, $"{address} does not respond, and has left the in-sync replicas");
+
+    /// <summary>Fails the opening or the pending requests with a retriable error.</summary>
+    public void Abandon()
+    {
+        if (Opening.IsCompletedSuccessfully)
+        {
+            Opening.Result.Close(Abandoned(Address));
+        }
+        else
+        {
+            attempt.Cancel();
+        }
+    }
 }

@@ -40,6 +40,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
     private MonotonicTime _retiresAt = MonotonicTime.Never;
     private MonotonicTime _lastUse;
+    private long _receivedAt;
     private int _usesBefore;
     private int _nextCorrelation;
     private KafkaException? _closedBy;
@@ -82,6 +83,21 @@ internal sealed class KafkaConnection : IAsyncDisposable
             lock (_gate)
             {
                 return _paused.ThrottledUntil;
+            }
+        }
+    }
+
+    /// <summary>Null if no request is pending.</summary>
+    public ResponseWait? Wait
+    {
+        get
+        {
+            lock (_gate)
+            {
+                long heard = Math.Max(Volatile.Read(ref _receivedAt), _paused.ThrottledUntil.Ticks);
+                return _pending.TryPeek(out PendingRequest? oldest)
+                    ? new ResponseWait(new MonotonicTime(Math.Max(heard, oldest.Begun.Ticks)), oldest.UsualWait)
+                    : null;
             }
         }
     }
@@ -232,6 +248,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
     {
         (byte[] buffer, int length) =
             RequestEncoder.Encode(request, pending.Api, pending.Version, _options.ClientId);
+        pending.UsualWait = ResponseWait.UsualFor(request);
         if (!pending.IsLogin && !_slots.Wait(0, CancellationToken.None))
         {
             await _slots.WaitAsync(cancellation).ConfigureAwait(false);
@@ -399,6 +416,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
                     return;
                 }
 
+                Volatile.Write(ref _receivedAt, _options.Time.Monotonic.Ticks);
                 frames.Received(count);
                 while (frames.TryTake(out ReceivedFrame frame))
                 {
@@ -550,7 +568,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
     }
 
     /// <param name="current">The request whose response is invalid. It fails first, on a closed connection.</param>
-    private void Close(KafkaException reason, PendingRequest? current = null)
+    public void Close(KafkaException reason, PendingRequest? current = null)
     {
         List<PendingRequest> unanswered;
         bool wasClosed;

@@ -25,6 +25,9 @@ internal abstract class PendingRequest(ApiKeyFacts api, short version, Monotonic
     /// <summary>Completes with the request.</summary>
     public abstract Task Completion { get; }
 
+    /// <inheritdoc cref="ResponseWait.UsualFor"/>
+    public TimeSpan UsualWait { get; set; }
+
     public int CorrelationId { get; set; }
 
     /// <summary>

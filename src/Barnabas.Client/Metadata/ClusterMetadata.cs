@@ -29,6 +29,11 @@ internal sealed class ClusterMetadata : IAsyncDisposable
     private readonly WakeSignal _requested;
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _loop;
+    private readonly SilentBrokers _silent = new();
+    private readonly FailoverWatch _failover;
+    // Orders the snapshots of the refresh loop and of the failover watch.
+    private readonly Lock _merging = new();
+    private Task? _failoverLoop;
     private TaskCompletionSource _refreshed = NewSignal();
     private ClusterSnapshot _current = ClusterSnapshot.Empty;
     private KafkaException? _lastFailure;
@@ -54,6 +59,7 @@ internal sealed class ClusterMetadata : IAsyncDisposable
         _mayCreateTopics = mayCreateTopics;
         _idleMax = idleMax;
         _backoff = new Backoff(options.RetryBackoff, options.RetryBackoffMax);
+        _failover = new FailoverWatch(options, connections, _silent, () => Current, RefreshLeadersAsync);
         using (CallerContext.Leave())
         {
             _loop = Task.Run(RefreshLoopAsync);
@@ -62,7 +68,7 @@ internal sealed class ClusterMetadata : IAsyncDisposable
 
     public ClusterSnapshot Current => Volatile.Read(ref _current);
 
-    /// <summary>Called after each new snapshot on the refresh task; must be short.</summary>
+    /// <summary>Called after each new snapshot, on any thread; must be short.</summary>
     public Action? Updated { get; set; }
 
     /// <summary>Requests a refresh. Several calls are combined into one request.</summary>
@@ -204,6 +210,7 @@ internal sealed class ClusterMetadata : IAsyncDisposable
     {
         await _closing.CancelAsync().ConfigureAwait(false);
         await _loop.ConfigureAwait(false);
+        await (_failoverLoop ?? Task.CompletedTask).ConfigureAwait(false);
         _requested.Dispose();
         _closing.Dispose();
     }
@@ -385,11 +392,8 @@ internal sealed class ClusterMetadata : IAsyncDisposable
                         ErrorCode.BrokerNotAvailable, $"{address} belongs to cluster {response.ClusterId} now");
                 }
 
-                ClusterSnapshot last = isOther ? ClusterSnapshot.Empty : Current;
-                short version = connection.Versions.Supports(ApiKey.Metadata)
-                    ? connection.Versions.Pick(ApiKey.Metadata)
-                    : short.MaxValue;
-                Publish(last.Merge(response, isComplete: request.Topics is null || _idleMax is not null, version));
+                Merge(connection, response, isOther, isComplete: request.Topics is null || _idleMax is not null);
+                CompleteRefresh();
                 return true;
             }
             catch (KafkaException error)
@@ -399,6 +403,22 @@ internal sealed class ClusterMetadata : IAsyncDisposable
         }
 
         return false;
+    }
+
+    // Beside the refresh loop, which may itself be waiting for the silent broker.
+    private async Task RefreshLeadersAsync(BrokerInfo source)
+    {
+        KafkaConnection connection = await _connections
+            .GetAsync(source.Id, ConnectionPurpose.Failover, source.Address, _closing.Token).ConfigureAwait(false);
+        MetadataResponse response = await SendAsync(connection, source.Address, NewRequest()).ConfigureAwait(false);
+        if (response.Brokers.Count > 0 && response.ClusterId == Current.ClusterId)
+        {
+            // Missing and refused topics are left to the refresh loop, which retries and reports them.
+            response.Topics.RemoveAll(static topic => topic.ErrorCode != 0);
+            Merge(connection, response, isOtherCluster: false, isComplete: false);
+            _failover.AbandonSilent();
+            Updated?.Invoke();
+        }
     }
 
     private Task<MetadataResponse> SendAsync(
@@ -460,6 +480,8 @@ internal sealed class ClusterMetadata : IAsyncDisposable
         candidates.Sort(static (left, right) => left.Item1.CompareTo(right.Item1));
         int turn = candidates.Count == 0 ? 0 : (int)(_options.Entropy.NextUInt64() % (ulong)candidates.Count);
         candidates = [.. candidates[turn..], .. candidates[..turn]];
+        MonotonicTime now = _options.Time.Monotonic;
+        candidates = [.. candidates.OrderBy(candidate => _silent.Contains(candidate.Item1, now))];
         if (candidates.Count > 0 && !_options.Rebootstrap)
         {
             return candidates;
@@ -474,10 +496,28 @@ internal sealed class ClusterMetadata : IAsyncDisposable
         return candidates;
     }
 
-    private void Publish(ClusterSnapshot next)
+    private void Merge(KafkaConnection source, MetadataResponse response, bool isOtherCluster, bool isComplete)
     {
-        _connections.ClusterId = next.ClusterId;
-        Volatile.Write(ref _current, next);
+        short version =
+            source.Versions.Supports(ApiKey.Metadata) ? source.Versions.Pick(ApiKey.Metadata) : short.MaxValue;
+        lock (_merging)
+        {
+            ClusterSnapshot next = (isOtherCluster ? ClusterSnapshot.Empty : Current)
+                .Merge(response, isComplete, version);
+            _silent.OnSnapshot(next, _options.Time.Monotonic);
+            _connections.ClusterId = next.ClusterId;
+            Volatile.Write(ref _current, next);
+        }
+    }
+
+    private void CompleteRefresh()
+    {
+        // Requests of an administrator may take long, and are not safe to repeat.
+        if (Current.Brokers.Count > 1 && _options is not AdminOptions)
+        {
+            _failoverLoop ??= _failover.RunAsync(_closing.Token);
+        }
+
         Volatile.Write(ref _lastFailure, null);
         Volatile.Write(ref _refusal, null);
         TaskCompletionSource refreshed;
