@@ -99,7 +99,8 @@ internal sealed class Outage(OperatorSimulation run, SimulatedBroker victim, Out
         {
             case OutageKind.Stopped or OutageKind.Killed:
                 (kind == OutageKind.Killed ? (Action<SimulatedBroker>)_machines.Kill : _machines.Stop)(victim);
-                _machines.Await(HasLeftAllIsrs, "remove a broker that is down");
+                // A silent machine leaves the ISRs before it is fenced, and can get records until then (I-53).
+                _machines.Await(() => HasLeftAllIsrs() && IsFenced(), "remove a broker that is down");
                 return static () => { };
             case OutageKind.DiskFailed:
                 disk.FailNext(SimulatedDiskCall.Write, below: FailingDirectory);
@@ -150,6 +151,9 @@ internal sealed class Outage(OperatorSimulation run, SimulatedBroker victim, Out
     }
 
     private bool HasLeftAllIsrs() => Partitions.All(one => !one.State.Isr.Contains(VictimId));
+
+    private bool IsFenced() => run.Cluster.Brokers.Any(node =>
+        node != victim && node.Image.Brokers.GetValueOrDefault(VictimId) is not { Fenced: false });
 
     private void CheckAvailability(string when)
     {
