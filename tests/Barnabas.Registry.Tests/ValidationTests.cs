@@ -156,6 +156,18 @@ public class ValidationTests
     }
 
     [Fact]
+    public void A_header_counts_also_after_a_valid_record_with_the_same_id()
+    {
+        Create("t", 2, $"{Ids}=true");
+        Register("t-value", Order);
+        RecordBatchBuilder builder = new(SimulatedRegistry.Codecs, 1 << 20);
+        builder.Reset(new RecordBatchTemplate());
+        builder.TryAppend(0, OptionalBytes.Null, Value(1));
+        builder.TryAppend(0, OptionalBytes.Null, Value(1), [new RecordHeader("__value_schema_id", Value(9))]);
+        Assert.Equal(1, Assert.Single(Produce(builder.Build()).RecordErrors).BatchIndex);
+    }
+
+    [Fact]
     public void A_damaged_batch_keeps_its_retriable_error_and_a_large_one_is_checked_whole()
     {
         Create("t", 2, $"{Ids}=true");

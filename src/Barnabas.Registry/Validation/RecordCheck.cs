@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Barnabas.Kernel;
 using Barnabas.Records;
@@ -19,6 +20,9 @@ internal struct RecordCheck(
     private KnownSchema? _lastSchema;
     private string? _lastName;
 
+    /// <summary>The last id, if the rule asks for nothing else.</summary>
+    private int? _sufficientId;
+
     /// <summary>A record was refused for the time that a pattern took.</summary>
     public bool HasTimedOut { get; private set; }
 
@@ -29,9 +33,15 @@ internal struct RecordCheck(
         rule is not null && !BytesOf(record).IsNull && TryReadTag(record, out SchemaTag tag, out _, out _) ? tag : null;
 
     /// <summary>Null if it is valid.</summary>
-    public string? ProblemOf(Record record)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public string? ProblemOf(in Record record) => rule is null
+        || (_sufficientId is { } id && record.HeaderCount == 0 && SchemaTag.HasId(BytesOf(record).Span, id))
+            ? null
+            : Examine(record);
+
+    private string? Examine(in Record record)
     {
-        if (rule is null || BytesOf(record).IsNull)
+        if (BytesOf(record).IsNull)
         {
             return null;
         }
@@ -81,6 +91,7 @@ internal struct RecordCheck(
             }
 
             (_lastTag, _lastSchema, _lastName) = (tag, schema, name);
+            _sufficientId = isByTopic && !rule.ChecksBody && tag.Uuid is null ? tag.Id : null;
         }
 
         if (!rule.ChecksBody)
@@ -94,11 +105,11 @@ internal struct RecordCheck(
         return schema.Codec is null ? $"the {Part} has schema {tag}, which cannot be read: {schema.Problem}" : null;
     }
 
-    private readonly OptionalBytes BytesOf(Record record) => isKey ? record.Key : record.Value;
+    private readonly OptionalBytes BytesOf(in Record record) => isKey ? record.Key : record.Value;
 
     /// <summary>As in deserializers, the last header wins over the beginning of the data.</summary>
     private readonly bool TryReadTag(
-        Record record, out SchemaTag tag, out ReadOnlySpan<byte> rest, out bool isInHeader)
+        in Record record, out SchemaTag tag, out ReadOnlySpan<byte> rest, out bool isInHeader)
     {
         ReadOnlySpan<byte> source = BytesOf(record).Span;
         isInHeader = false;

@@ -31,6 +31,9 @@ public readonly record struct SchemaTag(int Id, Guid? Uuid = null)
         return size > 0;
     }
 
+    public static bool HasId(ReadOnlySpan<byte> bytes, int id) =>
+        bytes is [0, ..] and { Length: >= IdTagBytes } && BinaryPrimitives.ReadInt32BigEndian(bytes[1..]) == id;
+
     /// <summary>The key or value that consists of this id and this data.</summary>
     public static byte[] Prepend(int id, ReadOnlySpan<byte> data)
     {
