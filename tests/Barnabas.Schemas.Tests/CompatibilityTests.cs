@@ -9,6 +9,11 @@ public class CompatibilityTests
     private const SchemaFormat Json = SchemaFormat.Json;
     private const string Record = "{'type':'record','name':'R','fields':[";
     private const string Enum = "{'type':'enum','name':'E',";
+    private const string Amount = "{'type':'bytes','logicalType':'decimal',";
+    private const string Time = "{'type':'long','logicalType':";
+    private const string Edition = "edition='2023'; message M { M a = 1";
+    private const string Extended = "syntax='proto2'; message M { extensions 1; } extend M { optional ";
+    private const string RequiredEnum = "syntax='proto2'; message M { required E e = 1; } enum E { A = 0; ";
     private const string Tagged = "{'type':'object','required':['k'],'properties':{'k':{'const':";
     private const string Closed = "{'type':'object','additionalProperties':false,'properties':";
 
@@ -26,6 +31,29 @@ public class CompatibilityTests
         Record + "{'name':'b','type':'int','aliases':['a']}]}",
         Record + "{'name':'a','type':'int'}]}",
         null)]
+    [InlineData(AvroFormat, Amount + "'precision':9,'scale':3}", Amount + "'precision':9,'scale':2}", "scale 3")]
+    [InlineData(AvroFormat, Amount + "'precision':8}", Amount + "'precision':9}", "precision 8")]
+    [InlineData(AvroFormat, Amount + "'precision':9,'scale':0}", Amount + "'precision':8}", null)]
+    [InlineData(AvroFormat, Time + "'timestamp-micros'}", Time + "'timestamp-millis'}", "another unit")]
+    [InlineData(AvroFormat, Time + "'timestamp-millis'}", "{'type':'int','logicalType':'date'}", "another unit")]
+    [InlineData(AvroFormat, Time + "'timestamp-millis'}", "'long'", null)]
+    [InlineData(Protobuf, Edition + " [features.field_presence=LEGACY_REQUIRED]; }", Edition + "; }", "requires")]
+    [InlineData(Protobuf, Edition + " [features={field_presence:LEGACY_REQUIRED}]; }", Edition + "; }", "requires")]
+    [InlineData(Protobuf, Edition + "; } option features.message_encoding=DELIMITED;", Edition + "; }", "delimited")]
+    [InlineData(
+        Protobuf,
+        Edition + " [features.message_encoding=LENGTH_PREFIXED]; } option features.message_encoding=DELIMITED;",
+        Edition + "; }",
+        null)]
+    [InlineData(
+        Protobuf,
+        "syntax='proto2'; message M { required M a = 1; }",
+        Edition + " [features.field_presence=LEGACY_REQUIRED]; }",
+        null)]
+    [InlineData(Protobuf, Extended + "M a = 1; }", Extended + "string a = 1; }", "at /M: field 1")]
+    [InlineData(Protobuf, "message M { string a = 1; }", Extended + "string a = 1; }", null)]
+    [InlineData(Protobuf, RequiredEnum + "}", RequiredEnum + "B = 1; }", "closed enum")]
+    [InlineData(Protobuf, RequiredEnum + "B = 1; }", RequiredEnum + "}", null)]
     [InlineData(Protobuf, "message M { int64 b = 1; string c = 2; }", "message M { int32 a = 1; }", null)]
     [InlineData(Protobuf, "message M { sint32 a = 1; }", "message M { int32 a = 1; }", "at /M: field 1")]
     [InlineData(Protobuf, "message M { int32 a = 1; }", "message M { repeated int32 a = 1; }", "repeated")]

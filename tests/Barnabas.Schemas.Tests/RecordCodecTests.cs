@@ -156,6 +156,32 @@ public class RecordCodecTests
         Assert.Contains(problem, Refusal(() => Validate(Samples.Codec(Json, schema), Bytes(json))));
 
     [Theory]
+    [InlineData("^[a-z]+$", "ab", "ab\n")]
+    [InlineData("^a.b$", "a b", "a\rb")]
+    [InlineData(@"^\S+$", "äb", "a\u00a0b")]
+    [InlineData(@"^[^\s-]+$", "ab", "a\u2003b")]
+    [InlineData(@"^[\S]\s$", "ä\u3000", "\u3000 ")]
+    [InlineData(@"^[$.\]]\$\.\\$", @"]$.\", @"a$.\")]
+    [InlineData("^[^]$|[]", "\n", "ab")]
+    [InlineData("(?s)^a.b", "a\nb", "ab")]
+    public void Patterns_have_the_line_ends_and_spaces_of_ECMAScript(string pattern, string good, string bad)
+    {
+        RecordCodec codec = Samples.Codec(Json, new JsonObject { ["pattern"] = pattern }.ToJsonString());
+        Validate(codec, JsonText.ToBytes(json => json.WriteStringValue(good)));
+        Assert.Contains(
+            "violates the pattern",
+            Refusal(() => Validate(codec, JsonText.ToBytes(json => json.WriteStringValue(bad)))));
+    }
+
+    [Fact]
+    public void The_features_of_an_edition_also_count_in_the_normal_form()
+    {
+        const string Text = "edition = '2023'; message M { int32 a = 1 [features.field_presence = LEGACY_REQUIRED]; }";
+        Assert.All([Text, Samples.Parse(Protobuf, Text).NormalizedText], static text =>
+            Assert.Contains("required field a", Refusal(() => Validate(Samples.Codec(Protobuf, text), [0]))));
+    }
+
+    [Theory]
     [InlineData(Avro, "['null','E']", "{'type':'enum','name':'E','symbols':['A']}", "{'E':'A'}")]
     [InlineData(Protobuf, "import 'e'; message M { optional E e = 1; }", "enum E { A = 1; }", "{'e':'A'}")]
     [InlineData(Json, "{'items':{'$ref':'e'}}", "{'const':'A'}", "['A']")]

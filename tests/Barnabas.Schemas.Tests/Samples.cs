@@ -6,8 +6,9 @@ internal static class Samples
     public static ParsedSchema Parse(SchemaFormat format, string text, params SchemaImport[] imports) =>
         ParsedSchema.Parse(
             format,
-            (format == SchemaFormat.Protobuf && !text.Contains("syntax") ? "syntax = 'proto3';" + text : text)
-                .Replace('\'', '"'),
+            (format == SchemaFormat.Protobuf && !text.Contains("syntax") && !text.Contains("edition")
+                ? "syntax = 'proto3';" + text
+                : text).Replace('\'', '"'),
             imports);
 
     public static RecordCodec Codec(SchemaFormat format, string text) =>

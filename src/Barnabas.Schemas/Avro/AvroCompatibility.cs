@@ -22,6 +22,7 @@ internal sealed class AvroCompatibility(Comparison comparison)
         else
         {
             CheckContent(reader, writer);
+            CheckLogicalType(reader, writer);
         }
     });
 
@@ -47,6 +48,21 @@ internal sealed class AvroCompatibility(Comparison comparison)
         }
 
         Check("", matching.Find(branch => branch.FullName == writer.FullName) ?? matching[0], writer);
+    }
+
+    /// <summary>Libraries give the writer's number the reader's scale or unit, without converting it.</summary>
+    private void CheckLogicalType(AvroType reader, AvroType writer)
+    {
+        if (reader.Scale is not null && writer.Scale is not null
+            && (reader.Scale != writer.Scale || reader.Precision < writer.Precision))
+        {
+            comparison.Report($"the reader's decimal has precision {reader.Precision} and scale {reader.Scale}, "
+                + $"the writer's {writer.Precision} and {writer.Scale}");
+        }
+        else if (reader.TimeUnit is not null && writer.TimeUnit is not null && reader.TimeUnit != writer.TimeUnit)
+        {
+            comparison.Report($"the reader's time has another unit: {reader.TimeUnit} instead of {writer.TimeUnit}");
+        }
     }
 
     private void CheckContent(AvroType reader, AvroType writer)

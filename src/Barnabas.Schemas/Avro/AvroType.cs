@@ -9,7 +9,7 @@ internal sealed class AvroType(string kind, JsonElement source)
 {
     public string Kind { get; } = kind;
 
-    public JsonElement Source => source;
+    public JsonElement Source { get; } = source;
 
     /// <summary>Null unless it is a record, an enum or a fixed.</summary>
     public string? FullName { get; init; }
@@ -46,7 +46,18 @@ internal sealed class AvroType(string kind, JsonElement source)
             : null;
 
     /// <summary>The most digits of a decimal.</summary>
-    public int? Precision => int.TryParse(Attribute(source, "precision"), out int digits) ? digits : null;
+    public int? Precision { get; } =
+        kind is "bytes" or "fixed" && int.TryParse(Attribute(source, "precision"), out int digits) ? digits : null;
+
+    /// <summary>What the number counts, if it is a date or a time.</summary>
+    public string? TimeUnit { get; } = (kind, Attribute(source, "logicalType")) switch
+    {
+        ("int", "date") => "days",
+        ("int", "time-millis") or ("long", "timestamp-millis" or "local-timestamp-millis") => "milliseconds",
+        ("long", "time-micros" or "timestamp-micros" or "local-timestamp-micros") => "microseconds",
+        ("long", "timestamp-nanos" or "local-timestamp-nanos") => "nanoseconds",
+        _ => null,
+    };
 
     public override string ToString() => FullName ?? Kind;
 

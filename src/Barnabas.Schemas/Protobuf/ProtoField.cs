@@ -25,6 +25,13 @@ public sealed record ProtoField(
 
     public string FullType => Target?.FullName ?? Type;
 
+    internal ProtoFeatures Features { get; set; } = ProtoFeatures.None;
+
+    internal bool IsRequired => Label == "required" || Features.FieldPresence == "LEGACY_REQUIRED";
+
+    /// <summary>If its type is a message, that lies between two tags instead of having a length.</summary>
+    internal bool IsDelimited => KeyType is null && Features.MessageEncoding == "DELIMITED";
+
     /// <summary>Equal for scalars that read each other's data; null if the type is no scalar.</summary>
     public static string? EncodingOf(string type) => type switch
     {

@@ -45,6 +45,7 @@ internal sealed class ProtoParser(string text, WorkBudget budget)
             }
         }
 
+        ProtoFeatures.Resolve(file);
         return file;
     }
 

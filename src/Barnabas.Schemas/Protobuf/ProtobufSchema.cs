@@ -65,7 +65,8 @@ internal sealed class ProtobufSchema : ParsedSchema
         new ProtoPrinter(_file, normalize ? _visible : null).Print();
 
     private protected override void Compare(ParsedSchema writer, Comparison comparison) =>
-        new ProtobufCompatibility(comparison).CheckFile(_file.Root, ((ProtobufSchema)writer)._file.Root);
+        new ProtobufCompatibility(comparison, _visible, ((ProtobufSchema)writer)._visible)
+            .CheckFile(_file.Root, ((ProtobufSchema)writer)._file.Root);
 
     private static bool IsMapKey(string type) =>
         type is not ("float" or "double" or "bytes") && ProtoField.EncodingOf(type) is not null;

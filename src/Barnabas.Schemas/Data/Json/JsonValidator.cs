@@ -254,8 +254,7 @@ internal sealed class JsonValidator(ConcurrentDictionary<string, Regex> patterns
         budget.Checkpoint?.Invoke();
         try
         {
-            return patterns.GetOrAdd(pattern, static source => new(source, RegexOptions.ECMAScript, MatchTimeout))
-                .IsMatch(text);
+            return patterns.GetOrAdd(pattern, static source => EcmaPattern.Compile(source, MatchTimeout)).IsMatch(text);
         }
         catch (RegexMatchTimeoutException timeout)
         {

@@ -63,7 +63,7 @@ internal sealed class ProtoMessages
                 message.ByNumber.TryAdd(field.Number, field);
                 message.ByName[field.Name] = field;
                 message.ByName.TryAdd(field.JsonName, field);
-                if (declared.Label == "required" || Has(declared, "features.field_presence = LEGACY_REQUIRED"))
+                if (declared.IsRequired)
                 {
                     message.Required.Add(field);
                 }
@@ -78,12 +78,11 @@ internal sealed class ProtoMessages
     private ProtoMessage.Field Describe(ProtoField field, ProtoType scope, ProtoFile file)
     {
         const string JsonName = "json_name = ";
-        _names.Budget.Spend(file.Root.Options.Count);
         ProtoMessage? target = ProtoField.EncodingOf(field.Type) is null
             && _names.FindType(field.Type, scope.FullName) is { } found ? _messages[found] : null;
         ProtoMessage.Field plain = new(field.Name, field.Number, field.Type, target)
         {
-            RequiresUtf8 = file.Syntax != "proto2" && Feature("utf8_validation") != "NONE",
+            RequiresUtf8 = file.Syntax != "proto2" && field.Features.Utf8Validation != "NONE",
         };
         return plain with
         {
@@ -100,15 +99,10 @@ internal sealed class ProtoMessages
             Oneof = field.Oneof,
             IsRepeated = field.IsRepeated,
             IsPacked = Has(field, "packed = true") || (file.Syntax != "proto2" && !Has(field, "packed = false")
-                && Feature("repeated_field_encoding") != "EXPANDED"),
+                && field.Features.RepeatedFieldEncoding != "EXPANDED"),
             IsImplicit = field is { Label: "", Oneof: null } && target is not { IsEnum: false }
-                && (file.Syntax == "proto3" || Feature("field_presence") == "IMPLICIT"),
-            IsGroup = field.IsGroup
-                || (field.KeyType is null && target is { IsEnum: false } && Feature("message_encoding") == "DELIMITED"),
+                && (file.Syntax == "proto3" || field.Features.FieldPresence == "IMPLICIT"),
+            IsGroup = field.IsGroup || (field.IsDelimited && target is { IsEnum: false }),
         };
-
-        string? Feature(string name) => field.Options.Concat(file.Root.Options)
-            .FirstOrDefault(option => option.StartsWith($"features.{name} = ", StringComparison.Ordinal))
-            ?.Split(' ')[^1];
     }
 }
