@@ -50,6 +50,13 @@ internal sealed class RegistryState
     /// <exception cref="RegistryException">The record is malformed. If it has an id, that is not given out.</exception>
     public void Replay(RegistryRecord record)
     {
+        if (PlainSchemaRecord.TryRead(record) is { } plain)
+        {
+            Reserve(plain.Key.Subject.Context, plain.Id);
+            Put(plain.Key, plain.Id, record, references: [], plain.IsDeleted);
+            return;
+        }
+
         JsonObject key = JsonFields.Parse(record.Key);
         Subject subject = Subject.Parse(key.Text("subject") ?? "");
         switch (key.Text("keytype"))
@@ -95,8 +102,6 @@ internal sealed class RegistryState
 
     private void ReplaySchema(VersionKey key, RegistryRecord record)
     {
-        SchemaVersion? former = Find(key);
-        SchemaVersion? next = null;
         if (record.Value is not null)
         {
             JsonObject value = JsonFields.Parse(record.Value);
@@ -104,22 +109,27 @@ internal sealed class RegistryState
             Reserve(key.Subject.Context, id);
             VersionKey[] references = Array.ConvertAll(
                 SchemaContent.Read(value).References, reference => reference.KeyIn(key.Subject.Context));
-            next = new SchemaVersion(key, id, record.Value, references is [] ? [] : references)
-            {
-                RecordKeys = WithKey(former?.RecordKeys, record.Key),
-                IsDeleted = value.Flag("deleted") ?? false,
-            };
+            Put(key, id, record, references, value.Flag("deleted") ?? false);
         }
+        else if (Find(key) is { } former)
+        {
+            Remove(former);
+        }
+    }
 
+    private void Put(VersionKey key, int id, RegistryRecord record, VersionKey[] references, bool isDeleted)
+    {
+        SchemaVersion? former = Find(key);
         if (former is not null)
         {
             Remove(former);
         }
 
-        if (next is not null)
+        Add(new SchemaVersion(key, id, record.Value!, references)
         {
-            Add(next);
-        }
+            RecordKeys = WithKey(former?.RecordKeys, record.Key),
+            IsDeleted = isDeleted,
+        });
     }
 
     private void Reserve(string context, int id)
@@ -175,5 +185,5 @@ internal sealed class RegistryState
         Index.Remove(version);
     }
 
-    private sealed record IdKey(string Context, int Id);
+    private readonly record struct IdKey(string Context, int Id);
 }
