@@ -145,6 +145,20 @@ public class ApiTests
     }
 
     [Fact]
+    public void Another_context_does_not_change_the_references_behind_a_GUID()
+    {
+        foreach ((string context, int size) in new[] { (":.c:", 1), ("", 2) })
+        {
+            _registry.Register($"{context}f", $"{{'type':'fixed','name':'F','size':{size}}}");
+            _registry.Register($"{context}a", "['F']", "'references':[{'name':'F','subject':'f','version':1}],");
+        }
+
+        string guid = _registry.Call("GET /schemas/ids/2").Field("guid");
+        Assert.All(["", "/contexts/.c"], prefix => Assert.Equal(
+            _registry.Ok($"GET {prefix}/schemas/ids/2"), _registry.Ok($"GET {prefix}/schemas/guids/{guid}")));
+    }
+
+    [Fact]
     public void Rules_are_part_of_an_id_and_pass_to_the_next_version()
     {
         _registry.Register("a", "'int'");

@@ -26,7 +26,7 @@ internal sealed class RegistryEndpoint(
 
     private long _pendingBytes;
 
-    public static async Task SendAsync(HttpResponse http, RegistryResponse response)
+    public static Task SendAsync(HttpResponse http, RegistryResponse response)
     {
         http.StatusCode = response.Status;
         http.ContentType = RegistryResponse.ContentType;
@@ -37,7 +37,7 @@ internal sealed class RegistryEndpoint(
             http.Headers.WWWAuthenticate = "Basic realm=\"schema registry\", charset=\"UTF-8\"";
         }
 
-        await http.Body.WriteAsync(response.Body);
+        return http.Body.WriteAsync(response.Body).AsTask();
     }
 
     public async Task HandleAsync(HttpContext context)

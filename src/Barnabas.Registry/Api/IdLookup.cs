@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Barnabas.Registry;
 
 /// <summary>Finds schemas by id. A client may read a schema if it may see one of its subjects.</summary>
@@ -14,13 +16,15 @@ internal static class IdLookup
 
         ApiCall call = new(state, request);
         Subject hint = HintOf(request);
-        SchemaVersion? version = state.WithId(hint.Context, id)
-            .Find(stored => (hint.Name == "" || stored.Subject == hint) && call.CanSee(stored.Subject));
+        ImmutableList<SchemaVersion> all = state.WithId(hint.Context, id);
+        SchemaVersion? version = all is [var first, ..] && Fits(first) ? first : all.Find(Fits);
         // A descriptor is made from the references, which only the mailbox may read.
         byte[]? body = version is null ? null
             : IsSerialized(request) ? version.SerializedResponse
             : version.Response ??= Describe(call, version).ToBytes();
         return body is null ? null : new RegistryResponse(200, body);
+
+        bool Fits(SchemaVersion stored) => (hint.Name == "" || stored.Subject == hint) && call.CanSee(stored.Subject);
     }
 
     public static RegistryResponse Get(ApiCall call, string id)
@@ -40,10 +44,14 @@ internal static class IdLookup
         return RegistryResponse.Ok(json);
     }
 
-    public static JsonObject GetByGuid(ApiCall call, string text) => Describe(call, Visible(
-        call,
-        Guid.TryParse(text, out Guid guid) ? call.State.Index.Find(guid.ToString(), call.CheckDeadline) : [],
-        text)[0]);
+    /// <summary>The request's context comes first: elsewhere, the same references name other schemas.</summary>
+    public static JsonObject GetByGuid(ApiCall call, string text)
+    {
+        IReadOnlyList<SchemaVersion> all =
+            Guid.TryParse(text, out Guid guid) ? call.State.Index.Find(guid.ToString(), call.CheckDeadline) : [];
+        string context = HintOf(call.Request).Context;
+        return Describe(call, Visible(call, all, text).MinBy(version => version.Subject.Context != context)!);
+    }
 
     public static JsonArray Subjects(ApiCall call, string id) =>
         call.Request.Page(Listed(call, id).Select(static version => version.Subject.ToString()).Distinct()).ToJson();

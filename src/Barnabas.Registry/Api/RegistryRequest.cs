@@ -14,9 +14,10 @@ public sealed class RegistryRequest
     public RegistryRequest(string method, string target, byte[] body, AccessCheck isAllowed)
     {
         (Method, Body, IsAllowed) = (method, body, isAllowed);
-        string[] parts = target.Split('?', 2);
-        _query = parts is [_, var query] ? query.Split('&') : [];
-        Path = Array.ConvertAll(parts[0].Trim('/').Split('/'), Uri.UnescapeDataString);
+        int query = target.IndexOf('?');
+        _query = query < 0 ? [] : target[(query + 1)..].Split('&');
+        Path = (query < 0 ? target : target[..query]).Trim('/').Split('/');
+        Path = target.Contains('%') ? Array.ConvertAll(Path, Uri.UnescapeDataString) : Path;
         if (Path is ["contexts", var context, _, ..])
         {
             context = context.Trim(':');
@@ -55,7 +56,8 @@ public sealed class RegistryRequest
     internal IEnumerable<T> Page<T>(IEnumerable<T> items) =>
         items.Skip(Integer("offset")).Take(Integer("limit") is > 0 and var limit ? limit : int.MaxValue);
 
-    private int Integer(string name) => int.TryParse(Parameter(name) ?? "0", out int number)
+    /// <summary>0 if it is missing.</summary>
+    internal int Integer(string name) => int.TryParse(Parameter(name) ?? "0", out int number)
         ? number
         : throw new RegistryException(RegistryError.BadRequest, $"The parameter {name} must be an integer.");
 }
