@@ -54,6 +54,17 @@ public class ClusterTests
     }
 
     [Fact]
+    public void Ids_that_an_import_has_reserved_are_not_given_out()
+    {
+        SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3);
+        Assert.Equal(400, nodes[0].Call("PUT /mode/a?maxId=99", "{'mode':'READWRITE'}").Status);
+        Assert.Equal(200, nodes[0].Call("PUT /mode?maxId=5", "{'mode':'READWRITE'}").Status);
+        Assert.Equal(200, nodes[1].Call("PUT /mode?maxId=7", "{'mode':'READWRITE'}").Status);
+        Assert.Equal(200, nodes[1].Call("PUT /mode?maxId=3", "{'mode':'READWRITE'}").Status);
+        Assert.Equal("8", nodes[2].Register("a", 1).Field("id"));
+    }
+
+    [Fact]
     public void Changes_wait_until_another_registry_has_stopped()
     {
         SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3, "group.initial.rebalance.delay.ms=0");

@@ -23,6 +23,7 @@ public sealed class ClusterGateway
 
     // One for each API, so that a read does not wait behind a write.
     private readonly Dictionary<ApiKey, InterBrokerChannels> _channels = [];
+    private volatile DerivedSettings? _lastSettings;
 
     internal ClusterGateway(
         string name,
@@ -57,7 +58,18 @@ public sealed class ClusterGateway
     /// <summary>The node is cut off from the controllers, so users and ACLs may have changed unnoticed.</summary>
     public bool IsStale => _source.Freshness == MetadataFreshness.Stale || _source.CommittedAsOf is null;
 
-    public TopicSettings SettingsOf(string topic) => _configs.TopicSettings(Image, topic);
+    public TopicSettings SettingsOf(string topic)
+    {
+        (MetadataImage image, BrokerConfigs broker) = (Image, _configs.Broker);
+        IReadOnlyDictionary<string, string> overrides = image.ConfigsOf(ConfigResource.Topic(topic));
+        if (_lastSettings is not { } last
+            || !ReferenceEquals(last.Overrides, overrides) || !ReferenceEquals(last.Broker, broker))
+        {
+            _lastSettings = last = new DerivedSettings(overrides, broker, _configs.TopicSettings(image, topic));
+        }
+
+        return last.Settings;
+    }
 
     /// <summary>Null if the cluster has never had a group; <see cref="BrokerId.None"/> during an election.</summary>
     public BrokerId? CoordinatorOf(string group) =>
@@ -78,6 +90,9 @@ public sealed class ClusterGateway
 
         channels.Send(broker, request, new Completion<TResponse?>(done));
     }
+
+    private sealed record DerivedSettings(
+        IReadOnlyDictionary<string, string> Overrides, BrokerConfigs Broker, TopicSettings Settings);
 
     private sealed class Completion<T>(Action<T> done) : IReplyTo<T>
     {

@@ -100,7 +100,19 @@ internal sealed class SettingsApi(ApiCall call, Subject scope)
         }
 
         JsonObject change = new() { ["mode"] = mode };
-        return Update(_state.Modes, change, change, $"set the mode of {Label} to {mode}");
+        string action = $"set the mode of {Label} to {mode}";
+        Decision decision = Update(_state.Modes, change, change, action);
+        int maxId = call.Request.Integer("maxId");
+        if (maxId != 0 && (!IsContext || scope.Context == Subject.GlobalContext))
+        {
+            throw new RegistryException(RegistryError.BadRequest, "Only a context with ids takes the parameter maxId.");
+        }
+
+        return maxId <= _state.MaxId(scope.Context) ? decision : decision with
+        {
+            Change = new RegistryChange(
+                scope.Context, $"{action}, and reserved the ids up to {maxId}", decision.Change?.Records ?? [], maxId),
+        };
     }
 
     public Decision DeleteMode()

@@ -39,6 +39,23 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         BeginRound();
     }
 
+    /// <summary>
+    /// Tries to read the next committed batches without asking where the topic ends. <see cref="Copy"/> may still lag.
+    /// </summary>
+    public void ReadMore(Action done)
+    {
+        TopicCopy copy = _published;
+        if (_round is not null || _reading != copy || !LagsLessThan(AbsenceMin) || topic.Image is not { } image
+            || image.Id != copy.TopicId || SchemasTopic.PartitionOf(image) is not { } partition)
+        {
+            done();
+            return;
+        }
+
+        (_round, _roundBeganAt) = ([_ => done()], _currentAsOf);
+        topic.Fetch(copy, partition, result => EndRound(Apply(copy, result, end: copy.NextOffset)));
+    }
+
     private void BeginRound()
     {
         if (_round is not null || _waiting is [])

@@ -77,7 +77,9 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
     {
         RegistryChange change = decision.Change!;
         RegistryRecord marker = RegistryRecord.Marker(
-            change.Context, copy.State.MaxId(change.Context), Uuid.Random(cluster.Seams.Entropy).ToString());
+            change.Context,
+            Math.Max(copy.State.MaxId(change.Context), change.ReservedId),
+            Uuid.Random(cluster.Seams.Entropy).ToString());
         RecordBatchBuilder builder = new(cluster.Codecs, Array.MaxLength);
         builder.Reset(new RecordBatchTemplate { Producer = TopicCopy.Producer, BaseSequence = copy.NextSequence });
         foreach (RegistryRecord record in change.Records.Append(marker))
@@ -103,9 +105,24 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
         topic.Produce(write.Copy.TopicId, write.Batch, problem =>
         {
             request.IsInDoubt = wasInDoubt || problem is not { IsRetriable: false };
-            request.Run(reader.CatchUp, () => Conclude(request, write, problem));
+            request.Run(
+                problem is null ? done => ReadBack(write, done) : reader.CatchUp,
+                () => Conclude(request, write, problem));
         });
     }
+
+    /// <summary>A fetch returns only what is committed, so a write that is found needs no other proof.</summary>
+    private void ReadBack(Write write, Action<TopicProblem?> done) => reader.ReadMore(() =>
+    {
+        if (write.Outcome == Outcome.Appended)
+        {
+            done(null);
+        }
+        else
+        {
+            reader.CatchUp(done);
+        }
+    });
 
     private void Conclude(PendingRequest request, Write write, TopicProblem? problem)
     {

@@ -28,13 +28,14 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         string[] contexts = [.. subjects.Select(ContextOf).Prepend("").Distinct()];
         await ReadConfigsAsync(contexts.Concat(subjects));
         await ReadVersionsAsync(subjects);
+        Dictionary<string, int> maxIds = await ReadMaxIdsAsync();
         if (!force && (await target.GetAsync("subjects")).Texts() is [_, ..] present)
         {
             throw new CommandFailure($"{target} has {present.Length} subjects. To import beside them, add --force.");
         }
 
         int versions = _pending.Count;
-        await SetModeAsync(contexts, "IMPORT");
+        await SetModeAsync(contexts, "IMPORT", maxIds: []);
         try
         {
             await WriteAsync();
@@ -50,7 +51,7 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
                 ]);
         }
 
-        await SetModeAsync(contexts, "READWRITE");
+        await SetModeAsync(contexts, "READWRITE", maxIds);
         return (subjects.Length, versions);
     }
 
@@ -79,6 +80,23 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
                 _pending[PathOf(subject, version)] = new Entry(subject, version, json, !live.Contains(version));
             }
         }
+    }
+
+    /// <summary>By context, if the source tells. Records may have the ids of removed or hidden schemas.</summary>
+    private async Task<Dictionary<string, int>> ReadMaxIdsAsync()
+    {
+        Dictionary<string, int> maxIds = [];
+        foreach (Entry entry in _pending.Values.DistinctBy(static entry => ContextOf(entry.Subject)))
+        {
+            JsonNode? found = await source.FindAsync($"schemas/ids/{Uri.EscapeDataString(entry.Json.Field("id"))}"
+                + $"?fetchMaxId=true&subject={Uri.EscapeDataString(entry.Subject)}");
+            if (int.TryParse(found?.Members()["maxId"]?.ToString(), out int maxId))
+            {
+                maxIds[ContextOf(entry.Subject)] = maxId;
+            }
+        }
+
+        return maxIds;
     }
 
     private async Task ReadConfigsAsync(IEnumerable<string> scopes)
@@ -158,12 +176,13 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         }
     }
 
-    private async Task SetModeAsync(string[] contexts, string mode)
+    private async Task SetModeAsync(string[] contexts, string mode, Dictionary<string, int> maxIds)
     {
         foreach (string context in contexts)
         {
+            string query = maxIds.TryGetValue(context, out int maxId) ? $"force=true&maxId={maxId}" : "force=true";
             await target.SendAsync(
-                HttpMethod.Put, $"{SettingPath("mode", context)}?force=true", new JsonObject { ["mode"] = mode });
+                HttpMethod.Put, $"{SettingPath("mode", context)}?{query}", new JsonObject { ["mode"] = mode });
         }
     }
 
