@@ -171,6 +171,28 @@ public sealed class CommonNameConstraintsTests
             Constraints(false, static writer => writer.WriteOctetString("ok.test"u8, new(TagClass.ContextSpecific, 6))),
             Certificate(new("CN=a"), [AlternativeName([0x86, (byte)url.Length, .. Encoding.ASCII.GetBytes(url)])])));
 
+    [Theory]
+    [InlineData(1, "a@ok.test", true, true)]
+    [InlineData(1, "", false, false)]
+    [InlineData(1, "a@", false, false)]
+    [InlineData(6, ".ok.test", true, false)]
+    [InlineData(6, "spiffe://ok.test/a%20b", false, true)]
+    [InlineData(6, "https://[::1]:1/a?b[0]#c", false, true)]
+    [InlineData(6, "urn:a:b", false, true)]
+    [InlineData(6, "spiffe://ok.test/a b", false, false)]
+    [InlineData(6, "spiffe://ok.test/[a]", false, false)]
+    [InlineData(6, "", false, false)]
+    [InlineData(7, "12345", false, false)]
+    public void A_malformed_name_is_refused_although_nothing_is_compared_with_it(
+        int type, string text, bool isSubtree, bool isName)
+    {
+        byte[] name = [(byte)(0x80 + type), (byte)text.Length, .. Encoding.ASCII.GetBytes(text)];
+        X509Extension constraints = Constraints(true, writer => writer.WriteEncodedValue(name));
+
+        Assert.Equal(isSubtree, Admits(constraints, Certificate(new("CN=a"), [])));
+        Assert.Equal(isName, Admits(Constraints("other", true), Certificate(new("CN=a"), [AlternativeName(name)])));
+    }
+
     private static X500DistinguishedName Name(string type, UniversalTagNumber tag, string text)
     {
         X500DistinguishedNameBuilder builder = new();

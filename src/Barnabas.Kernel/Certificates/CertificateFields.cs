@@ -13,7 +13,6 @@ internal sealed class CertificateFields
 
     private const int DirectoryName = 4;
     private const string CommonNameType = "2.5.4.3";
-    private const string Rsa = "1.2.840.113549.1.1.1";
 
     private readonly Dictionary<string, (bool IsCritical, byte[] Value)> _extensions = [];
 
@@ -22,16 +21,13 @@ internal sealed class CertificateFields
         AsnReader fields = Read(der).ReadSequence().ReadSequence();
         IsVersion3 = fields.PeekTag() == Explicit(0) && fields.ReadSequence(Explicit(0)).ReadInteger() == 2;
         fields.ReadEncodedValue();
-        SignatureAlgorithm = fields.ReadSequence().ReadObjectIdentifier();
+        SignatureAlgorithm = fields.ReadEncodedValue();
         ReadOnlyMemory<byte> issuer = fields.ReadEncodedValue();
         // The validity.
         fields.ReadEncodedValue();
         Subject = fields.ReadEncodedValue();
         IsSelfIssued = issuer.Span.SequenceEqual(Subject.Span);
-        AsnReader key = fields.ReadSequence();
-        RsaBits = key.ReadSequence().ReadObjectIdentifier() == Rsa
-            ? Read(key.ReadBitString(out _)).ReadSequence().ReadInteger().GetBitLength()
-            : null;
+        PublicKey = fields.ReadEncodedValue();
         while (fields.HasData && fields.PeekTag() != Explicit(3))
         {
             fields.ReadEncodedValue();
@@ -50,7 +46,7 @@ internal sealed class CertificateFields
 
     public bool IsVersion3 { get; }
 
-    public string SignatureAlgorithm { get; }
+    public ReadOnlyMemory<byte> SignatureAlgorithm { get; }
 
     public ReadOnlyMemory<byte> Subject { get; }
 
@@ -70,8 +66,8 @@ internal sealed class CertificateFields
     /// <summary>A name constraint has a maximum, or a minimum other than 0. RFC 5280 forbids both.</summary>
     public bool HasSubtreeDistances => AllSubtrees().Any(static entry => HasDistance(entry.Subtree));
 
-    /// <summary>Null for other keys.</summary>
-    public long? RsaBits { get; }
+    /// <summary>With its algorithm.</summary>
+    public ReadOnlyMemory<byte> PublicKey { get; }
 
     public IEnumerable<string> CriticalExtensions =>
         _extensions.Where(static entry => entry.Value.IsCritical).Select(static entry => entry.Key);
@@ -132,11 +128,11 @@ internal sealed class CertificateFields
             .Select(static entry => entry.Subtree.PeekContentBytes().ToArray()),
     ];
 
-    private IEnumerable<(int Kind, AsnReader Subtree)> AllSubtrees()
+    public IEnumerable<(int Kind, AsnReader Subtree)> AllSubtrees()
     {
         for (AsnReader? kinds = Extension(NameConstraints)?.ReadSequence(); kinds is { HasData: true };)
         {
-            Asn1Tag tag = kinds.PeekTag();
+            Asn1Tag tag = kinds.PeekTag() == Explicit(0) ? Explicit(0) : Explicit(1);
             for (AsnReader subtrees = kinds.ReadSequence(tag); subtrees.HasData;)
             {
                 yield return (tag.TagValue, subtrees.ReadSequence());

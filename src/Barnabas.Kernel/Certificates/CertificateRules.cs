@@ -27,11 +27,8 @@ public static class CertificateRules
     private const string AnyUsage = "2.5.29.37.0";
     private const string MicrosoftServer = "1.3.6.1.4.1.311.10.3.3";
     private const string NetscapeServer = "2.16.840.1.113730.4.1";
-    private const string Md2WithRsa = "1.2.840.113549.1.1.2";
-    private const string Md5WithRsa = "1.2.840.113549.1.1.4";
     private const int DigitalSignatureBit = 0;
     private const int CertificateSigningBit = 5;
-    private const int RsaBitsMin = 1024;
 
     /// <summary>Why a chain is refused, as a clause; null if it is not.</summary>
     /// <param name="chain">In DER, from the peer's certificate up to the trusted one, which may be the same.</param>
@@ -41,6 +38,11 @@ public static class CertificateRules
         try
         {
             CertificateFields[] all = [.. chain.Select(static der => new CertificateFields(der))];
+            if (all.Select(fields => OfAny(fields, isServer)).OfType<string>().FirstOrDefault() is { } problem)
+            {
+                return problem;
+            }
+
             if (all.Length == 1)
             {
                 // As in Java, a certificate that is itself trusted needs no usage.
@@ -50,7 +52,6 @@ public static class CertificateRules
             return OfUsage(all[0], isServer)
                 ?? OfAnchor(all[^1])
                 ?? all[..^1].Select(OfIssued).OfType<string>().FirstOrDefault()
-                ?? (all.Any(static fields => fields.RsaBits < RsaBitsMin) ? "an RSA key is too short" : null)
                 ?? OfPolicies(all[..^1])
                 ?? OfNames(all[..^1]);
         }
@@ -59,6 +60,10 @@ public static class CertificateRules
             return "a certificate is malformed";
         }
     }
+
+    private static string? OfAny(CertificateFields certificate, bool isServer) =>
+        CertificateAlgorithms.ProblemOfKey(certificate, isServer)
+        ?? (GeneralNames.AreWellFormed(certificate) ? null : "a critical extension has a malformed name");
 
     /// <summary>Only the usage of the peer's own certificate counts, not that of its authorities.</summary>
     private static string? OfUsage(CertificateFields peer, bool isServer)
@@ -90,7 +95,7 @@ public static class CertificateRules
             : "the trusted certificate is not that of an authority";
 
     private static string? OfIssued(CertificateFields certificate) =>
-        certificate.SignatureAlgorithm is Md2WithRsa or Md5WithRsa ? "a certificate is signed with MD2 or MD5"
+        CertificateAlgorithms.ProblemOfSignature(certificate) is { } problem ? problem
         : certificate.CriticalExtensions.FirstOrDefault(id => !IsUnderstood(certificate, id)) is { } unknown
             ? $"the critical extension {unknown} is not supported"
         : null;

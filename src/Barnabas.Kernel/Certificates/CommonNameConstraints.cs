@@ -23,7 +23,7 @@ internal static class CommonNameConstraints
         IPAddress? address = JavaAddress.Parse(name);
         int type = address is null ? DnsName : IpAddress;
         // Java takes a mere number for an address, and then does not check it.
-        bool isChecked = address is null ? IsDnsName(name) : name.AsSpan().ContainsAny('.', ':');
+        bool isChecked = address is null ? GeneralNames.IsDnsName(name) : name.AsSpan().ContainsAny('.', ':');
         if (!isChecked || certificate.AlternativeNamesOf(type).Count > 0)
         {
             return true;
@@ -35,8 +35,4 @@ internal static class CommonNameConstraints
                 ? NameSubtrees.IsInDomain(encoded, subtree)
                 : NameSubtrees.IsInNetwork(encoded, subtree));
     }
-
-    private static bool IsDnsName(string name) => name.Split('.').All(static label =>
-        label is [not '-', ..]
-        && label.All(static character => char.IsAsciiLetterOrDigit(character) || character == '-'));
 }
