@@ -142,6 +142,28 @@ class OneNode:
         )
         return f"{len(cases) + 1} logins"
 
+    def weak_tickets(self) -> str:
+        realm, client = self.world.realm, self.world.client("GSSAPI", "alice")
+        configuration = pathlib.Path(realm.configuration)
+        strict = configuration.read_text()
+        lenient = strict.replace("[libdefaults]", "[libdefaults]\n  allow_weak_crypto = true")
+        weak, strong = "arcfour-hmac", "aes256-cts"
+        for ticket, session, text, is_refused in (
+            (weak, strong, strict, True),
+            (strong, weak, strict, True),
+            (weak, weak, lenient, False),
+            (strong, strong, strict, False),
+        ):
+            configuration.write_text(text)
+            realm.run("kadmin.local", "ktadd", "-k", realm.keytab("kafka"), "-e", f"{ticket}:normal", "kafka/localhost")
+            realm.run("kadmin.local", "setstr", "kafka/localhost", "session_enctypes", session)
+            # The library looks for a change of its configuration once a second.
+            time.sleep(1)
+            done = self.node.attempt("topics", "--list", client=client, env=self.world.environment("alice"))
+            expect(done.stdout, "" if is_refused else "alices\n", f"{ticket}, {session}: {done.stderr}")
+            assert not is_refused or "authentication failed" in done.stderr, done.stderr
+        return "RC4 needs allow_weak_crypto"
+
     def librdkafka(self):
         from confluent_kafka import Producer
 
@@ -510,6 +532,7 @@ def main():
             leg("kafkajs", lambda: one.kafkajs(cache), install_kafkajs(cache))
             leg("Java", one.java, no_java)
             leg("keys", one.new_key)
+            leg("weak tickets", one.weak_tickets, None if world.realm else "there is no KDC")
             leg("log", one.log)
         if "tools" in legs:
             leg("tools", one.tools, no_java)

@@ -51,6 +51,8 @@ class Realm:
             "KRB5_KDC_PROFILE": files.write(
                 "kdc.conf",
                 f"""
+[libdefaults]
+  allow_rc4 = true
 [kdcdefaults]
   kdc_listen = 127.0.0.1:{port}
   kdc_tcp_listen = 127.0.0.1:{port}

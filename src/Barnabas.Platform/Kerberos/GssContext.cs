@@ -45,6 +45,11 @@ internal sealed unsafe class GssContext(nint credential, nint target) : IKerbero
 
             byte[] next = output.Take();
             GssCalls.Check(major, minor);
+            if (!_initiates && (major & ContinueNeeded) == 0)
+            {
+                TicketEncryption.Check(token);
+            }
+
             IsEstablished = (major & ContinueNeeded) == 0;
             return next;
         }
