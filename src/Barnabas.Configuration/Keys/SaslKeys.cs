@@ -131,6 +131,11 @@ public static class SaslKeys
         Key<long>("connections.max.reauth.ms", Long, "0", Medium, Fixed,
             "How long a login lasts before the client must repeat it. 0: until its token expires, or for ever.");
 
+    public static readonly ConfigKey<IReadOnlyList<string>> ReservedUsers =
+        Key<IReadOnlyList<string>>("barnabas.sasl.reserved.users", Names, "", Low, Fixed,
+            "Users that can log in only with PLAIN or a certificate, so that no SCRAM user, token or Kerberos " +
+            "principal of the same name gets their rights.");
+
     public static readonly ConfigKey<int> LoginTimeoutMs =
         Key<int>("barnabas.sasl.login.timeout.ms", Int, "15000", Low, Fixed,
             "How long a connection may take to log in.",
@@ -173,6 +178,7 @@ public static class SaslKeys
         MaxReauthMs,
         LoginTimeoutMs,
         GroupsClaim,
+        ReservedUsers,
     ];
 
     /// <summary>The keys that are known and checked, and have no effect yet.</summary>

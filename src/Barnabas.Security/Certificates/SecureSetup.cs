@@ -55,6 +55,7 @@ public sealed class SecureSetup(string folder)
         new("java.security.auth.login.config", Portable(UsersFile)),
         new("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
         new("super.users", $"User:{User};User:{NodeUser};User:CN={NodeUser}"),
+        new("barnabas.sasl.reserved.users", $"{NodeUser},CN={NodeUser}"),
     ];
 
     private string AuthorityKeyFile => Path.Combine(folder, "ca-key.pem");

@@ -14,8 +14,9 @@ public sealed class SaslNode : IDisposable
     public const string TokenSecret = "the secret of all tokens";
     public const int FailureDelayMs = 20;
 
+    private const string Reserved = "barnabas.sasl.reserved.users";
     private const string Users = "org.apache.kafka.common.security.plain.PlainLoginModule required "
-        + $"user_alice=\"{Password}\" user_bob=\"{Password}\";";
+        + $"user_alice=\"{Password}\" user_bob=\"{Password}\" user_node=\"node-secret\";";
 
     private readonly string _keys = Path.GetTempFileName();
 
@@ -37,6 +38,7 @@ public sealed class SaslNode : IDisposable
             sasl.oauthbearer.expected.issuer={TestProvider.Issuer}
             sasl.oauthbearer.expected.audience={TestProvider.Audience}
             connection.failed.authentication.delay.ms={FailureDelayMs}
+            {Reserved}={new SecureSetup("").NodeProperties.ToDictionary()[Reserved]}
             delegation.token.secret.key={TokenSecret}
             delegation.token.expiry.check.interval.ms=100
             """);

@@ -36,7 +36,7 @@ internal sealed class SaslSetup(NodeSeams seams, JavaSettings java, ScramAccount
             ServerJaas jaas = ServerJaas.Find(own, java);
             if (Server(own, jaas, name == ownMechanism) is { } begin)
             {
-                offered.Add(new OfferedMechanism(name, begin, own.Get(SaslKeys.MaxReauthMs)));
+                offered.Add(new OfferedMechanism(name, Filtered(begin, own), own.Get(SaslKeys.MaxReauthMs)));
                 continue;
             }
 
@@ -94,6 +94,11 @@ internal sealed class SaslSetup(NodeSeams seams, JavaSettings java, ScramAccount
             Initiating,
             $"{key.Name} and {jaas.Source}");
     }
+
+    private static Func<ISaslServer> Filtered(Func<ISaslServer> begin, SaslSettings settings) =>
+        settings.Mechanism != SaslMechanisms.Plain && settings.Get(SaslKeys.ReservedUsers) is { Count: > 0 } users
+            ? () => new ReservedUsersFilter(begin(), users)
+            : begin;
 
     /// <summary>Null if nobody could log in.</summary>
     private Func<ISaslServer>? Server(SaslSettings settings, ServerJaas jaas, bool isOfQuorum)
