@@ -12,7 +12,6 @@ namespace Barnabas.Broker;
 internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, ITlsEvents events) : IConfigFollower
 {
     private const string RevocationProperty = "com.sun.net.ssl.checkRevocation";
-    private const string SecurityFileProperty = "java.security.properties";
 
     private readonly Lock _lock = new();
     private volatile Dictionary<string, SecuredLink> _links = [];
@@ -43,13 +42,18 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
     }
 
     /// <summary>The node must not admit certificates that the options of a JVM have shut out.</summary>
-    /// <exception cref="TlsException">A link would need the JVM's trust store or revocation checks.</exception>
+    /// <exception cref="TlsException">A link would need the JVM's trust store or restrictions.</exception>
     public void Check(JavaSettings java)
     {
         bool checksRevocation = string.Equals(java[RevocationProperty], "true", StringComparison.OrdinalIgnoreCase);
         foreach (TlsLink link in configuration.TlsLinks)
         {
             TlsValues values = TlsValues.Of(link, BrokerConfigs.Of(configuration));
+            if (JvmRestrictions.OfTls(java, values) is { } restriction)
+            {
+                throw Failure(link, restriction);
+            }
+
             string location = values.NameOf(TlsKeys.TrustStoreLocation);
             if (values.TrustsSystem && java.DefaultTrustStore().Count > 0)
             {
@@ -59,8 +63,9 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
 
             if (checksRevocation && values.ClientAuth != TlsClientAuth.None)
             {
-                throw Failure(link, $"{RevocationProperty} is set, but revoked certificates would be admitted. Deny "
-                    + "their users in ACLs or replace the authority, and then remove that option");
+                throw Failure(link, $"{RevocationProperty} is set, but revoked certificates would be admitted. "
+                    + "Replace the authority, or deny their users in ACLs if none of them is a super user. Then "
+                    + "remove that option");
             }
 
             if (values is { TrustsSystem: true, ClientAuth: not TlsClientAuth.None })
@@ -72,11 +77,6 @@ internal sealed class NodeTls(NodeConfiguration configuration, NodeSeams seams, 
         if (configuration.TlsLinks.Count > 0 && checksRevocation)
         {
             events.TlsProblem($"{RevocationProperty} has no effect: revoked certificates are accepted.");
-        }
-
-        if (configuration.TlsLinks.Count > 0 && java[SecurityFileProperty] is { Length: > 0 })
-        {
-            events.TlsProblem($"{SecurityFileProperty} has no effect: restrict algorithms in the policy of OpenSSL.");
         }
     }
 

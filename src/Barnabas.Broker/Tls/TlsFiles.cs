@@ -112,6 +112,13 @@ internal sealed class TlsFiles
         X509Certificate2Collection trusted = Guard(key, () => _trustStore is null
             ? TrustStore.FromPem(text)
             : TrustStore.Read(_trustStore, _values[TlsKeys.TrustStorePassword]));
+        if (trusted.Count > 1 && _values.ClientAuth != TlsClientAuth.None
+            && Guard(key, () => TrustStore.IsAmbiguous(_trustStore ?? Encoding.UTF8.GetBytes(text))))
+        {
+            throw Problem(key, "has certificates that Apache Kafka may skip. Put a line break after each BEGIN and END "
+                + "marker (\\n in a properties file), and remove those that must not be trusted");
+        }
+
         return trusted.Count > 0 ? [.. trusted] : throw Problem(key, "contains no certificate");
     }
 

@@ -19,7 +19,7 @@ internal sealed class ClientProperties(Messages messages)
     private static readonly Lazy<SystemKerberos> Kerberos = new(static () =>
     {
         SystemKerberos library = new();
-        if (JavaSettings.OfProcess([])["java.security.krb5.conf"] is { Length: > 0 } path)
+        if (JavaSettings.OfTool()["java.security.krb5.conf"] is { Length: > 0 } path)
         {
             library.UseConfiguration(path);
         }
@@ -189,7 +189,7 @@ internal sealed class ClientProperties(Messages messages)
             if (values.GetValueOrDefault("security.protocol", "").StartsWith("SASL", StringComparison.OrdinalIgnoreCase)
                 && !values.ContainsKey("sasl.jaas.config")
                 && !values.ContainsKey("sasl.username")
-                && JavaSettings.OfProcess([]).FindSection("KafkaClient") is [var entry, ..])
+                && JavaSettings.OfTool().FindSection("KafkaClient") is [var entry, ..])
             {
                 values["sasl.jaas.config"] = entry.ToProperty();
             }
@@ -207,7 +207,13 @@ internal sealed class ClientProperties(Messages messages)
             && !values.Keys.Any(static key => key is "ssl.truststore.location" or "ssl.truststore.certificates"
                 or "ssl.ca.location" or "ssl.ca.pem"))
         {
-            foreach ((string key, string value) in JavaSettings.OfProcess([]).DefaultTrustStore())
+            JavaSettings java = JavaSettings.OfTool();
+            if (java.Problem is { } problem)
+            {
+                throw new CommandFailure(problem);
+            }
+
+            foreach ((string key, string value) in java.DefaultTrustStore())
             {
                 values[key] = value;
             }

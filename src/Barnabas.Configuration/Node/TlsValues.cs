@@ -20,6 +20,10 @@ public sealed class TlsValues
         ("ssl.trustmanager.algorithm", ["PKIX", "SunPKIX", "SunX509", "X509", "X.509", "IbmX509", "IbmPKIX"]),
     ];
 
+    /// <summary>Parts of the names of the cipher suites that Java leaves out even if they are listed.</summary>
+    private static readonly string[] DisabledSuites =
+        ["_NULL_", "_anon_", "_EXPORT", "_RC4_", "_DES_", "_3DES_", "_ECDH_", "_MD5"];
+
     /// <summary>The keys that a running listener takes over, as in Apache Kafka.</summary>
     private static readonly ConfigKey[] Reconfigurable =
     [
@@ -77,7 +81,11 @@ public sealed class TlsValues
         }
     }
 
-    public IReadOnlyList<TlsCipherSuite> CipherSuites => [.. SuiteNames.Select(SuiteOf).OfType<TlsCipherSuite>()];
+    public IReadOnlyList<TlsCipherSuite> CipherSuites =>
+    [
+        .. SuiteNames.Where(static name => !DisabledSuites.Any(part => name.Contains(part, StringComparison.Ordinal)))
+            .Select(SuiteOf).OfType<TlsCipherSuite>(),
+    ];
 
     private bool IsZooKeeper => Link.Name == TlsLink.ZooKeeper;
 
@@ -171,6 +179,11 @@ public sealed class TlsValues
             && (name == key.Name
                 || (name.StartsWith("listener.name.", StringComparison.Ordinal)
                     && name.EndsWith($".{key.Name}", StringComparison.Ordinal))));
+
+    /// <summary>The first key whose value selects a Java plug-in; null if there is none.</summary>
+    public static string? FindPlugIn(Func<string, string?> valueOf) => Array.Find(PlugIns, plugIn =>
+        valueOf(plugIn.Key)?.Trim() is { Length: > 0 } text
+        && !plugIn.Allowed.Contains(text, StringComparer.OrdinalIgnoreCase)).Key;
 
     /// <summary>Those of <see cref="Ignored"/> that would make a client another user than it is now.</summary>
     public IEnumerable<(string Name, string? InForce)> IdentityConflicts()
@@ -334,6 +347,12 @@ public sealed class TlsValues
         {
             yield return (
                 suites, $"{suites} contains {name}, which is no standard name such as TLS_AES_256_GCM_SHA384");
+        }
+
+        if (CipherSuites.Count == 0 && ListOf(TlsKeys.CipherSuites).Length > 0
+            && SuiteNames.All(static name => SuiteOf(name) is not null))
+        {
+            yield return (suites, $"{suites} contains no secure suite, such as TLS_AES_256_GCM_SHA384");
         }
     }
 }

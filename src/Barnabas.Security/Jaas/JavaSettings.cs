@@ -16,14 +16,6 @@ public sealed class JavaSettings
 
     private const int FileBytesMax = 16 << 20;
 
-    /// <summary>A later one takes precedence. The JVM removes quotes in its own; Kafka's scripts do not.</summary>
-    private static readonly (string Name, bool HasQuotes)[] Variables =
-    [
-        ("JAVA_TOOL_OPTIONS", true), ("JDK_JAVA_OPTIONS", true), ("KAFKA_HEAP_OPTS", false),
-        ("KAFKA_JVM_PERFORMANCE_OPTS", false), ("KAFKA_JMX_OPTS", false), ("KAFKA_OPTS", false),
-        ("_JAVA_OPTIONS", true),
-    ];
-
     private readonly Dictionary<string, string> _properties = new(StringComparer.Ordinal);
     private readonly Lazy<IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>>> _sections;
 
@@ -32,13 +24,14 @@ public sealed class JavaSettings
     /// A properties file. Its keys that begin with <c>java.</c> are system properties, and take precedence.
     /// </param>
     public JavaSettings(string options, IEnumerable<KeyValuePair<string, string>> properties)
-        : this(Split(options, hasQuotes: false), properties)
+        : this(new JvmOptions(name => name == "KAFKA_OPTS" ? options : null), properties)
     {
     }
 
-    private JavaSettings(IEnumerable<string> options, IEnumerable<KeyValuePair<string, string>> properties)
+    private JavaSettings(JvmOptions options, IEnumerable<KeyValuePair<string, string>> properties)
     {
-        foreach (string option in options)
+        Problem = options.Problem;
+        foreach (string option in options.All)
         {
             if (option.StartsWith("-D", StringComparison.Ordinal))
             {
@@ -59,7 +52,13 @@ public sealed class JavaSettings
     }
 
     /// <summary>The path of the JAAS file; null if there is none.</summary>
-    public string? JaasFile => this[JaasFileProperty]?.TrimStart('=') is { Length: > 0 } path
+    public string? JaasFile => PathIn(JaasFileProperty);
+
+    /// <summary>Why properties may be missing; null if all files with options were read.</summary>
+    public string? Problem { get; }
+
+    /// <summary>The file that a system property names by its path or URL; null if it is not set.</summary>
+    public string? PathIn(string property) => this[property]?.TrimStart('=') is { Length: > 0 } path
         ? path.StartsWith("file:", StringComparison.Ordinal) ? path["file:".Length..] : path
         : null;
 
@@ -86,6 +85,10 @@ public sealed class JavaSettings
     public static JavaSettings OfProcess(IEnumerable<KeyValuePair<string, string>> properties) =>
         OfVariables(Environment.GetEnvironmentVariable, properties);
 
+    /// <summary>Like <see cref="OfProcess"/>, without the variable that only a node gets.</summary>
+    public static JavaSettings OfTool() => OfVariables(
+        static name => name == JvmOptions.NodeVariable ? null : Environment.GetEnvironmentVariable(name), []);
+
     /// <summary>
     /// The login modules of a section of the JAAS file; null if there is no such file or section. The first call reads
     /// the file, and blocks.
@@ -96,35 +99,7 @@ public sealed class JavaSettings
 
     internal static JavaSettings OfVariables(
         Func<string, string?> valueOf, IEnumerable<KeyValuePair<string, string>> properties) =>
-        new(Variables.SelectMany(variable => Split(valueOf(variable.Name) ?? "", variable.HasQuotes)), properties);
-
-    private static IEnumerable<string> Split(string options, bool hasQuotes)
-    {
-        StringBuilder option = new();
-        char? quote = null;
-        foreach (char next in options)
-        {
-            if (next == quote)
-            {
-                quote = null;
-            }
-            else if (quote is null && hasQuotes && next is '"' or '\'')
-            {
-                quote = next;
-            }
-            else if (quote is null && char.IsWhiteSpace(next))
-            {
-                yield return option.ToString();
-                option.Clear();
-            }
-            else
-            {
-                option.Append(next);
-            }
-        }
-
-        yield return option.ToString();
-    }
+        new(new JvmOptions(valueOf), properties);
 
     private IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> ReadJaasFile()
     {
@@ -135,8 +110,14 @@ public sealed class JavaSettings
 
         try
         {
-            return JaasParser.ParseFile(
-                SmallFile.ReadText(path, FileBytesMax), name => this[name] ?? JvmProperties.Find(name));
+            byte[] bytes = SmallFile.ReadBytes(path, FileBytesMax);
+            IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> sections =
+                JaasParser.ParseFile(SmallFile.Decode(bytes), name => this[name] ?? JvmProperties.Find(name));
+            // Java takes the mark for a part of the first name, so that a listener can get other users.
+            return bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble)
+                && sections.Keys.Any(static name => name.EndsWith(".KafkaServer", StringComparison.Ordinal))
+                    ? throw new JaasException("remove its byte order mark, which hides the first section from Java")
+                    : sections;
         }
         catch (Exception failure) when (failure is IOException or JaasException)
         {

@@ -30,9 +30,11 @@ public static class SmallFile
 
     /// <summary>UTF-8, unless a byte order mark says otherwise.</summary>
     /// <inheritdoc cref="ReadBytes"/>
-    public static string ReadText(string path, int bytesMax)
+    public static string ReadText(string path, int bytesMax) => Decode(ReadBytes(path, bytesMax));
+
+    internal static string Decode(byte[] bytes)
     {
-        using StreamReader reader = new(new MemoryStream(ReadBytes(path, bytesMax)));
+        using StreamReader reader = new(new MemoryStream(bytes));
         return reader.ReadToEnd();
     }
 }

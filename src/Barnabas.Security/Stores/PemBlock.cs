@@ -16,6 +16,9 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
 
     public bool IsKey => Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal);
 
+    /// <summary>White space follows both markers, no other marker follows in its line, and it has no escapes.</summary>
+    public bool IsSeparate { get; private init; }
+
     /// <summary>Ignores text between the blocks, and blocks whose lines are commented out.</summary>
     public static List<PemBlock> Parse(string text)
     {
@@ -36,7 +39,11 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
             if (!text.AsSpan(0, at - Begin.Length).TrimEnd(" \t").EndsWith('#')
                 || !text.AsSpan(body..end).TrimEnd(" \t").EndsWith('#'))
             {
-                blocks.Add(Decode(label, text[body..end]));
+                blocks.Add(Decode(label, text[body..end]) with
+                {
+                    IsSeparate = char.IsWhiteSpace(text[body]) && !text.AsSpan(body..end).Contains('\\')
+                        && SeparateEnd().IsMatch(text.AsSpan(end)),
+                });
             }
 
             at = end;
@@ -64,6 +71,9 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
             ? new PemBlock(label, bytes[..length], encryption)
             : throw new StoreException("contains a PEM block that is not valid Base64");
     }
+
+    [GeneratedRegex(@"\A-----END [^-]+-+(?:\z|[\r\n]|[ \t](?![^\r\n]*?-----))")]
+    private static partial Regex SeparateEnd();
 
     [GeneratedRegex("DEK-Info: *([A-Z0-9-]{1,20}),")]
     private static partial Regex EncryptionHeader();

@@ -26,6 +26,11 @@ public static class TrustStore
             .Select(static block => StoreFile.Certificate(block.Bytes)),
     ];
 
+    /// <summary>True for PEM text with several certificates, of which Apache Kafka may skip some.</summary>
+    public static bool IsAmbiguous(byte[] bytes) => StoreFile.FormatOf(bytes) == StoreFormat.Pem
+        && PemBlock.Parse(StoreFile.TextOf(bytes)).FindAll(static block => block.IsCertificate) is { Count: > 1 } blocks
+        && !blocks.TrueForAll(static block => block.IsSeparate);
+
     /// <summary>Reads a file, or the files of a directory that contain certificates.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static X509Certificate2Collection ReadPath(string path, string? password)

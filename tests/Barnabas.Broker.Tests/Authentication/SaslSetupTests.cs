@@ -209,6 +209,56 @@ public sealed class SaslSetupTests : IDisposable
             .Principal is not null;
     }
 
+    [Theory]
+    [InlineData("@/absent/options", "/absent/options")]
+    [InlineData("-Djava.security.manager", "java.security.manager")]
+    [InlineData("-Djava.security.properties=FILE", "jdk.sasl.disabledMechanisms")]
+    [InlineData("-Dorg.apache.kafka.allowed.login.modules=other", "forbids")]
+    [InlineData("-Dorg.apache.kafka.disallowed.login.modules=a," + Package + "plain.PlainLoginModule", "forbids")]
+    public void A_restriction_of_a_jvm_prevents_the_start(string options, string expected)
+    {
+        const string Valid = Plain + Jaas + Module + "user_a=b;";
+        File.WriteAllText(_file, "jdk.tls.disabledAlgorithms=SHA1\njdk.sasl.disabledMechanisms=PLAIN");
+        Open(Valid, $"-Dorg.apache.kafka.allowed.login.modules={Package}plain.PlainLoginModule");
+        Assert.Contains(
+            expected, Assert.Throws<SaslException>(() => Open(Valid, options.Replace("FILE", _file))).Message);
+    }
+
+    [Theory]
+    [InlineData("sasl.oauthbearer.expected.audience=other", 1)]
+    [InlineData("sasl.oauthbearer.jwks.endpoint.refresh.ms=1000", 2)]
+    [InlineData("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms=1000", 2)]
+    [InlineData("sasl.jaas.config=" + Package + "oauthbearer.OAuthBearerLoginModule required TRUST;", 2)]
+    public void Listeners_share_a_key_set_only_if_they_read_it_alike(string difference, int readers)
+    {
+        DateTimeOffset from = DateTimeOffset.UnixEpoch;
+        File.WriteAllText(_file, CertificateAuthority.Create("CN=a", from, from.AddDays(1)).CertificatePem);
+        NodeConfiguration node = Parse($"""
+            {Issuer}{Audience}sasl.oauthbearer.jwks.endpoint.url=https://{ClosedPort.Address}/
+            listener.name.b.oauthbearer.{difference.Replace("TRUST", $"ssl.truststore.location='{_file}'")}
+            """).Configuration!;
+        JavaSettings java = new("", []);
+        // Each reader reports once that the provider is down.
+        List<string> warnings = [];
+        OAuthSetup setup = new(_platform.Seams, java, warnings.Add);
+        foreach (string listener in (string[])["A", "B"])
+        {
+            SaslSettings settings = new(node.Written, listener, SaslMechanisms.OAuthBearer);
+            setup.Validator(settings, ServerJaas.Find(settings, java));
+        }
+
+        Assert.Equal(readers, warnings.Count);
+    }
+
+    [Fact]
+    public void A_plug_in_for_the_TLS_of_a_provider_prevents_the_start() => Assert.Contains(
+        "ssl.provider",
+        Assert.Throws<SaslException>(() => Open($"""
+            {OAuth}{Issuer}{Audience}sasl.oauthbearer.jwks.endpoint.url=https://{ClosedPort.Address}/
+            listener.name.in.oauthbearer.sasl.jaas.config={Package}oauthbearer.OAuthBearerLoginModule required \
+              ssl.provider=Pinning;
+            """)).Message);
+
     [Fact]
     public async Task A_token_of_this_node_is_replaced_after_a_rejection()
     {

@@ -368,13 +368,52 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         Assert.Contains("revoked", Assert.Throws<TlsException>(() => tls.Check(java)).Message);
     }
 
-    [Theory]
-    [InlineData("com.sun.net.ssl.checkRevocation", "true")]
-    [InlineData("java.security.properties", "/etc/strict.security")]
-    public void A_restriction_of_a_jvm_that_has_no_effect_is_pointed_out(string name, string value)
+    [Fact]
+    public void Missing_revocation_checks_of_servers_are_pointed_out()
     {
-        Open().Check(new JavaSettings($"-D{name}={value}", []));
-        Assert.Contains($"{name} has no effect", Assert.Single(_problems));
+        Open().Check(new JavaSettings("-Dcom.sun.net.ssl.checkRevocation=true", []));
+        Assert.Contains("checkRevocation has no effect", Assert.Single(_problems));
+    }
+
+    [Theory]
+    [InlineData("-Djdk.tls.namedGroups=secp384r1", "", "namedGroups")]
+    [InlineData("-Djdk.tls.server.cipherSuites=TLS_AES_256_GCM_SHA384", "", "Set ssl.cipher.suites")]
+    [InlineData("-Djdk.tls.maxCertificateChainLength=2", "", "path length")]
+    [InlineData("-Djdk.tls.maxCertificateChainLength=15 -Djdk.tls.ephemeralDHKeySize=2048", "", null)]
+    [InlineData("-Djava.security.properties=/absent", "", "cannot be read")]
+    [InlineData("@/absent", "", "cannot be read")]
+    [InlineData("", "jdk.certpath.disabledAlgorithms=MD5, \\\n RSA keySize < 4096", "disabledAlgorithms")]
+    [InlineData("", "include other.security", "include in")]
+    [InlineData("", "networkaddress.cache.ttl=30\njdk.tls.disabledAlgorithms=TLSv1, EC keySize < 224", null)]
+    public void A_restriction_of_a_jvm_prevents_the_start(string options, string security, string? refusal)
+    {
+        File.WriteAllText($"{_folder}/security", security);
+        JavaSettings java = new($"-Djava.security.properties==file:{_folder}/security {options}", []);
+        Exception? failure = Record.Exception(() => Open("ssl.client.auth=required").Check(java));
+        Assert.Contains(refusal ?? "started", failure?.Message ?? "started");
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" ")]
+    [InlineData("retired\n")]
+    public void Authorities_that_Apache_Kafka_may_skip_admit_no_clients(string separator)
+    {
+        File.WriteAllText($"{_folder}/trust", $"{Old.CertificatePem.TrimEnd()} # old\r\n{New.CertificatePem}");
+        Open("ssl.client.auth=required");
+        File.WriteAllText($"{_folder}/trust", Old.CertificatePem.TrimEnd() + separator + New.CertificatePem);
+        Open();
+        Assert.Contains("line break", Assert.Throws<TlsException>(() => Open("ssl.client.auth=required")).Message);
+    }
+
+    [Fact]
+    public void Broken_cipher_suites_are_left_out()
+    {
+        const string Broken = "ssl.cipher.suites=SSL_RSA_WITH_3DES_EDE_CBC_SHA,TLS_ECDHE_RSA_WITH_NULL_SHA";
+        Assert.Single(Open($"{Broken},TLS_AES_256_GCM_SHA384").Status.Single().Parameters.CipherSuites);
+        TlsValues alone = TlsValues.OfZooKeeper(
+            new Dictionary<string, string> { ["zookeeper.ssl.cipher.suites"] = "SSL_RSA_WITH_RC4_128_SHA" });
+        Assert.Contains("no secure suite", Assert.Single(alone.Problems()).Message);
     }
 
     [Fact]

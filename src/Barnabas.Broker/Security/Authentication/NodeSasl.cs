@@ -32,6 +32,11 @@ internal sealed class NodeSasl
             return;
         }
 
+        if (JvmRestrictions.OfSasl(java) is { } restriction)
+        {
+            throw new SaslException(restriction);
+        }
+
         ScramAccounts accounts = new(() => Image(), new TokenIssuer(node.Values), seams.Time, seams.Entropy);
         SaslSetup setup = new(seams, java, accounts, events);
         foreach (string name in listeners)

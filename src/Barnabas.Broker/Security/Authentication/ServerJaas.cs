@@ -8,6 +8,8 @@ internal sealed class ServerJaas
 {
     private const string Section = "KafkaServer";
     private const string Package = "org.apache.kafka.common.security.";
+    private const string AllowedModules = "org.apache.kafka.allowed.login.modules";
+    private const string DisallowedModules = "org.apache.kafka.disallowed.login.modules";
 
     private static readonly (string Mechanism, string Module)[] Modules =
     [
@@ -55,8 +57,20 @@ internal sealed class ServerJaas
             is { } found ? (found["username"]!, found["password"]!) : null;
 
     /// <summary>Looks in the property, then in the section of the listener, then in the common one.</summary>
-    /// <exception cref="SaslException">It cannot be read, or names an unknown class.</exception>
+    /// <exception cref="SaslException">It cannot be read, or names an unknown or forbidden class.</exception>
     public static ServerJaas Find(SaslSettings settings, JavaSettings java)
+    {
+        ServerJaas jaas = Read(settings, java);
+        string list = java[AllowedModules] is null ? DisallowedModules : AllowedModules;
+        string[] listed = java[list]?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        JaasEntry? forbidden =
+            jaas.All.FirstOrDefault(entry => listed.Contains(entry.LoginModule) == (list == DisallowedModules));
+        return forbidden is null
+            ? jaas
+            : throw new SaslException($"{jaas.Source} names {forbidden}, which the system property {list} forbids");
+    }
+
+    private static ServerJaas Read(SaslSettings settings, JavaSettings java)
     {
         string key = settings.FullName(SaslKeys.JaasConfig);
         string? property = settings.Jaas;

@@ -12,7 +12,7 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
     private const string AllowedUrls = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private const string Extension = "extension_";
 
-    private readonly Dictionary<Uri, SigningKeys> _keys = [];
+    private readonly Dictionary<KeySource, SigningKeys> _keys = [];
 
     /// <summary>Blocks while it reads the keys.</summary>
     public JwtValidator Validator(SaslSettings settings, ServerJaas jaas)
@@ -32,9 +32,15 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
             ScopeClaim = settings.Get(SaslKeys.ScopeClaim),
             HasNoSessionLimit = settings.Get(SaslKeys.MaxReauthMs) <= 0,
         };
-        if (!_keys.TryGetValue(address, out SigningKeys? keys))
+        IdentityProvider provider = ProviderOf(address, jaas);
+        KeySource source = new(
+            address.AbsoluteUri,
+            provider.Roots?.ExportCertificatePems(),
+            Period(settings.Get(SaslKeys.JwksRefreshMs)),
+            (Period(settings.Get(SaslKeys.JwksBackoffMs)), Period(settings.Get(SaslKeys.JwksBackoffMaxMs))));
+        if (!_keys.TryGetValue(source, out SigningKeys? keys))
         {
-            keys = _keys[address] = ReadKeys(settings, address, ProviderOf(address, jaas));
+            keys = _keys[source] = ReadKeys(source, address, provider);
         }
 
         return new JwtValidator(rules, keys, seams.Time);
@@ -86,6 +92,11 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
     private IdentityProvider ProviderOf(Uri address, ServerJaas jaas)
     {
         string source = jaas.Source;
+        if (address.Scheme == Uri.UriSchemeHttps && TlsValues.FindPlugIn(name => jaas[name]) is { } option)
+        {
+            throw new SaslException($"{source} sets {option}, but Java plug-ins are not loaded");
+        }
+
         try
         {
             IdentityProvider own = IdentityProvider.FromJaasOptions(name => jaas[name]);
@@ -104,7 +115,7 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
         }
     }
 
-    private SigningKeys ReadKeys(SaslSettings settings, Uri address, IdentityProvider provider)
+    private SigningKeys ReadKeys(KeySource source, Uri address, IdentityProvider provider)
     {
         bool isStarted = !address.IsFile;
         SigningKeys keys = new(IdentityProvider.NameOf(address), () => provider.Read(address), seams.Time, Warn)
@@ -120,9 +131,7 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
 
         isStarted = true;
         keys.KeepFresh(
-            seams.Scheduler.CreateBlockingMailbox($"jwks-{_keys.Count}", threads: 1),
-            Period(settings.Get(SaslKeys.JwksRefreshMs)),
-            (Period(settings.Get(SaslKeys.JwksBackoffMs)), Period(settings.Get(SaslKeys.JwksBackoffMaxMs))));
+            seams.Scheduler.CreateBlockingMailbox($"jwks-{_keys.Count}", threads: 1), source.Interval, source.Backoff);
         return keys;
 
         void Warn(string text)
@@ -151,4 +160,8 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
             ? throw new SaslException($"{key.Name} is not among the addresses of the system property {AllowedUrls}")
             : address;
     }
+
+    /// <summary>Listeners share their keys only if they agree in all of this.</summary>
+    private sealed record KeySource(
+        string Address, string? Authorities, TimeSpan Interval, (TimeSpan Min, TimeSpan Max) Backoff);
 }
