@@ -84,9 +84,12 @@ public sealed class ShareBadJobTests : IAsyncLifetime
             () => _released.ContainsKey(Jobs - 1));
     }
 
-    [Fact]
-    public async Task After_a_start_the_last_attempts_of_records_run_one_after_the_other()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(Jobs)]
+    public async Task The_last_attempts_of_records_run_one_after_the_other(int jobsPerFetch)
     {
+        _jobsPerFetch = jobsPerFetch;
         _deliveryCount = 5;
         await using KafkaShareConsumer<Null, string> consumer = Subscribed(Options);
         ConcurrentQueue<string> steps = new();
@@ -103,6 +106,51 @@ public sealed class ShareBadJobTests : IAsyncLifetime
             () => steps.Count == 2 * Jobs);
 
         Assert.Equal("begin end begin end begin end", string.Join(' ', steps));
+    }
+
+    /// <summary>The broker delivers all jobs together each time, as different brokers may.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Within_two_deliveries_every_job_gets_its_turn_before_one_that_ends_the_worker(int fatal)
+    {
+        _jobsPerFetch = Jobs;
+        ConcurrentDictionary<long, bool> done = new();
+        for (_deliveryCount = 3; _deliveryCount <= 4; _deliveryCount++)
+        {
+            _next = 0;
+            await using KafkaShareConsumer<Null, string> consumer = Subscribed(Options);
+            await Assert.ThrowsAsync<InvalidOperationException>(
+                () => consumer.ForEachAsync(HandleAsync, Jobs).WaitAsync(Patience));
+        }
+
+        Assert.Equal(Jobs - 1, done.Count);
+
+        async ValueTask HandleAsync(SharedRecord<Null, string> job, CancellationToken cancellation)
+        {
+            if (job.Record.Offset.Value == fatal)
+            {
+                throw new InvalidOperationException();
+            }
+
+            await Task.Delay(200, cancellation);
+            done[job.Record.Offset.Value] = true;
+        }
+    }
+
+    [Fact]
+    public async Task A_last_attempt_that_is_stuck_does_not_stop_the_other_handlers()
+    {
+        _deliveryCount = 5;
+        await using KafkaShareConsumer<Null, string> consumer = Subscribed(Impatient);
+        int running = 0;
+
+        await HandleUntilAsync(
+            consumer,
+            token => Task.Delay(Interlocked.Increment(ref running) == 1 ? Timeout.Infinite : 0, token),
+            parallelism: Jobs,
+            () => Volatile.Read(ref running) == Jobs);
     }
 
     [Fact]

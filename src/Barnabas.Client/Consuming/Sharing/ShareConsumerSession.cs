@@ -65,6 +65,45 @@ internal sealed class ShareConsumerSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Applies to the following polls; null ends it.</summary>
+    public void SetSlowStart(ShareSlowStart? start)
+    {
+        lock (_sessions.Gate)
+        {
+            _fetcher.SlowStart = start;
+        }
+    }
+
+    /// <summary>True if there is a suspect among the records that no poll has returned yet.</summary>
+    public bool HasBuffered(ShareSuspects suspects)
+    {
+        lock (_sessions.Gate)
+        {
+            return _fetcher.Buffered.Any(suspects.Contains);
+        }
+    }
+
+    /// <summary>Like a poll for just the next suspect among the buffered records; null if there is none.</summary>
+    public AcquiredRecord? TakeNext(ShareSuspects suspects)
+    {
+        lock (_sessions.Gate)
+        {
+            List<AcquiredRecord> buffered = _fetcher.Take(int.MaxValue);
+            AcquiredRecord? next = suspects.Next(buffered);
+            _fetcher.PutBack(buffered.Where(record => record != next));
+            if (next is not null)
+            {
+                _unacknowledged[next.Id] = next;
+                _fetcher.ExpectsSuspects = true;
+            }
+
+            return next;
+        }
+    }
+
+    /// <summary>Sends the pending acknowledgements, and waits for them and for the fetches in flight.</summary>
+    public Task SettleAsync() => _sessions.SettleAsync();
+
     public void Subscribe(IReadOnlyCollection<string> topics)
     {
         ThrowIfClosed();

@@ -27,6 +27,9 @@ internal sealed class ShareFetcher(
     /// </summary>
     private const long AcquiredMax = 1_000_000;
 
+    /// <summary>How long a broker may wait for records while other work waits for its response.</summary>
+    private const int ShortWaitMs = 50;
+
     /// <summary>How long a host leaves a partition alone after an error that does not pass by itself.</summary>
     private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(5);
 
@@ -46,6 +49,12 @@ internal sealed class ShareFetcher(
     /// is told of refusals.
     /// </summary>
     public HandlerControl? Host { get; set; }
+
+    /// <summary>Null while all brokers are asked at once.</summary>
+    public ShareSlowStart? SlowStart { get; set; }
+
+    /// <summary>Makes the next fetches short, because a suspect among their records waits for all of them.</summary>
+    public bool ExpectsSuspects { get; set; }
 
     /// <summary>Acquired records that no poll has returned yet.</summary>
     public IReadOnlyCollection<AcquiredRecord> Buffered => _buffered;
@@ -102,17 +111,12 @@ internal sealed class ShareFetcher(
                 byLeader.TryAdd(broker, []);
             }
 
-            foreach ((int broker, List<TopicIdPartition> partitions) in byLeader)
+            if (SlowStart?.IsOver(assignment.Count, options.Time.Monotonic) == true)
             {
-                if (_notBefore.GetValueOrDefault(broker) <= options.Time.Monotonic
-                    && sessions.TryReserve(broker) is { } reservation)
-                {
-                    ShareSession session = sessions.Get(broker);
-                    ShareFetchRequest request = session.Fetch(partitions, options, recordsMax, mode);
-                    request.MaxWaitMs = Math.Min(request.MaxWaitMs, WaitLimitMs(session));
-                    _ = FetchAsync(cluster.Brokers[broker], session, request, reservation);
-                }
+                SlowStart = null;
             }
+
+            Send(byLeader, cluster, SlowStart is null ? recordsMax : 1, mode);
         }
 
         if (leaderMissing)
@@ -153,6 +157,32 @@ internal sealed class ShareFetcher(
         }
 
         return byLeader;
+    }
+
+    private void Send(
+        SortedDictionary<int, List<TopicIdPartition>> byLeader,
+        ClusterSnapshot cluster,
+        int recordsMax,
+        ShareAcquireMode mode)
+    {
+        MonotonicTime now = options.Time.Monotonic;
+        bool isShort = SlowStart is not null || ExpectsSuspects;
+        ExpectsSuspects = false;
+        foreach (int broker in SlowStart?.InTurn(byLeader.Keys, now) ?? byLeader.Keys)
+        {
+            if (_notBefore.GetValueOrDefault(broker) <= now && sessions.TryReserve(broker) is { } reservation)
+            {
+                ShareSession session = sessions.Get(broker);
+                ShareFetchRequest request = session.Fetch(byLeader[broker], options, recordsMax, mode);
+                request.MaxWaitMs = Math.Min(request.MaxWaitMs, isShort ? ShortWaitMs : WaitLimitMs(session));
+                _ = FetchAsync(cluster.Brokers[broker], session, request, reservation);
+                if (SlowStart is not null)
+                {
+                    SlowStart.OnSent(broker, reservation.Task, now);
+                    return;
+                }
+            }
+        }
     }
 
     // Renewals and acknowledgements wait for the fetch in flight, and must reach the broker before the locks expire.
@@ -366,6 +396,7 @@ internal sealed class ShareFetcher(
                 record.Source, [record.Record.Offset], ErrorCode.InvalidRecordState, "the offset was delivered again");
         }
 
+        SlowStart?.OnAcquired(record);
         _buffered.Enqueue(record);
     }
 }

@@ -5,12 +5,15 @@ namespace Barnabas.Client;
 
 /// <summary>
 /// Handles records of a share group concurrently and renews their acquisition locks meanwhile. Polls whenever handlers
-/// are free, for as many records as there are free handlers.
+/// are free, for as many records as there are free handlers. <see cref="ShareSuspects"/> are the exception.
 /// </summary>
 internal sealed class ShareHandling : IDisposable
 {
     private static readonly TimeSpan PollWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RenewalCheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a broker that does not respond delays a suspect.</summary>
+    private static readonly TimeSpan SettleTimeMax = TimeSpan.FromSeconds(2);
 
     private readonly ShareConsumerSession _session;
     private readonly Func<AcquiredRecord, CancellationToken, ValueTask<ShareOutcome>> _handle;
@@ -18,7 +21,7 @@ internal sealed class ShareHandling : IDisposable
     private readonly SemaphoreSlim _room;
     private readonly Lock _gate = new();
     private readonly HandlerWatch _watch;
-    private readonly ShareProbation _probation;
+    private readonly ShareSuspects _suspects = new();
     private readonly Stack<int> _freeSlots;
     // The records of running handlers by slot.
     private readonly AcquiredRecord?[] _running;
@@ -37,7 +40,6 @@ internal sealed class ShareHandling : IDisposable
         _parallelism = parallelism;
         _room = new SemaphoreSlim(parallelism, parallelism);
         _watch = new HandlerWatch(session.Options, session.Options.PollIntervalMax, session.Handlers, parallelism);
-        _probation = new ShareProbation(session.Options.Time);
         _freeSlots = new Stack<int>(Enumerable.Range(0, parallelism));
         _running = new AcquiredRecord?[parallelism];
     }
@@ -48,6 +50,7 @@ internal sealed class ShareHandling : IDisposable
         using CancellationTokenSource finished = new();
         using ITimer timer = _watch.StartTimer(Check, TimeSpan.MaxValue);
         Task renewing = RenewAsync(finished.Token);
+        _session.SetSlowStart(new ShareSlowStart());
         try
         {
             while (true)
@@ -67,6 +70,7 @@ internal sealed class ShareHandling : IDisposable
         }
         finally
         {
+            _session.SetSlowStart(null);
             await stop.BeginAsync().ConfigureAwait(false);
             await FinishAsync(stop.Abandon).ConfigureAwait(false);
             await finished.CancelAsync().ConfigureAwait(false);
@@ -171,6 +175,7 @@ internal sealed class ShareHandling : IDisposable
 
         foreach (AcquiredRecord record in stuck)
         {
+            _suspects.Clear(record);
             _session.TryAcknowledge(record, Acknowledgement.Release);
         }
     }
@@ -184,27 +189,51 @@ internal sealed class ShareHandling : IDisposable
             room++;
         }
 
-        List<(AcquiredRecord Record, Task Work)> started = [];
+        Task? isolated = null;
         try
         {
             // The wait for room may have succeeded although it was cancelled. A poll would acquire further records.
             stop.Starting.ThrowIfCancellationRequested();
-            foreach (AcquiredRecord record in await _session
-                .PollAsync(PollWait, room, ShareAcquireMode.RecordLimit, stop.Starting).ConfigureAwait(false))
+            List<AcquiredRecord> records = await _session
+                .PollAsync(PollWait, room, ShareAcquireMode.RecordLimit, stop.Starting).ConfigureAwait(false);
+            if (!records.Exists(_suspects.Contains) && !_session.HasBuffered(_suspects))
             {
-                started.Add((record, Task.Run(() => WorkAsync(record, stop))));
+                records.ForEach(record => _ = Task.Run(() => WorkAsync(record, stop)));
+                room -= records.Count;
+            }
+            else if (await ChooseSuspectAsync(records, stop).ConfigureAwait(false) is { } suspect)
+            {
+                isolated = Task.Run(() => WorkAsync(suspect, stop));
+                room--;
             }
         }
         finally
         {
-            if (room > started.Count)
+            if (room > 0)
             {
-                _room.Release(room - started.Count);
+                _room.Release(room);
             }
         }
 
-        await _probation.WaitAsync(started, stop.Starting).ConfigureAwait(false);
+        if (isolated is not null)
+        {
+            await WaitAtMostAsync(isolated, _session.Options.PollIntervalMax, stop).ConfigureAwait(false);
+            await WaitAtMostAsync(_session.SettleAsync(), SettleTimeMax, stop).ConfigureAwait(false);
+        }
     }
+
+    // Before the suspect can crash the worker, finished records are acknowledged, and those on their way are compared.
+    private async Task<AcquiredRecord?> ChooseSuspectAsync(List<AcquiredRecord> polled, HandlerStop stop)
+    {
+        _session.PutBack(polled);
+        await WaitAtMostAsync(_session.SettleAsync(), SettleTimeMax, stop).ConfigureAwait(false);
+        stop.Starting.ThrowIfCancellationRequested();
+        return _session.TakeNext(_suspects);
+    }
+
+    private async Task WaitAtMostAsync(Task task, TimeSpan limit, HandlerStop stop) =>
+        await task.WaitAsync(limit, _session.Options.Time, stop.Starting)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task WorkAsync(AcquiredRecord record, HandlerStop stop)
     {
@@ -244,6 +273,7 @@ internal sealed class ShareHandling : IDisposable
             }
             else if (outcome.Action == ShareOutcome.Step.Release)
             {
+                _suspects.Clear(record);
                 _ = ReleaseAsync(record, outcome.Delay, stop);
             }
 

@@ -110,6 +110,16 @@ internal sealed class ShareSessions(
         }
     }
 
+    /// <summary>Sends pending acknowledgements, and waits for all requests so far. Does not throw.</summary>
+    public Task SettleAsync()
+    {
+        SendInBackground(static () => []);
+        lock (Gate)
+        {
+            return Task.WhenAll(_reservations.Values);
+        }
+    }
+
     /// <summary>
     /// Queues a failure for acknowledgements that a broker rejected. Call under the lock, and then
     /// <see cref="ReportFailures"/>.
