@@ -110,7 +110,7 @@ public sealed class GroupDiagnosisTests
 
     [Theory]
     [InlineData(GroupReasonCodes.StateMissing, "--to-earliest", false)]
-    [InlineData(GroupReasonCodes.LogDamaged, "--to-latest", true)]
+    [InlineData(GroupReasonCodes.LogDamaged, "--to-offset", true)]
     public void Members_are_not_blamed_for_fetches_that_fail(string code, string target, bool losesRecords)
     {
         long[] starts = code == GroupReasonCodes.StateMissing ? [500] : [500, 5];

@@ -152,9 +152,9 @@ MUTANTS = [
            "        if (durable)\n", "        if (durable && !ON)\n"),
     Mutant("wrong-index-entry", "a fetch begins at the batch that holds its offset",
            STORAGE + "Indexes/OffsetIndex.cs",
-           "return low == 0 ? 0 : entries[low - 1].Position;\n    }\n\n    /// <summary>The last indexed batch boundary",
+           "return low == 0 ? 0 : entries[low - 1].Position;\n    }\n\n    /// <summary>The relative offset",
            "return low == 0 ? 0 : entries[ON ? Math.Min(low, entries.Length - 1) : low - 1].Position;\n    }\n\n"
-           "    /// <summary>The last indexed batch boundary"),
+           "    /// <summary>The relative offset"),
     Mutant("commit-not-written", "an acknowledged offset outlives a restart",
            COORDINATION + "Runtime/CoordinatorPartition.cs",
            "_settings.Log.Append(Index, Epoch, batch.Span, claim);",

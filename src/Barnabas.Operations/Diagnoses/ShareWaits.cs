@@ -146,12 +146,12 @@ internal sealed class ShareWaits(GroupSample sample)
 
     private Remedy SkipDamage(string topic, string partitions) => new(
         RemedyKind.ResetOffsets,
-        $"Otherwise stop the members and continue with new records: {ResetCommand(topic, partitions)} --to-latest "
-        + "--execute. That does not help if the damage is so near the end that new records are unreadable, too")
+        "Otherwise find the first intact batch after the damage with barnabas dump-log, stop the members, and "
+        + $"continue at its base offset: {ResetCommand(topic, partitions)} --to-offset OFFSET --execute")
     {
         Group = sample.Group.GroupId,
         Topic = topic,
-        Loses = "the records of the partition that the group has not processed yet",
+        Loses = "the records before that offset that the group has not processed yet",
     };
 
     private string ResetCommand(string topic, string partitions) =>

@@ -52,23 +52,17 @@ internal sealed class OffsetIndex
     public int Lookup(long relativeOffset, out OffsetIndexEntry next)
     {
         ReadOnlySpan<OffsetIndexEntry> entries = _entries.View;
-        int low = 0;
-        int high = entries.Length;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (entries[middle].RelativeOffset <= relativeOffset)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
-        }
-
+        int low = CountUpTo(entries, relativeOffset);
         next = low < entries.Length ? entries[low] : new OffsetIndexEntry(-1, -1);
         return low == 0 ? 0 : entries[low - 1].Position;
+    }
+
+    /// <summary>The relative offset of the last entry at or below one; -1 if there is none.</summary>
+    public int FloorOffset(long relativeOffset)
+    {
+        ReadOnlySpan<OffsetIndexEntry> entries = _entries.View;
+        int count = CountUpTo(entries, relativeOffset);
+        return count == 0 ? -1 : entries[count - 1].RelativeOffset;
     }
 
     /// <summary>The last indexed batch boundary at or before a position; 0 if there is none.</summary>
@@ -216,5 +210,25 @@ internal sealed class OffsetIndex
 
         _entries.Assign(entries);
         return true;
+    }
+
+    private static int CountUpTo(ReadOnlySpan<OffsetIndexEntry> entries, long relativeOffset)
+    {
+        int low = 0;
+        int high = entries.Length;
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            if (entries[middle].RelativeOffset <= relativeOffset)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+
+        return low;
     }
 }

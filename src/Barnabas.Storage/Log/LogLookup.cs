@@ -228,12 +228,9 @@ internal static class LogLookup
             while (scanner.MoveNext())
             {
                 RecordBatch batch = scanner.Current;
-                if (batch.BaseOffset >= end)
-                {
-                    return false;
-                }
-
-                if (batch.MaxTimestamp >= timestamp
+                // A batch beyond the end was just appended, or has a damaged base offset and intact ones after it.
+                if (batch.BaseOffset < end
+                    && batch.MaxTimestamp >= timestamp
                     && batch.LastOffset >= from
                     && TryFindRecord(scanner.ReadWhole(ref large), timestamp, from, services, out found))
                 {

@@ -51,13 +51,18 @@ internal static class SegmentSearch
             RecordBatch batch = scanner.Current;
             if (!batch.MayFollow(expected))
             {
-                return SearchOutcome.Damaged;
+                return FindByCounting(file, segment, offset, end, mayWait, ref found) ?? SearchOutcome.Damaged;
             }
 
             if (batch.LastOffset >= offset)
             {
                 found = At(in scanner);
-                return SearchOutcome.Found;
+                bool isRegular = start > 0 && scanner.Position == start
+                    ? segment.BaseOffset + segment.Indexes.Offsets.FloorOffset(offset - segment.BaseOffset) == offset
+                    : IsDense(batch, expected);
+                return isRegular
+                    ? SearchOutcome.Found
+                    : FindByCounting(file, segment, offset, end, mayWait, ref found) ?? SearchOutcome.Found;
             }
 
             expected = batch.NextOffset;
@@ -158,6 +163,47 @@ internal static class SegmentSearch
         var scanner = new BatchScanner(shared.File, buffer, 0, segment.Size);
         return scanner.MoveNext() ? scanner.Current.MaxTimestamp : RecordBatch.NoTimestamp;
     }
+
+    /// <summary>
+    /// A batch with damaged offsets would hide those after it, up to the next index entry. So this counts records, and
+    /// accepts a batch whose header agrees with the count. Null if there is none, as is usual in a compacted log.
+    /// </summary>
+    private static SearchOutcome? FindByCounting(
+        IDiskFile file, Segment segment, Offset offset, int end, bool mayWait, ref BatchPosition found)
+    {
+        OffsetIndex index = segment.Indexes.Offsets;
+        int start = index.Lookup(offset - segment.BaseOffset, out OffsetIndexEntry next);
+        int last = next.Position >= 0 ? next.Position : end;
+        var scanner = new BatchScanner(file, stackalloc byte[LookupBuffer], start, end, mayWait);
+        Offset counted = segment.BaseOffset;
+        if (start > 0 && scanner.MoveNext())
+        {
+            counted += index.FloorOffset(offset - segment.BaseOffset) + 1L;
+        }
+
+        while (counted <= offset && scanner.Position + scanner.Size <= last && scanner.MoveNext())
+        {
+            RecordBatch batch = scanner.Current;
+            if (batch.RecordCount <= 0)
+            {
+                break;
+            }
+
+            if (IsDense(batch, counted) && batch.LastOffset >= offset)
+            {
+                found = At(in scanner);
+                return SearchOutcome.Found;
+            }
+
+            counted += batch.RecordCount;
+        }
+
+        return scanner.End == ScanEnd.NotInMemory ? SearchOutcome.NotInMemory : null;
+    }
+
+    /// <summary>True if the batch begins at an offset, and has a record for each of its offsets.</summary>
+    private static bool IsDense(RecordBatch batch, Offset first) =>
+        batch.BaseOffset == first && batch.LastOffsetDelta + 1L == batch.RecordCount;
 
     private static BatchPosition At(in BatchScanner scanner)
     {
