@@ -5,9 +5,8 @@ from pathlib import Path
 from typing import Any
 from xml.etree import ElementTree
 
-from release import ROOT, PackagingError, run
+from release import PROJECT, ROOT, PackagingError, run
 
-PROJECT = "src/Barnabas.Cli/Barnabas.Cli.csproj"
 PAGES = "src/Barnabas.WebConsole/web"
 RUNTIME_PACKS = ("Microsoft.NETCore.App.Runtime.NativeAOT.", "Microsoft.AspNetCore.App.Runtime.")
 # Their static archives are linked by NativeCodecs.targets.

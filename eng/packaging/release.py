@@ -8,6 +8,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
+PROJECT = "src/Barnabas.Cli/Barnabas.Cli.csproj"
 SUMMARY = "Event streaming server and tools, compatible with Apache Kafka"
 
 
