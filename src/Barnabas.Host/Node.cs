@@ -33,6 +33,9 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     private OtlpForwarder? _telemetry;
     private int _state;
 
+    /// <summary>Null for the C libraries.</summary>
+    public CompressionCodecs? Codecs { get; init; }
+
     public NodeState State => (NodeState)Volatile.Read(ref _state);
 
     public IReadOnlyList<string> Endpoints { get; private set; } = [];
@@ -79,7 +82,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             () => _broker!,
             line => RegistryLog.Changed(registryLog, line),
             line => RegistryLog.Problem(registryLog, line));
-        _broker = new BrokerNode(configuration, _seams.Seams, NativeCodecs.Create(), new BrokerLog(loggers))
+        _broker = new BrokerNode(configuration, _seams.Seams, Codecs ?? NativeCodecs.Create(), new BrokerLog(loggers))
         {
             Java = JavaSettings.OfProcess(configuration.Written),
             Telemetry = _telemetry,

@@ -25,13 +25,13 @@ public sealed class PlatformSeams : IDisposable
     /// Creates the best implementations for this system: system calls on Linux, the class library elsewhere.
     /// </summary>
     public static PlatformSeams Create(TransportOptions options) =>
-        OperatingSystem.IsLinux() ? CreateForLinux(options) : CreatePortable(options);
+        HostSystem.IsPortable ? CreatePortable(options) : CreateForLinux(options);
 
     /// <summary>Creates the implementations that use the class library only.</summary>
     public static PlatformSeams CreatePortable(TransportOptions options)
     {
         SocketNetwork network = new(options);
-        return new PlatformSeams(network, network, new PortableDisk(), options);
+        return new PlatformSeams(network, network, HostSystem.CreatePortableDisk(), options);
     }
 
     /// <summary>

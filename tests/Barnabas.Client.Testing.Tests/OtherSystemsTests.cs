@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Platform;
+using Barnabas.Simulation;
 
 namespace Barnabas.Client.Testing.Tests;
 
@@ -40,6 +41,21 @@ public sealed class OtherSystemsTests
         Assert.True(kafka.Problems.Count == 0, string.Join('\n', kafka.Problems));
     }
 
+    [Fact]
+    public async Task A_topic_that_differs_only_in_case_is_refused()
+    {
+        await using EmbeddedBroker kafka = await EmbeddedBroker.StartAsync(new Dictionary<string, string>(), Create);
+        await using KafkaAdmin admin = new(new AdminOptions { BootstrapServers = kafka.BootstrapServers });
+        var together = await admin.CreateTopicsAsync([new NewTopic("parcels"), new NewTopic("Parcels")]);
+        var later = await admin.CreateTopicsAsync([new NewTopic("PARCELS"), new NewTopic("__Cluster_metadata")]);
+
+        together[0].ThrowIfFailed();
+        Assert.All(together.Skip(1).Concat(later), static result => Assert.Contains(
+            "ignores case",
+            Assert.ThrowsAny<KafkaException>(() => result.ThrowIfFailed()).Message,
+            StringComparison.Ordinal));
+    }
+
     private static async Task FillAsync(KafkaProducer<string, byte[]> producer, int first)
     {
         foreach (int number in Enumerable.Range(first, 20))
@@ -73,6 +89,6 @@ public sealed class OtherSystemsTests
     {
         PlatformSeams platform = PlatformSeams.CreatePortable(options);
         _disk = new WindowsDisk(platform.Seams.Disk);
-        return (platform.Seams with { Disk = _disk }, platform);
+        return (platform.Seams with { Disk = new ReopeningDisk(_disk) }, platform);
     }
 }

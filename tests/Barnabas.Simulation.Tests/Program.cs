@@ -6,13 +6,14 @@ namespace Barnabas.Simulation.Tests;
 internal static class Program
 {
     private const string Usage = """
-        usage: SIMULATIONS [--seconds N] [--seeds N] [--first SEED] [--threads N] [--all] [--trace]
+        usage: SIMULATIONS [--seconds N] [--seeds N] [--first SEED] [--threads N] [--all] [--trace] [--windows]
           SIMULATIONS  operator, outage, advice, cluster, power, share, zookeeper, zkoperator, entities, migration or
                        node; with commas, each seed runs with several
           --seconds    the time budget; 60 unless --seeds is given
           --first      the first seed; by default derived from the commit
           --all        prints successful runs too
           --trace      runs the first seed alone, with the messages of the nodes (not for node)
+          --windows    gives the disks the rules of Windows
         """;
 
     private static readonly Dictionary<string, Func<ulong, Action<string>?, ISimulationResult>> Simulations = new()
@@ -53,7 +54,9 @@ internal static class Program
         {
             foreach (string name in names)
             {
-                ISimulationResult result = Simulations[name](seed, trace);
+                ISimulationResult result = options.ContainsKey("--windows")
+                    ? WindowsMode.Run(() => Simulations[name](seed, trace))
+                    : Simulations[name](seed, trace);
                 bool isWrong = result.Findings.Count > 0;
                 Interlocked.Increment(ref runs);
                 Interlocked.Add(ref failed, isWrong ? 1 : 0);
@@ -75,7 +78,7 @@ internal static class Program
         {
             string name = arguments[i];
             long value = 0;
-            if (name is not ("--all" or "--trace")
+            if (name is not ("--all" or "--trace" or "--windows")
                 && (name is not ("--seconds" or "--seeds" or "--first" or "--threads")
                     || !long.TryParse(
                         arguments.ElementAtOrDefault(++i), NumberStyles.None, CultureInfo.InvariantCulture, out value)))

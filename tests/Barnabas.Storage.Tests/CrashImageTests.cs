@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+using Barnabas.Platform;
 using Barnabas.Simulation;
 
 namespace Barnabas.Storage.Tests;
@@ -10,6 +12,7 @@ namespace Barnabas.Storage.Tests;
 public sealed class CrashImageTests
 {
     private const int Steps = 60;
+    private const int FirstOnWindows = 13;
 
     [Theory]
     [InlineData(1)]
@@ -24,6 +27,8 @@ public sealed class CrashImageTests
     [InlineData(10)]
     [InlineData(11)]
     [InlineData(12)]
+    [InlineData(FirstOnWindows)]
+    [InlineData(FirstOnWindows + 1)]
     public void Every_crash_image_recovers(int script)
     {
         int images = 0;
@@ -65,7 +70,8 @@ public sealed class CrashImageTests
         int script, int crashAt, bool losePower, out LogModel model, out bool crashed)
     {
         var simulated = new SimulatedDisk((ulong)((script * 100_003) + crashAt));
-        var disk = new CrashingDisk(simulated, crashAt, new Random(crashAt));
+        IDisk system = script >= FirstOnWindows ? new ReopeningDisk(new WindowsDisk(simulated)) : simulated;
+        var disk = new CrashingDisk(system, crashAt, new Random(crashAt));
         model = new LogModel();
         try
         {

@@ -27,7 +27,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         _fail = fail;
         IBrokerEvents events = node.Events;
         Quorum = new MetadataQuorum(
-            QuorumSetup.From(node.Configuration, _directories.ClusterId, node.Incarnation),
+            QuorumSetup.From(node, _directories.ClusterId),
             node.Seams,
             storage.Metadata!,
             new ConfigValidation(node.Configuration),

@@ -4,6 +4,7 @@ using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Raft;
+using Barnabas.Storage;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
@@ -11,13 +12,13 @@ namespace Barnabas.Broker;
 /// <summary>The options of the metadata quorum from the node's configuration.</summary>
 internal static class QuorumSetup
 {
-    /// <param name="incarnation">The incarnation id with which this node's broker registers.</param>
-    public static MetadataQuorumOptions From(NodeConfiguration configuration, string clusterId, Uuid incarnation)
+    public static MetadataQuorumOptions From(NodeServices node, string clusterId)
     {
+        NodeConfiguration configuration = node.Configuration;
         QuorumSettings quorum = configuration.Quorum;
         return new MetadataQuorumOptions
         {
-            Controller = OfController(configuration, clusterId, incarnation),
+            Controller = OfController(node, clusterId),
             StaticVoters = configuration.Voters.Count == 0 ? null : VotersFrom(configuration),
             AbsentVoters = [.. quorum.AbsentVoters.Select(static id => new BrokerId(id))],
             OwnEndpoints = OwnEndpoints(configuration),
@@ -40,9 +41,9 @@ internal static class QuorumSetup
         };
     }
 
-    /// <inheritdoc cref="From"/>
-    public static ControllerOptions OfController(NodeConfiguration configuration, string clusterId, Uuid incarnation)
+    public static ControllerOptions OfController(NodeServices node, string clusterId)
     {
+        NodeConfiguration configuration = node.Configuration;
         QuorumSettings quorum = configuration.Quorum;
         TopicCreationSettings topics = configuration.TopicCreation;
         bool migrates = !configuration.IsZooKeeperMode && configuration.ZooKeeper is { IsMigrationEnabled: true };
@@ -50,7 +51,9 @@ internal static class QuorumSetup
         {
             ClusterId = clusterId,
             NodeId = new BrokerId(configuration.NodeId),
-            BrokerIncarnation = incarnation,
+            BrokerIncarnation = node.Incarnation,
+            FileNamesIgnoreCase =
+                FileNameCase.IsIgnored(node.Seams.Disk, Path.GetFullPath(configuration.MetadataLogDirectory)),
             MigratesFromZooKeeper = migrates,
             TreeLimits = migrates ? new UnstorableEntities(PasswordEncoderOptions.From(configuration.Values)) : null,
             PartitionsDefault = topics.PartitionCountDefault,

@@ -169,7 +169,7 @@ internal static class StartCheck
     private static MetadataImage ReadImage(NodeServices node, NodeStorage storage)
     {
         LoadedMetadata loaded = LoadedMetadata.Load(
-            QuorumSetup.From(node.Configuration, storage.Directories.ClusterId, node.Incarnation),
+            QuorumSetup.From(node, storage.Directories.ClusterId),
             node.Seams.Disk,
             storage.Metadata!,
             [.. storage.All],

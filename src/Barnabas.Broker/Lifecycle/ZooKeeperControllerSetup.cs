@@ -9,7 +9,7 @@ namespace Barnabas.Broker;
 internal static class ZooKeeperControllerSetup
 {
     public static ControllerOptions Options(NodeServices node, string clusterId) =>
-        QuorumSetup.OfController(node.Configuration, clusterId, node.Incarnation) with { UsesZooKeeper = true };
+        QuorumSetup.OfController(node, clusterId) with { UsesZooKeeper = true };
 
     /// <summary>The listener for requests between the controller and brokers.</summary>
     public static string ListenerName(NodeConfiguration configuration) =>

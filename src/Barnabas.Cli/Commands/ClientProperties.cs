@@ -270,7 +270,7 @@ internal sealed class ClientProperties(Messages messages)
         WarnIgnored(options.IgnoredProperties);
         return options with
         {
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             ConnectionFailed = new ConnectionNotice(messages, options.BlockMax, TimeProvider.System).Report,
         };
     }
@@ -282,7 +282,7 @@ internal sealed class ClientProperties(Messages messages)
         WarnIgnored(options.IgnoredProperties);
         return options with
         {
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             ConnectionFailed = new ConnectionNotice(messages, timeout: null, TimeProvider.System).Report,
         };
     }
@@ -295,7 +295,7 @@ internal sealed class ClientProperties(Messages messages)
         return options with
         {
             AcknowledgementMode = ShareAcknowledgementMode.Explicit,
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             ConnectionFailed = new ConnectionNotice(messages, timeout: null, TimeProvider.System).Report,
             AcknowledgementFailed = failure => messages.Warning(failure.Error.Message),
         };

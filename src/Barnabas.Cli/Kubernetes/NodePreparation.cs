@@ -54,7 +54,7 @@ internal sealed class NodePreparation(KubernetesApi api, NodeSpec spec, string f
     private async Task<bool> PrepareVolumeAsync(
         ReleaseState release, NodePool pool, NodeConfiguration node, CancellationToken cancellation)
     {
-        LinuxDisk disk = new();
+        IDisk disk = HostSystem.CreateDisk();
         string? stored = LogDirectories.ReadMeta(disk, node.MetadataLogDirectory)?.ClusterId;
         string? id = VolumeRules.ClusterId(release, stored, spec.Layout);
         VolumeClaim claim = new(pool.ClaimName(Ordinal), ClaimState.Empty, null, spec.Layout);

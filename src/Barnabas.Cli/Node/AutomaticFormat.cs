@@ -29,7 +29,7 @@ internal static class AutomaticFormat
     {
         try
         {
-            LinuxDisk disk = new();
+            IDisk disk = HostSystem.CreateDisk();
             string[] directories = [.. DirectoryAccess.DirectoriesOf(node)];
             // A broker in ZooKeeper mode takes the id of its cluster from there.
             if (node.IsZooKeeperMode || IsAnyFormatted(disk, directories, checkCluster))
@@ -54,7 +54,7 @@ internal static class AutomaticFormat
         }
     }
 
-    private static void RequireEmpty(LinuxDisk disk, string directory, bool isForDevelopment)
+    private static void RequireEmpty(IDisk disk, string directory, bool isForDevelopment)
     {
         try
         {
@@ -68,7 +68,7 @@ internal static class AutomaticFormat
     }
 
     /// <summary>A cleaner of temporary files leaves them. The node would take them for data without metadata.</summary>
-    private static void DeleteEmptyPartitions(LinuxDisk disk, string directory)
+    private static void DeleteEmptyPartitions(IDisk disk, string directory)
     {
         foreach (string name in disk.DirectoryExists(directory) ? disk.List(directory) : [])
         {
@@ -82,7 +82,7 @@ internal static class AutomaticFormat
         }
     }
 
-    private static bool IsAnyFormatted(LinuxDisk disk, string[] directories, Action<string, string>? checkCluster)
+    private static bool IsAnyFormatted(IDisk disk, string[] directories, Action<string, string>? checkCluster)
     {
         DiskException? unreadable = null;
         foreach (string directory in directories)

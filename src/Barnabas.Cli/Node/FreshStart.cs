@@ -19,7 +19,7 @@ internal static class FreshStart
     /// <summary>Null unless the node has run before and its metadata log has no segment.</summary>
     public static string? FindAdvice(NodeConfiguration node)
     {
-        LinuxDisk disk = new();
+        IDisk disk = HostSystem.CreateDisk();
         string folder = $"{node.MetadataLogDirectory}/{MetadataFolder}";
         string[] directories = [.. DirectoryAccess.DirectoriesOf(node)];
         try

@@ -84,8 +84,9 @@ internal sealed class LocalCluster
             failure is IOException or UnauthorizedAccessException or DiskException or LogDirectoryException
                 or CheckpointFormatException or CommandFailure)
         {
+            string user = HostSystem.IsPortable ? Environment.UserName : SystemUser.Current.ToString();
             string remedy = failure is UnauthorizedAccessException
-                ? $" The user {SystemUser.Current} must be able to write there: change its owner, or use another --data"
+                ? $" The user {user} must be able to write there: change its owner, or use another --data"
                 : "";
             invocation.Error.WriteLine($"error: {failure.Message}{remedy}");
             return ExitCodes.Failure;
@@ -106,7 +107,8 @@ internal sealed class LocalCluster
             return folder;
         }
 
-        if (new LogDirectoryInspection(new LinuxDisk(), Path.Combine(former, LocalClusterNode.DataName)).IsInUse())
+        string data = Path.Combine(former, LocalClusterNode.DataName);
+        if (new LogDirectoryInspection(HostSystem.CreateDisk(), data).IsInUse())
         {
             return former;
         }
@@ -154,7 +156,7 @@ internal sealed class LocalCluster
     /// <summary>Formats the directories that are not formatted yet.</summary>
     private static void Format(List<LocalClusterNode> nodes)
     {
-        LinuxDisk disk = new();
+        IDisk disk = HostSystem.CreateDisk();
         string? clusterId = null;
         foreach (LocalClusterNode node in nodes)
         {
@@ -185,11 +187,12 @@ internal sealed class LocalCluster
         {
             string addresses = string.Join(',', _nodes.Select(static node => $"localhost:{node.Port}"));
             string ensemble = _nodes[0].ZooKeeper is { } connect ? $", on ZooKeeper at {connect}" : "";
+            string kill = OperatingSystem.IsWindows() ? "taskkill /f /pid" : "kill -9";
             Print($"""
 
                 {(_nodes.Count == 1 ? "1 node is" : $"{_nodes.Count} nodes are")} ready: {addresses}{ensemble}
                 Console: http://127.0.0.1:{StartCommand.MetricsPort(_nodes[0].Port)}/{security.Explanation}
-                Ctrl+C ends them. To see one fail: kill -9 {processes[^1].Id}; to bring it back:
+                Ctrl+C ends them. To see one fail: {kill} {processes[^1].Id}; to bring it back:
                   {StartCommand.Called(Environment.GetCommandLineArgs()[0])} server-start {_nodes[^1].PropertiesFile}
 
                 """);
@@ -205,6 +208,12 @@ internal sealed class LocalCluster
         void Stop(PosixSignalContext context)
         {
             context.Cancel = true;
+            if (OperatingSystem.IsWindows())
+            {
+                // The nodes share this console, so they have received the same event.
+                return;
+            }
+
             foreach (Process process in processes.Where(static process => !process.HasExited))
             {
                 Termination.Ask(process.Id);

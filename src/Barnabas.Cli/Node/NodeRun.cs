@@ -40,7 +40,7 @@ internal static class NodeRun
         Action<Uri?, Uri?>? whenReady = null)
     {
         using MetricRegistry metrics = new();
-        Node node = new(configuration, loggers, metrics);
+        Node node = new(configuration, loggers, metrics) { Codecs = SystemCodecs.Create() };
         NodeConsole? console = NodeConsole.For(configuration, node, metrics, loggers);
         RegistryServer? registry = null;
         NodeProcess process = new(configuration, loggers, metrics)

@@ -10,6 +10,8 @@ internal sealed class ProvidedValues : IProvidedValues
     /// <summary>As many as Linux follows.</summary>
     private const int LinksMax = 40;
 
+    private static readonly char[] Separators = ['/', Path.DirectorySeparatorChar];
+
     public string? ReadEnvironment(string name) => Environment.GetEnvironmentVariable(name);
 
     public bool TryReadFile(string path, IReadOnlyList<string> allowed, out string text)
@@ -44,7 +46,8 @@ internal sealed class ProvidedValues : IProvidedValues
     }
 
     private static bool IsWithin(string file, string root) =>
-        file == root || file.StartsWith(root.TrimEnd('/') + '/', StringComparison.Ordinal);
+        file == root
+        || file.StartsWith(root.TrimEnd(Separators) + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
     /// <summary>
     /// The path that the system really opens: mounted secrets are links, and a link could lead out of an allowed
@@ -52,8 +55,9 @@ internal sealed class ProvidedValues : IProvidedValues
     /// </summary>
     private static string WithoutLinks(string path)
     {
-        string resolved = "/";
-        Stack<string> open = new(Path.GetFullPath(path).Split('/').Reverse());
+        string full = Path.GetFullPath(path);
+        string resolved = Path.GetPathRoot(full)!;
+        Stack<string> open = new(full[resolved.Length..].Split(Separators).Reverse());
         for (int links = 0; open.TryPop(out string? name);)
         {
             string next = Path.GetFullPath(Path.Combine(resolved, name));
@@ -68,8 +72,9 @@ internal sealed class ProvidedValues : IProvidedValues
                 throw new IOException($"{path} has too many symbolic links");
             }
 
-            resolved = Path.IsPathRooted(target) ? "/" : resolved;
-            foreach (string part in target.Split('/').Reverse())
+            string root = Path.GetPathRoot(target) ?? "";
+            resolved = root.Length > 0 ? Path.GetFullPath(root, resolved) : resolved;
+            foreach (string part in target[root.Length..].Split(Separators).Reverse())
             {
                 open.Push(part);
             }

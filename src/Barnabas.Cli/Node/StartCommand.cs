@@ -269,8 +269,14 @@ internal static class StartCommand
     /// </summary>
     internal static string Called(string program)
     {
-        // Without a native binary this is the library, and its executable is beside it.
+        // Without a native binary this is the library. Its executable is beside it, or is the shim of a .NET tool.
         const string Library = ".dll";
+        if (program.Split(Path.DirectorySeparatorChar).Contains(".store")
+            && program.EndsWith(Library, StringComparison.Ordinal))
+        {
+            return Path.GetFileNameWithoutExtension(program);
+        }
+
         string called = program.EndsWith(Library, StringComparison.Ordinal) ? program[..^Library.Length] : program;
         return called.Contains(' ', StringComparison.Ordinal) ? $"'{called}'" : called;
     }

@@ -124,7 +124,7 @@ internal static class StorageCommand
             InitialControllers = voters,
             MigratedVersion = node.IsZooKeeperMode ? null : node.ZooKeeper?.ProtocolVersion,
         });
-        StorageFormatter formatter = new(new LinuxDisk(), new SystemEntropy(), TimeProvider.System);
+        StorageFormatter formatter = new(HostSystem.CreateDisk(), new SystemEntropy(), TimeProvider.System);
         foreach (string line in formatter.Format(options))
         {
             output.WriteLine(line);
@@ -165,12 +165,12 @@ internal static class StorageCommand
         command.SetAction(parsed => Run(parsed, config, node =>
         {
             StorageInfo info =
-                StorageInfo.Read(new LinuxDisk(), DirectoryAccess.DirectoriesOf(node), node.IsZooKeeperMode);
+                StorageInfo.Read(HostSystem.CreateDisk(), DirectoryAccess.DirectoriesOf(node), node.IsZooKeeperMode);
             using (StreamLoggerFactory warnings =
                 new(Console.OpenStandardError(), LogFormat.Text, LogLevel.Warning, TimeProvider.System))
             {
                 // The start would only repeat what is wrong with directories that are not consistent.
-                info = info.With(NodeCheck.FindProblems(node, warnings, withStorage: info.IsConsistent)
+                info = info.With(NodeCheck.FindProblems(node, warnings, info.IsConsistent, SystemCodecs.Create())
                     .Select(ControlCharacters.Escape));
             }
 

@@ -145,7 +145,7 @@ internal sealed partial class ConfigProviders
     private string? InDirectory(string path, string key, string[] allowed, out string reason)
     {
         reason = $"{key} is not the name of a file";
-        if (key is "" or "." or ".." || key.Contains('/', StringComparison.Ordinal))
+        if (key is "" or "." or ".." || key.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar))
         {
             return null;
         }

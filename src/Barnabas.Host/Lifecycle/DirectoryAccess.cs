@@ -19,7 +19,7 @@ public static class DirectoryAccess
     /// <summary>One sentence with cause and remedy for each directory that this process cannot write to.</summary>
     public static IReadOnlyList<string> FindProblems(NodeConfiguration node)
     {
-        LinuxDisk disk = new();
+        IDisk disk = HostSystem.CreateDisk();
         return [.. DirectoriesOf(node).Select(directory => FindProblem(disk, directory)).OfType<string>()];
     }
 
@@ -35,7 +35,7 @@ public static class DirectoryAccess
     /// </summary>
     public static IEnumerable<string> FindOtherOwners(NodeConfiguration node)
     {
-        foreach (string directory in SystemUser.Current.IsRoot ? DirectoriesOf(node) : [])
+        foreach (string directory in !HostSystem.IsPortable && SystemUser.Current.IsRoot ? DirectoriesOf(node) : [])
         {
             if (SystemUser.OwnerOf(directory) is { IsRoot: false } owner)
             {
@@ -45,7 +45,7 @@ public static class DirectoryAccess
         }
     }
 
-    private static string? FindProblem(LinuxDisk disk, string directory)
+    private static string? FindProblem(IDisk disk, string directory)
     {
         string existing = directory;
         while (!Path.Exists(existing) && Path.GetDirectoryName(existing) is { } parent)
@@ -53,12 +53,17 @@ public static class DirectoryAccess
             existing = parent;
         }
 
-        SystemUser user = SystemUser.Current;
         if (!Directory.Exists(existing))
         {
             return $"{existing} is a file, not a directory: correct log.dirs";
         }
 
+        if (HostSystem.IsPortable)
+        {
+            return null;
+        }
+
+        SystemUser user = SystemUser.Current;
         if (Mounts.IsReadOnly(existing))
         {
             return $"{directory} is on a read-only mount: mount a writable volume there, or, for a systemd service, "

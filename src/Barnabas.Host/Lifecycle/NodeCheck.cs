@@ -18,14 +18,19 @@ public static class NodeCheck
     /// <param name="loggers">Get the warnings of the start.</param>
     /// <param name="withStorage">False to leave out the directories.</param>
     public static IReadOnlyList<string> FindProblems(
-        NodeConfiguration configuration, ILoggerFactory loggers, bool withStorage)
+        NodeConfiguration configuration, ILoggerFactory loggers, bool withStorage) =>
+        FindProblems(configuration, loggers, withStorage, NativeCodecs.Create());
+
+    /// <summary>The same with other codecs than the C libraries.</summary>
+    public static IReadOnlyList<string> FindProblems(
+        NodeConfiguration configuration, ILoggerFactory loggers, bool withStorage, CompressionCodecs codecs)
     {
         using PlatformSeams seams = PlatformSeams.Create(new TransportOptions
         {
             Reactors = 1,
             OnFault = (name, failure) => Log.MailboxFault(loggers.CreateLogger("node"), name, failure),
         });
-        BrokerNode node = new(configuration, seams.Seams, NativeCodecs.Create(), new BrokerLog(loggers))
+        BrokerNode node = new(configuration, seams.Seams, codecs, new BrokerLog(loggers))
         {
             Java = JavaSettings.OfProcess(configuration.Written),
         };

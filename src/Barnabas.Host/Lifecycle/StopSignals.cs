@@ -21,6 +21,11 @@ internal sealed class StopSignals : IDisposable
         Register(PosixSignal.SIGTERM, OnStop);
         Register(PosixSignal.SIGINT, OnStop);
         Register(PosixSignal.SIGHUP, _ => { });
+        if (OperatingSystem.IsWindows())
+        {
+            // Ctrl+Break, the only event that a supervisor can send to one group of processes.
+            Register(PosixSignal.SIGQUIT, OnStop);
+        }
     }
 
     /// <summary>Completes at the first signal.</summary>

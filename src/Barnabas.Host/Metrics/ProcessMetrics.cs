@@ -60,7 +60,7 @@ internal static class ProcessMetrics
             MetricName.Parse(bean, MetricKind.Value).As(family),
             MetricKind.Value,
             "ratio",
-            () => OperatingSystem.IsLinux()
+            () => !HostSystem.IsPortable
                 ? [Sample.Of(Math.Max(0, 1 - (busy.PerSecond() / TimeSpan.MicrosecondsPerSecond / transport.Reactors)))]
                 : []);
     }

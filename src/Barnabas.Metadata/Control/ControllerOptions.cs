@@ -29,6 +29,9 @@ public sealed record ControllerOptions
     /// </summary>
     public Func<string, string?> TopicNameConflict { get; init; } = static _ => null;
 
+    /// <summary>The file system ignores case, so topics whose names differ only in it would share folders.</summary>
+    public bool FileNamesIgnoreCase { get; init; }
+
     /// <summary>In ZooKeeper mode: the epochs of a broker's last two registrations; -1 if unknown.</summary>
     public Func<BrokerId, (long Last, long Previous)> BrokerEpochs { get; init; } = static _ => (-1, -1);
 

@@ -17,6 +17,11 @@ internal static class DiskFailure
         {
             FileNotFoundException or DirectoryNotFoundException or DriveNotFoundException => DiskError.NotFound,
             UnauthorizedAccessException => DiskError.NotPermitted,
+            { HResult: WindowsFiles.DiskFull or WindowsFiles.HandleDiskFull or WindowsFiles.QuotaExceeded } =>
+                DiskError.NoSpace,
+            { HResult: WindowsFiles.AccessDenied or WindowsFiles.SharingViolation or WindowsFiles.WriteProtected } =>
+                DiskError.NotPermitted,
+            { HResult: WindowsFiles.TooManyOpen } => DiskError.TooManyOpen,
             IOException io when (io.HResult & NotUnixMask) == 0 => Classify(io.HResult),
             _ => DiskError.Failed,
         };

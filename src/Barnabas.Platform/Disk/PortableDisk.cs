@@ -4,11 +4,20 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Platform;
 
 /// <summary>
-/// The disk by the class library alone, for systems other than Linux. It is weaker in three points: directories are not
-/// synced, no blocks are reserved, and all data counts as resident.
+/// The disk for systems other than Linux. It is weaker in three points: no blocks are reserved, all data counts as
+/// resident, and a killed process cannot be told from a power failure.
 /// </summary>
 public sealed class PortableDisk : IDisk
 {
+    private const string LockName = ".lock";
+    private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+
+    /// <summary>The pauses double up to this one, so a file may be in use for about two seconds.</summary>
+    private const int PauseMaxMs = 1024;
+
+    /// <summary>EWOULDBLOCK of macOS and the BSDs.</summary>
+    private const int WouldBlock = 35;
+
     public IDiskFile Open(string path, FileOpening opening)
     {
         FileMode mode = opening switch
@@ -18,116 +27,154 @@ public sealed class PortableDisk : IDisk
             _ => FileMode.Open,
         };
         FileAccess access = opening == FileOpening.Read ? FileAccess.Read : FileAccess.ReadWrite;
-        return Call("open", path, () => new PortableFile(
-            path, File.OpenHandle(path, mode, access, FileShare.ReadWrite | FileShare.Delete)));
+        return Call("open", path, name => new PortableFile(path, File.OpenHandle(name, mode, access, Shared)));
     }
 
-    public bool FileExists(string path) => File.Exists(path);
+    public bool FileExists(string path) => File.Exists(SystemPath(path));
 
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path) => Directory.Exists(SystemPath(path));
 
-    public long LastModifiedMs(string path) => FileTimes.LastModifiedMs(path);
+    public long LastModifiedMs(string path) => FileTimes.LastModifiedMs(SystemPath(path));
 
-    public void CreateDirectory(string path) => Call("creating directory", path, () => Directory.CreateDirectory(path));
+    public void CreateDirectory(string path) => Call("creating directory", path, Directory.CreateDirectory);
 
-    public void DeleteFile(string path) => Call("deleting", path, () =>
+    public void DeleteFile(string path) => Change("deleting", path, static name =>
     {
-        if (File.Exists(path))
+        if (File.Exists(name))
         {
-            File.Delete(path);
+            File.Delete(name);
         }
-
-        return 0;
     });
 
-    public void DeleteDirectory(string path) => Call("deleting directory", path, () =>
+    public void DeleteDirectory(string path) => Change("deleting directory", path, static name =>
     {
-        if (Directory.Exists(path))
+        if (Directory.Exists(name))
         {
-            Directory.Delete(path, recursive: true);
+            Directory.Delete(name, recursive: true);
         }
-
-        return 0;
     });
 
-    public void Rename(string from, string to) => Call("rename", from, () =>
+    public void Rename(string from, string to) => Change("rename", from, name =>
     {
-        if (Directory.Exists(from))
+        if (Directory.Exists(name))
         {
-            Directory.Move(from, to);
+            Directory.Move(name, SystemPath(to));
         }
         else
         {
-            File.Move(from, to, overwrite: true);
+            File.Move(name, SystemPath(to), overwrite: true);
         }
-
-        return 0;
     });
 
-    public void SyncDirectory(string path)
-    {
-    }
+    public void SyncDirectory(string path) =>
+        Change("sync", path, OperatingSystem.IsWindows() ? WindowsFiles.SyncDirectory : SyncUnixDirectory);
 
-    public IReadOnlyList<string> List(string path) => Call("listing", path, () =>
+    public IReadOnlyList<string> List(string path) => Call("listing", path, static name =>
     {
-        string[] names = [.. Directory.GetFileSystemEntries(path).Select(static entry => Path.GetFileName(entry))];
+        string[] names = [.. Directory.GetFileSystemEntries(name).Select(static entry => Path.GetFileName(entry))];
         Array.Sort(names, StringComparer.Ordinal);
         return names;
     });
 
-    public long FreeBytes(string path) =>
-        Call("asking for free space", path, () => new DriveInfo(path).AvailableFreeSpace);
+    public long FreeBytes(string path) => Call("asking for free space", path, _ => DriveOf(path).AvailableFreeSpace);
 
     public long TotalBytes(string path) =>
-        Call("asking for the size of the volume", path, () => new DriveInfo(path).TotalSize);
+        Call("asking for the size of the volume", path, _ => DriveOf(path).TotalSize);
 
     public IDirectoryLock? TryLock(string path)
     {
-        try
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess)
         {
-            return new PortableLock(path, File.OpenHandle(
-                Path.Combine(path, ".lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            // There, the class library's flock would not exclude a native node or Apache Kafka.
+            return new LinuxDisk().TryLock(path);
         }
-        catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
+
+        return Call("locking", Path.Combine(path, LockName), name =>
         {
-            if (!Directory.Exists(path))
+            try
             {
-                throw DiskFailure.FromException(failure, "locking", path);
+                return new PortableLock(
+                    this, path, File.OpenHandle(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
             }
-
-            return null;
-        }
-    }
-
-    private static T Call<T>(string action, string path, Func<T> call)
-    {
-        try
-        {
-            return call();
-        }
-        catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
-        {
-            throw DiskFailure.FromException(failure, action, path);
-        }
-    }
-
-    private sealed class PortableLock(string path, SafeFileHandle file) : IDirectoryLock
-    {
-        // The class library can only sync single files.
-        public void SyncAll() => Call("sync", path, () =>
-        {
-            foreach (string name in Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories))
+            catch (IOException held) when (
+                held.HResult is WindowsFiles.SharingViolation or WouldBlock or Errno.TryAgain)
             {
-                if (Path.GetFileName(name) != ".lock")
+                return null;
+            }
+        });
+    }
+
+    private static string SystemPath(string path) => OperatingSystem.IsWindows() ? WindowsFiles.Extend(path) : path;
+
+    private static DriveInfo DriveOf(string path) => OperatingSystem.IsWindows() && path is not [_, ':', ..]
+        ? throw new DriveNotFoundException("the path has no drive letter")
+        : new DriveInfo(path);
+
+    private static void SyncUnixDirectory(string path)
+    {
+        // The class library does not open directories.
+        int descriptor = Libc.Open(path, flags: 0, mode: 0);
+        using SafeFileHandle directory = descriptor >= 0
+            ? new(descriptor, ownsHandle: true)
+            : throw DiskFailure.FromErrno(Errno.Last, "open", path);
+        RandomAccess.FlushToDisk(directory);
+    }
+
+    private static void Change(string action, string path, Action<string> change) => Call(action, path, name =>
+    {
+        change(name);
+        return 0;
+    });
+
+    private static T Call<T>(string action, string path, Func<string, T> call)
+    {
+        for (int pauseMs = 1; ; pauseMs *= 2)
+        {
+            try
+            {
+                return call(SystemPath(path));
+            }
+            catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
+            {
+                if (!OperatingSystem.IsWindows() || !WindowsFiles.MayBeInUse(failure) || pauseMs > PauseMaxMs)
                 {
-                    using SafeFileHandle synced = File.OpenHandle(
-                        name, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-                    RandomAccess.FlushToDisk(synced);
+                    throw DiskFailure.FromException(failure, action, path);
                 }
             }
 
-            return 0;
-        });
+            Thread.Sleep(pauseMs);
+        }
+    }
+
+    /// <summary>These systems can only sync single files.</summary>
+    private void SyncTree(string directory)
+    {
+        foreach (string name in List(directory).Where(static name => name != LockName))
+        {
+            string path = $"{directory}/{name}";
+            try
+            {
+                if (DirectoryExists(path))
+                {
+                    SyncTree(path);
+                    continue;
+                }
+
+                using IDiskFile file = Open(path, FileOpening.ReadWrite);
+                file.Sync();
+            }
+            catch (DiskException failure) when (failure.Error == DiskError.NotFound)
+            {
+                // Another thread has deleted or renamed it.
+            }
+        }
+
+        SyncDirectory(directory);
+    }
+
+    private sealed class PortableLock(PortableDisk disk, string path, SafeFileHandle file) : IDirectoryLock
+    {
+        public void SyncAll() => disk.SyncTree(path);
 
         public void Dispose() => file.Dispose();
     }

@@ -15,6 +15,7 @@ internal sealed class LogOpener(
     DirectoryHealth health,
     LogHost host)
 {
+    private readonly bool _ignoresCase = FileNameCase.IsIgnored(services.Disk, found.Path);
     private readonly SegmentGaps _gaps = new(services.Disk);
 
     /// <summary>The damage that <see cref="Recover"/> has found, until the log is opened.</summary>
@@ -31,6 +32,11 @@ internal sealed class LogOpener(
         if (TakeDamage(identity) is { } damage && accepted == AcceptedLoss.None)
         {
             return damage;
+        }
+
+        if (_ignoresCase && !logs.IsUnopened(identity.Partition) && Guard(() => FindCollision(identity)) is { } refusal)
+        {
+            return refusal;
         }
 
         return Guard(() => TryRecover(identity, config, nowMs, out string? mismatch, accepted) is { } recovered
@@ -68,6 +74,20 @@ internal sealed class LogOpener(
         && logs.IsUnopened(identity.Partition)
             ? damage.Result
             : null;
+
+    /// <summary>The folder of a topic with another spelling must be neither opened nor set aside.</summary>
+    private LogOpenResult? FindCollision(LogIdentity identity)
+    {
+        string name = PartitionDirectoryName.Of(identity.Partition)!;
+        if (!services.Disk.DirectoryExists($"{found.Path}/{name}") || services.Disk.List(found.Path).Contains(name))
+        {
+            return null;
+        }
+
+        // The other topic may be about to be deleted.
+        string reason = $"{found.Path} ignores case, and has a folder of another topic in the place of {name}";
+        return LogOpenResult.Failed(ErrorCode.KafkaStorageError, reason) with { IsTransient = true };
+    }
 
     /// <summary>Turns the failures of a step into its result.</summary>
     private LogOpenResult? Guard(Func<LogOpenResult?> step)

@@ -113,7 +113,7 @@ public sealed class DryRunDisk(IDisk disk) : IDisk, IDisposable
     private static DiskException NotFound(string path) => new(DiskError.NotFound, path, "No such file or directory");
 
     private string[] Below(string path) =>
-        [.. _entries.Keys.Where(key => key.StartsWith($"{path}/", StringComparison.Ordinal))];
+        [.. _entries.Keys.Where(key => key.StartsWith(path + Path.DirectorySeparatorChar, StringComparison.Ordinal))];
 
     /// <summary>Null if it does not exist. Whether the source of the result exists is not checked.</summary>
     private Entry? Find(string path)

@@ -153,14 +153,30 @@ public abstract class DiskContract
     [Fact]
     public void A_listing_has_names_in_ordinal_order()
     {
-        foreach (string name in new[] { "b", "a", "B", "_", "00000000000000000010.log", "00000000000000000002.log" })
+        foreach (string name in new[] { "d", "a", "B", "_", "00000000000000000010.log", "00000000000000000002.log" })
         {
             Write(name, 0);
         }
 
         Disk.CreateDirectory(At("C"));
         Assert.Equal(
-            ["00000000000000000002.log", "00000000000000000010.log", "B", "C", "_", "a", "b"], Disk.List(Root));
+            ["00000000000000000002.log", "00000000000000000010.log", "B", "C", "_", "a", "d"], Disk.List(Root));
+    }
+
+    [Theory]
+    [InlineData("con.orders-0", 0)]
+    [InlineData("aux.-0", 0)]
+    [InlineData("long-0", 255)]
+    public void Every_partition_can_have_a_folder(string partition, int length)
+    {
+        string name = partition.PadLeft(length, 'x');
+        Disk.CreateDirectory(At(name));
+        Write($"{name}/00000000000000000000.log", 5);
+        Disk.SyncDirectory(At(name));
+        Assert.Equal([name], Disk.List(Root));
+        Assert.Equal(5, ReadByte($"{name}/00000000000000000000.log"));
+        Disk.DeleteDirectory(At(name));
+        Assert.Equal(DiskError.NotFound, Fails(() => Disk.SyncDirectory(At(name))));
     }
 
     [Fact]

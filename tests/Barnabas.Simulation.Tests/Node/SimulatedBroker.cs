@@ -113,7 +113,7 @@ internal sealed class SimulatedBroker
     /// <param name="initialControllers">Null with static voters, and for <c>--no-initial-controllers</c>.</param>
     public void Format(VoterSet? initialControllers, string clusterId = ClusterId)
     {
-        NodeSeams seams = Node.Start();
+        NodeSeams seams = WindowsMode.Apply(Node.Start());
         try
         {
             new StorageFormatter(seams.Disk, seams.Entropy, seams.Time).Format(new FormatOptions
@@ -141,7 +141,7 @@ internal sealed class SimulatedBroker
     public void Start(Action<NodeSeams>? before = null)
     {
         Starts++;
-        NodeSeams seams = Node.Start();
+        NodeSeams seams = WindowsMode.Apply(Node.Start());
         before?.Invoke(seams);
         IsReady = false;
         Failure = null;

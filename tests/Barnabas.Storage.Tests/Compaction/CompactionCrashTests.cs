@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Platform;
 using Barnabas.Simulation;
 
 namespace Barnabas.Storage.Tests;
@@ -10,9 +11,10 @@ namespace Barnabas.Storage.Tests;
 public sealed class CompactionCrashTests
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_crash_brings_back_nothing_and_loses_nothing(bool losePower)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_crash_brings_back_nothing_and_loses_nothing(bool losePower, bool onWindows)
     {
         SortedDictionary<string, string> expected = Run(new SimulatedDisk(1)).Table();
         Assert.Equal(8, expected.Count);
@@ -20,7 +22,8 @@ public sealed class CompactionCrashTests
         for (bool crashed = true; crashed; images++)
         {
             var simulated = new SimulatedDisk((ulong)images + 1);
-            var disk = new CrashingDisk(simulated, crashAt: 0, new Random(images));
+            IDisk System() => onWindows ? new ReopeningDisk(new WindowsDisk(simulated)) : simulated;
+            var disk = new CrashingDisk(System(), crashAt: 0, new Random(images));
             try
             {
                 Run(disk, crashAfter: images);
@@ -42,7 +45,7 @@ public sealed class CompactionCrashTests
 
             try
             {
-                Verify(simulated, expected);
+                Verify(System(), expected);
             }
             catch (Exception failure)
             {
@@ -83,7 +86,7 @@ public sealed class CompactionCrashTests
         return topic;
     }
 
-    private static void Verify(SimulatedDisk disk, SortedDictionary<string, string> expected)
+    private static void Verify(IDisk disk, SortedDictionary<string, string> expected)
     {
         var topic = new CompactedTopic(new TestLog(4, CompactedTopic.Config, disk));
         PartitionLog log = topic.Log;

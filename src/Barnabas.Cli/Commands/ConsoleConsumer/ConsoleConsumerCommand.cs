@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Barnabas.Client;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 
 namespace Barnabas.Cli;
 
@@ -248,7 +247,7 @@ internal sealed class ConsoleConsumerCommand
         properties.WarnIgnored(options.IgnoredProperties);
         return options with
         {
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             ConnectionFailed = new ConnectionNotice(messages, Timeout(parsed), TimeProvider.System).Report,
         };
     }

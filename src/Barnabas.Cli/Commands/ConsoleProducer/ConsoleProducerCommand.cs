@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Barnabas.Client;
-using Barnabas.Platform;
 using Barnabas.Records;
 
 namespace Barnabas.Cli;
@@ -109,7 +108,7 @@ internal sealed class ConsoleProducerCommand
         ProducerOptions options = Options(parsed, messages);
         options = options with
         {
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             DeliveryFailed = failure =>
             {
                 Interlocked.Add(ref failed, failure.RecordCount);

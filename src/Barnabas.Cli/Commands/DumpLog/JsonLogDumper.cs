@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.Records;
 
 namespace Barnabas.Cli;
@@ -12,7 +11,7 @@ namespace Barnabas.Cli;
 /// </summary>
 internal sealed class JsonLogDumper(DumpSettings settings, TextWriter output)
 {
-    private readonly CompressionCodecs _codecs = NativeCodecs.Create();
+    private readonly CompressionCodecs _codecs = SystemCodecs.Create();
     private readonly RecordScratch _scratch = new();
 
     public void Dump(string file)

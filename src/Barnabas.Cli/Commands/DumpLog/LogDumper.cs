@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.Records;
 
 namespace Barnabas.Cli;
@@ -11,7 +10,7 @@ namespace Barnabas.Cli;
 /// </summary>
 internal sealed class LogDumper(DumpSettings settings, DumpFindings findings, TextWriter output)
 {
-    private readonly CompressionCodecs _codecs = NativeCodecs.Create();
+    private readonly CompressionCodecs _codecs = SystemCodecs.Create();
     private readonly RecordScratch _scratch = new();
     private long _lastOffset = -1;
 

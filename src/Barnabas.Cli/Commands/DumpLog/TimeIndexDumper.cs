@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.Records;
 
 namespace Barnabas.Cli;
@@ -11,7 +10,7 @@ internal sealed class TimeIndexDumper(DumpSettings settings, DumpFindings findin
     /// <summary>A timestamp (8 bytes) and a relative offset (4 bytes).</summary>
     private const int EntrySize = 12;
 
-    private readonly CompressionCodecs _codecs = NativeCodecs.Create();
+    private readonly CompressionCodecs _codecs = SystemCodecs.Create();
     private readonly RecordScratch _scratch = new();
 
     public void Dump(string file)

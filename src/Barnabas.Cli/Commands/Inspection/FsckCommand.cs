@@ -65,8 +65,9 @@ internal sealed class FsckCommand
             {
                 if (restored is not null)
                 {
-                    StrayFolders strays = new(new LinuxDisk(), Path.GetFullPath(directory));
-                    printer.PrintRestored(strays.Restore(Path.GetFileName(restored.TrimEnd('/')), new SystemEntropy()));
+                    StrayFolders strays = new(HostSystem.CreateDisk(), Path.GetFullPath(directory));
+                    string name = Path.GetFileName(restored.TrimEnd('/', Path.DirectorySeparatorChar));
+                    printer.PrintRestored(strays.Restore(name, new SystemEntropy()));
                 }
 
                 damaged += Check(Path.GetFullPath(directory), parsed, printer, messages, cancellation);
@@ -88,7 +89,7 @@ internal sealed class FsckCommand
         Messages messages,
         CancellationToken cancellation)
     {
-        LinuxDisk disk = new();
+        IDisk disk = HostSystem.CreateDisk();
         LogDirectoryInspection inspection = new(disk, directory)
         {
             MayChange = parsed.GetValue(_repair) || parsed.GetValue(_setAside),

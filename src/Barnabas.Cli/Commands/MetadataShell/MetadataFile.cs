@@ -1,5 +1,4 @@
 using Barnabas.Metadata;
-using Barnabas.Platform;
 using Barnabas.Protocol;
 using Barnabas.Records;
 
@@ -62,7 +61,7 @@ internal static class MetadataFile
     private static void Replay(RecordBatch batch, RecordScratch scratch, MetadataReplay replay, FileInfo path)
     {
         int epoch = batch.PartitionLeaderEpoch.Value;
-        RecordReader records = scratch.Read(batch, NativeCodecs.Create(), DecompressionLimit.Default);
+        RecordReader records = scratch.Read(batch, SystemCodecs.Create(), DecompressionLimit.Default);
         while (records.MoveNext())
         {
             Record record = records.Current;

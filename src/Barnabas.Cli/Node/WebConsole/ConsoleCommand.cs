@@ -4,7 +4,6 @@ using Barnabas.Client;
 using Barnabas.Configuration;
 using Barnabas.Host;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.WebConsole;
 using Microsoft.Extensions.Logging;
 
@@ -107,7 +106,7 @@ internal sealed class ConsoleCommand
                 protocol.EndsWith("SSL", StringComparison.OrdinalIgnoreCase) ? "SSL" : "PLAINTEXT");
         }
 
-        ClientOptions client = properties.Read(ClientOptions.From) with { Codecs = NativeCodecs.Create() };
+        ClientOptions client = properties.Read(ClientOptions.From) with { Codecs = SystemCodecs.Create() };
         bool hasIdentity = client.Sasl is not null || client.Tls?.ClientCertificate is not null;
         bool isLocalOnly = mechanisms.Length == 0 && (hasIdentity || !parsed.GetValue(_anonymous));
         if (isLocalOnly && !HttpServer.IsLoopback(endpoint.Host))

@@ -3,7 +3,6 @@ using Barnabas.Client;
 using Barnabas.Configuration;
 using Barnabas.Host;
 using Barnabas.Kernel;
-using Barnabas.Platform;
 using Barnabas.WebConsole;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -136,7 +135,7 @@ internal sealed class NodeConsole
         return new ClientOptions
         {
             BootstrapServers = [new BrokerAddress(advertised.Host ?? Dns.GetHostName(), port)],
-            Codecs = NativeCodecs.Create(),
+            Codecs = SystemCodecs.Create(),
             Tls = _node.TlsOf(advertised.Name) is null ? null : _trust.Options,
         };
     }

@@ -93,7 +93,7 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             step.Add(partitions[partition].ToRecord(id, partition, step.Version));
         }
 
-        if (TopicName.HasCollisionCharacters(topic.Name))
+        if (TopicName.HasCollisionCharacters(topic.Name) || step.Options.FileNamesIgnoreCase)
         {
             unified[TopicName.Unify(topic.Name)] = topic.Name;
         }
@@ -138,6 +138,16 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             throw new ControllerException(
                 ErrorCode.InvalidTopicException,
                 $"Topic '{name}' collides with existing topic: {other}");
+        }
+
+        if (step.Options.FileNamesIgnoreCase
+            && step.Image.Topics.All.Select(static topic => topic.Name).Concat(unified.Values)
+                .Append(TopicName.ClusterMetadata)
+                .FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } similar)
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidTopicException,
+                $"Topic '{name}' collides with existing topic: {similar}. The file system ignores case.");
         }
     }
 

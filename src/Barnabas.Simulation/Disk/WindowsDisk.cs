@@ -1,15 +1,23 @@
 using Barnabas.Kernel;
 
-namespace Barnabas.Client.Testing.Tests;
+namespace Barnabas.Simulation;
 
 /// <summary>
 /// A disk with the rules of Windows: a directory with open files can be neither renamed nor deleted, and an open file
 /// cannot be replaced. An open file itself can be renamed and deleted, because the files are opened for that.
+/// Names keep their case, but are found in any. It belongs to one process.
 /// </summary>
-internal sealed class WindowsDisk(IDisk disk) : IDisk
+public sealed class WindowsDisk(IDisk disk) : IDisk
 {
     private readonly Lock _gate = new();
     private readonly List<OpenFile> _open = [];
+
+    public string BootId => disk.BootId;
+
+    public int OpenFilesMax => disk.OpenFilesMax;
+
+    /// <summary>The calls that failed because a file was open.</summary>
+    public List<string> Refusals { get; } = [];
 
     /// <summary>How many directories were renamed.</summary>
     public int DirectoriesRenamed { get; private set; }
@@ -30,26 +38,37 @@ internal sealed class WindowsDisk(IDisk disk) : IDisk
     {
         lock (_gate)
         {
+            path = Stored(path);
             OpenFile file = new(this, disk.Open(path, opening)) { Now = path };
             _open.Add(file);
             return file;
         }
     }
 
-    public bool FileExists(string path) => disk.FileExists(path);
+    public bool FileExists(string path) => disk.FileExists(Stored(path));
 
-    public bool DirectoryExists(string path) => disk.DirectoryExists(path);
+    public bool DirectoryExists(string path) => disk.DirectoryExists(Stored(path));
 
-    public long LastModifiedMs(string path) => disk.LastModifiedMs(path);
+    public long LastModifiedMs(string path) => disk.LastModifiedMs(Stored(path));
 
-    public void CreateDirectory(string path) => disk.CreateDirectory(path);
+    public void CreateDirectory(string path) => disk.CreateDirectory(Stored(path));
 
-    public void DeleteFile(string path) => disk.DeleteFile(path);
+    public void DeleteFile(string path)
+    {
+        lock (_gate)
+        {
+            path = Stored(path);
+            disk.DeleteFile(path);
+            // NTFS takes it out of its directory at once.
+            _open.FindAll(file => file.Now == path).ForEach(static file => file.Now = $"deleted: {file.Now}");
+        }
+    }
 
     public void DeleteDirectory(string path)
     {
         lock (_gate)
         {
+            path = Stored(path);
             RequireClosed(file => file.StartsWith($"{path}/", StringComparison.Ordinal), path);
             disk.DeleteDirectory(path);
         }
@@ -59,7 +78,13 @@ internal sealed class WindowsDisk(IDisk disk) : IDisk
     {
         lock (_gate)
         {
+            (from, to) = (Stored(from), Stored(to));
             RequireClosed(file => file == to || file.StartsWith($"{from}/", StringComparison.Ordinal), from);
+            if (disk.DirectoryExists(to))
+            {
+                throw new DiskException(DiskError.Failed, to, "not even an empty directory can be replaced");
+            }
+
             DirectoriesRenamed += disk.DirectoryExists(from) ? 1 : 0;
             disk.Rename(from, to);
             foreach (OpenFile renamed in _open.Where(file => file.Now == from))
@@ -69,20 +94,35 @@ internal sealed class WindowsDisk(IDisk disk) : IDisk
         }
     }
 
-    public void SyncDirectory(string path) => disk.SyncDirectory(path);
+    public void SyncDirectory(string path) => disk.SyncDirectory(Stored(path));
 
-    public IReadOnlyList<string> List(string path) => disk.List(path);
+    public IReadOnlyList<string> List(string path) => disk.List(Stored(path));
 
     public long FreeBytes(string path) => disk.FreeBytes(path);
 
     public long TotalBytes(string path) => disk.TotalBytes(path);
 
-    public IDirectoryLock? TryLock(string path) => disk.TryLock(path);
+    public IDirectoryLock? TryLock(string path) => disk.TryLock(Stored(path));
+
+    /// <summary>The path with the spelling of those of its names that exist.</summary>
+    private string Stored(string path)
+    {
+        int slash = path.LastIndexOf('/');
+        if (slash <= 0 || disk.FileExists(path) || disk.DirectoryExists(path))
+        {
+            return path;
+        }
+
+        (string parent, string name) = (Stored(path[..slash]), path[(slash + 1)..]);
+        IReadOnlyList<string> names = disk.DirectoryExists(parent) ? disk.List(parent) : [];
+        return $"{parent}/{names.FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase), name)}";
+    }
 
     private void RequireClosed(Func<string, bool> isConcerned, string path)
     {
         if (_open.Find(file => isConcerned(file.Now)) is { } open)
         {
+            Refusals.Add($"{path}: {open.Now} is open");
             throw new DiskException(DiskError.NotPermitted, path, $"{open.Now} is open");
         }
     }
