@@ -10,6 +10,7 @@ namespace Barnabas.Operations;
 public sealed class ClusterClient : IAsyncDisposable
 {
     private readonly KafkaAdmin? _admin;
+    private readonly bool _isSecure;
 
     /// <summary>Connects with the first call.</summary>
     public ClusterClient(AdminOptions options)
@@ -29,11 +30,20 @@ public sealed class ClusterClient : IAsyncDisposable
 
         Nodes = new NodeCalls(options, link);
         Time = options.Time;
+        _isSecure = options is not { Tls: null, Sasl: null };
         Changes = new NodeChanges(Nodes, Time);
     }
 
     /// <summary>An admin client with the same options. It is disposed with this object.</summary>
     public KafkaAdmin Admin => _admin!;
+
+    /// <summary>For a user elsewhere: the advertised addresses of the last status, and a file to fill in.</summary>
+    public CommandTarget Target => new()
+    {
+        Brokers = string.Join(
+            ',', (Nodes.Known.Count > 0 ? Nodes.Known : Nodes.Seeds).Take(3).Select(static broker => broker.Address)),
+        ConfigFile = _isSecure ? "CLIENT_PROPERTIES" : null,
+    };
 
     internal NodeCalls Nodes { get; }
 

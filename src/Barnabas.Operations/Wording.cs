@@ -65,7 +65,8 @@ public static class Wording
     /// <summary>A name as one word of a command that the user may paste into a shell.</summary>
     internal static string Quoted(string name) =>
         name.Length > 0
-        && name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-')
+        && name.All(static character =>
+            char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-' or ':' or ',' or '/')
             ? name
             : $"'{name.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 

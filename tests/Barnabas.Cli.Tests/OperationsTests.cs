@@ -158,7 +158,7 @@ public sealed class OperationsTests : IAsyncLifetime
         ];
         using StringWriter output = new();
         HealthReport report = ClusterHealth.Check(new("c", default, brokers, [new("t", false, partitions)]));
-        Assert.Equal(3, HealthCommand.Print(report, output, isJson: false, isVerbose: false));
+        Assert.Equal(3, HealthCommand.Print(report, CommandTarget.None, output, false, false));
         Assert.InRange(output.ToString().Count('\n'), 10, 24);
         Assert.DoesNotContain('\e', output.ToString());
     }
@@ -168,7 +168,7 @@ public sealed class OperationsTests : IAsyncLifetime
     {
         HealthFinding partial = new(Severity.Info, "not-checked", "Not all logs", "time", "Repeat it");
         using StringWriter output = new();
-        Assert.Equal(0, HealthCommand.Print(new StopVerdict(1, [partial]), output, isJson: false, isVerbose: false));
+        Assert.Equal(0, HealthCommand.Print(new StopVerdict(1, [partial]), CommandTarget.None, output, false, false));
         Assert.StartsWith("It is safe to stop node 1, as far as that was checked.", output.ToString());
         Assert.Contains("cannot see damaged records", output.ToString());
     }
@@ -181,7 +181,7 @@ public sealed class OperationsTests : IAsyncLifetime
             Quorum = new(1, 1, 100, [new(1, null, 0, 0, 0), new(2, null, 0, 0, 0), new(3, null, 0, 2_900, 2_900)]),
         };
         using StringWriter output = new();
-        HealthCommand.Print(ClusterHealth.Check(cluster), output, isJson: false, isVerbose: false);
+        HealthCommand.Print(ClusterHealth.Check(cluster), CommandTarget.None, output, false, false);
         Assert.Contains("3 of 3 voters in sync (a failure takes up to 4 s to show)", output.ToString());
     }
 

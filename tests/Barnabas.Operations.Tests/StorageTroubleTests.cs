@@ -65,6 +65,14 @@ public sealed class StorageTroubleTests
         Assert.Empty(Why(cluster));
     }
 
+    [Fact]
+    public void A_partition_that_its_coordinator_cannot_load_is_not_shown_as_well()
+    {
+        ReportedReason reason = new(1, ReasonCodes.CoordinatorFailed, "damaged") { OtherTopic = "t", Count = 0 };
+        ClusterStatus cluster = Of(3, Partition("t", 0, 1, 1)).WithBroker(1, one => one with { Reasons = [reason] });
+        Assert.Equal(reason.Code, Assert.Single(Why(cluster)).Code);
+    }
+
     /// <summary>One partition, whose last replica is the given one.</summary>
     private static ClusterStatus WithReplica(ReplicaStatus last, params int[] replicas) =>
         Of(3, Partition("t", 0, 1, replicas))

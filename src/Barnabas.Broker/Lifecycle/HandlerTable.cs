@@ -114,6 +114,8 @@ internal static class HandlerTable
         node.Reasons.Add(
             new ReplicaReasons(replicas.Topics, replicas.Directories, replicas.Unwritable, replicas.Recovery).Find);
         node.Reasons.AddAsync(
+            new StrayReasons(replicas.Topics, replicas.Directories, replicas.Unwritable, node.Seams).Report);
+        node.Reasons.AddAsync(
             new PeerReasons(cluster, node.Peers, node.Configuration.InterBrokerListenerName, node.Control).Report);
         NodeReport report = new(
             runtime.Source.Controller,

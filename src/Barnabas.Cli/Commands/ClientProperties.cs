@@ -36,6 +36,8 @@ internal sealed class ClientProperties(Messages messages)
     // The file that each property comes from, unless it was given on the command line as well.
     private readonly Dictionary<string, FileInfo> _files = new(StringComparer.Ordinal);
 
+    private FileInfo? _configFile;
+
     public IReadOnlyDictionary<string, string> Values => _values;
 
     public void AddFile(FileInfo? file)
@@ -45,10 +47,31 @@ internal sealed class ClientProperties(Messages messages)
             return;
         }
 
+        _configFile = file;
         foreach ((string key, PropertyEntry entry) in InputFile.ReadEntries(file, messages))
         {
             _values[key] = entry.Value;
             _files[key] = file;
+        }
+    }
+
+    /// <summary>Adds the TLS and SASL properties in a node's file, if it has the client's security.protocol.</summary>
+    public void AddLoginOfNode(FileInfo file)
+    {
+        const string Protocol = "security.protocol";
+        PropertiesFile node = InputFile.ReadProperties(file);
+        if (!node.Entries.ContainsKey(Protocol))
+        {
+            return;
+        }
+
+        foreach ((string key, PropertyEntry entry) in node.Entries)
+        {
+            if (key == Protocol || (key.Split('.')[0] is "ssl" or "sasl" && IsKnown(key, entry.Value)))
+            {
+                _values[key] = entry.Value;
+                _files[key] = file;
+            }
         }
     }
 
@@ -114,12 +137,22 @@ internal sealed class ClientProperties(Messages messages)
             SetOption(Bootstrap, parsed, brokers);
         }
 
+        SetTarget(profile?.Name);
         if (profile?.Name is { } name && ProfileOption.IsDestructive(parsed))
         {
             messages.WarningOnce(
                 $"Using the profile {name}: {_values[UsesControllers ? BootstrapControllers : Bootstrap]}");
         }
     }
+
+    /// <summary>Makes the commands that messages recommend connect as this one does.</summary>
+    public void SetTarget(string? profile = null) => messages.Target = new()
+    {
+        Brokers = _values.GetValueOrDefault(Bootstrap),
+        Controllers = _values.GetValueOrDefault(BootstrapControllers),
+        Profile = profile,
+        ConfigFile = _configFile?.ToString(),
+    };
 
     /// <summary>Sets a property to the value of an option; the default of the option only fills a gap.</summary>
     public void SetOption(string key, ParseResult parsed, Option<string> option)

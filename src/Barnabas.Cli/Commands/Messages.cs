@@ -1,5 +1,6 @@
 using Barnabas.Host;
 using Barnabas.Kernel;
+using Barnabas.Operations;
 
 namespace Barnabas.Cli;
 
@@ -11,6 +12,9 @@ namespace Barnabas.Cli;
 internal sealed class Messages(OutputFormat format)
 {
     private readonly HashSet<string> _printed = new(StringComparer.Ordinal);
+
+    /// <summary>The cluster of this command, once it is known, for the commands that it recommends.</summary>
+    public CommandTarget Target { get; set; } = CommandTarget.None;
 
     private static bool UsesColour =>
         !Console.IsErrorRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"));
@@ -35,19 +39,22 @@ internal sealed class Messages(OutputFormat format)
     {
         if (format == OutputFormat.Json)
         {
-            Console.Error.WriteLine(Json(kind, string.Join('\n', lines), code));
+            Console.Error.WriteLine(Json(kind, string.Join('\n', lines), code, Target));
             return;
         }
 
-        string text = prefix + string.Join('\n', lines.Select(ControlCharacters.Escape))
-            + (RetryAdvice.For(code, lines[0]) is { } advice ? $"\n{advice}" : "");
+        string text = prefix + string.Join('\n', lines.Select(Target.AddTo).Select(ControlCharacters.Escape))
+            + (RetryAdvice.For(code, lines[0]) is { } advice ? $"\n{Target.AddTo(advice)}" : "");
         Console.Error.WriteLine(UsesColour ? $"{colour}{text}\e[0m" : text);
     }
 
-    internal static string Json(string kind, string message, ErrorCode? code) => JsonText.Of(json =>
+    internal static string Json(string kind, string message, ErrorCode? code) =>
+        Json(kind, message, code, CommandTarget.None);
+
+    private static string Json(string kind, string message, ErrorCode? code, CommandTarget to) => JsonText.Of(json =>
     {
         json.WriteStartObject();
-        json.WriteString(kind, message);
+        json.WriteString(kind, to.AddTo(message));
         if (code is { } known)
         {
             json.WriteString("code", known.ToString());
@@ -55,7 +62,7 @@ internal sealed class Messages(OutputFormat format)
 
         if (RetryAdvice.For(code, message) is { } advice)
         {
-            json.WriteString("retry", advice);
+            json.WriteString("retry", to.AddTo(advice));
         }
 
         json.WriteEndObject();

@@ -74,8 +74,15 @@ public sealed class Diagnoser(ClusterClient client)
 
     private async Task<Diagnosis> DiagnoseAsync(string topic, int? number, CancellationToken cancellation)
     {
-        StatusScope scope =
-            new() { Topics = [topic], WithOffsets = true, ChecksLinks = true, ChecksLogs = true, Timeout = Timeout };
+        StatusScope scope = new()
+        {
+            Topics = [topic],
+            WithOffsets = true,
+            ChecksLinks = true,
+            ChecksLogs = true,
+            ConfirmsReplicas = true,
+            Timeout = Timeout,
+        };
         ClusterStatus first = await client.ReadStatusAsync(scope, cancellation).ConfigureAwait(false);
         IReadOnlyList<PartitionStatus> all = first.Topics is [var found]
             ? found.Partitions

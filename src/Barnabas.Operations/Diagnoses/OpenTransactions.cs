@@ -50,7 +50,7 @@ internal sealed record OpenTransactions(IReadOnlyList<TransactionStatus> Open, s
         IsEnding(state)
             ? [new(RemedyKind.Diagnose, "The coordinator cannot write its markers yet. Run: barnabas cluster health")]
         : id is null
-            ? [new(RemedyKind.Diagnose, "Run: barnabas transactions list, as a user who may describe all of them")]
+            ? [new(RemedyKind.Diagnose, "As a user who may describe all of them, run: barnabas transactions list")]
         :
         [
             new(

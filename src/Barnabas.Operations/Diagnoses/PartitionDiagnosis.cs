@@ -29,6 +29,7 @@ internal static class PartitionDiagnosis
                     .Where(static finding => finding.Code != "partition-follower-impaired"),
                 .. NotServed(topic.Partitions, evidence),
                 .. NodeChecks.CutOffLeaders(cluster, topic.Partitions),
+                .. NodeChecks.FailedCoordinators(cluster, topic.Name),
                 .. Slow(topic.Partitions, evidence),
             ],
             evidence);
@@ -49,6 +50,11 @@ internal static class PartitionDiagnosis
             ? [OfflinePartition.Explain(partition, evidence.Cluster, evidence.Eligible)]
             : [.. OfLeader(partition, evidence), .. OutOfSync(partition, evidence), .. Slow([partition], evidence)];
         findings.AddRange(GapChecks.Of(evidence.Cluster, [partition]));
+        findings.AddRange(StrayChecks.Of(evidence.Cluster, [partition]));
+        findings.AddRange(PartitionChecks.StalledMoves(evidence.Cluster, [partition]));
+        findings.AddRange(PartitionChecks.BlockedByMoves([partition]));
+        findings.AddRange(Copies(partition, evidence));
+        findings.AddRange(NodeChecks.FailedCoordinators(evidence.Cluster, partition.Topic, partition.Partition));
         findings.AddRange(NodeChecks.CutOffLeaders(evidence.Cluster, [partition]));
         if (evidence.FlushesEachWrite)
         {
@@ -158,22 +164,32 @@ internal static class PartitionDiagnosis
 
     private static IEnumerable<HealthFinding> OutOfSync(PartitionStatus partition, PartitionEvidence evidence)
     {
-        foreach (ReplicaStatus replica in partition.Replicas.Where(static replica => !replica.IsInSync))
+        foreach (ReplicaStatus replica in partition.Replicas
+            .Where(static replica => replica is { IsInSync: false, IsAdding: false }))
         {
             ReplicaTrouble trouble = TroubleOf(replica, evidence);
             trouble = trouble.IsAvailable ? Behind(partition, replica, evidence) : trouble;
-            bool isRefusing = partition.IsBelowMinimum && !replica.IsAdding;
             yield return trouble.ToFinding(
-                isRefusing ? Severity.Critical : replica.IsAdding ? Severity.Info : Severity.Warning,
-                isRefusing ? "partition-below-minimum"
-                : replica.IsAdding ? "reassigning"
-                : "partition-under-replicated",
-                replica.IsAdding
-                    ? $"A reassignment is copying it to broker {replica.Broker}"
-                    : $"The replica on broker {replica.Broker} is not in sync"
-                        + (isRefusing ? ", so writes with acks=all fail" : ""));
+                partition.IsBelowMinimum ? Severity.Critical : Severity.Warning,
+                partition.IsBelowMinimum ? "partition-below-minimum" : "partition-under-replicated",
+                $"The replica on broker {replica.Broker} is not in sync"
+                + (partition.IsBelowMinimum ? ", so writes with acks=all fail" : ""));
         }
     }
+
+    /// <summary>The new replicas of a reassignment, unless they are known to be stalled.</summary>
+    private static IEnumerable<HealthFinding> Copies(PartitionStatus partition, PartitionEvidence evidence) =>
+        from replica in partition.Replicas
+        where partition.Leader is not null && replica is { IsInSync: false, IsAdding: true }
+        let found = ReplicaTrouble.Of(evidence.Cluster.FindBroker(replica.Broker)!, replica)
+        where !found.StallsMove
+        let trouble = found.IsAvailable ? Behind(partition, replica, evidence) : found
+        select trouble.ToFinding(
+            Severity.Info, "reassigning", $"A reassignment is copying it to broker {replica.Broker}") with
+        {
+            // A second without progress may be a fault, or a throttle on the leader.
+            IsInferred = trouble.Remedies[0].Kind is not (RemedyKind.Wait or RemedyKind.RaiseThrottle),
+        };
 
     /// <summary>For a replica that is not in sync although its broker and its disk work.</summary>
     private static ReplicaTrouble Behind(PartitionStatus partition, ReplicaStatus replica, PartitionEvidence evidence)

@@ -112,7 +112,7 @@ internal static class GapChecks
         RemedyKind.MoveLeader,
         broker,
         $"First make broker {broker} the leader: put it first with barnabas reassign-partitions, and run "
-        + "barnabas leader-election --election-type preferred");
+        + "barnabas leader-election --election-type preferred --topic TOPIC --partition NUMBER");
 
     private static IEnumerable<Remedy> Copy(int[] lacking, int source, int[] suspects, int[] absent)
     {
@@ -147,9 +147,9 @@ internal static class GapChecks
         string which = lacking.Length > 1 ? $"{Nodes("broker", lacking)} one at a time" : $"broker {lacking[0]}";
         yield return new Remedy(
             RemedyKind.CopyReplica,
-            $"Check with barnabas cluster health --safe-to-stop. Then stop {which}, move the partition's folder out "
-            + "of the log directory, and start the broker, which needs room to copy it again. Keep the folder until "
-            + "you have checked the copy")
+            $"Check with barnabas cluster health --safe-to-stop {lacking[0]}. Then stop {which}, move the partition's "
+            + "folder out of the log directory, and start the broker, which needs room to copy it again. Keep the "
+            + "folder until you have checked the copy")
         {
             Nodes = lacking,
         };

@@ -84,7 +84,8 @@ internal static class NodeChecks
             ForNode(
                 RemedyKind.CheckDisk,
                 reason.Reporter,
-                "If this lasts, stop it, so that another replica takes over if there is one, and run: barnabas fsck"));
+                "If this lasts, stop it, so that another replica takes over if there is one, and run: "
+                + "barnabas fsck LOG_DIR"));
 
     /// <summary>Internal topics that clients have requested, and for which there are too few brokers.</summary>
     /// <param name="topic">Null for all.</param>
@@ -229,7 +230,7 @@ internal static class NodeChecks
                 [.. steps, ForNode(RemedyKind.CheckNetwork, id, "Check its advertised listener")]);
         }
 
-        const string Gone = "If it is gone for good, run: barnabas cluster";
+        const string Gone = "If it is gone for good, run:";
         return HealthFinding.Of(
             Severity.Warning,
             "broker-down",
@@ -239,8 +240,8 @@ internal static class NodeChecks
             [
                 .. steps,
                 isEmpty
-                    ? ForNode(RemedyKind.UnregisterBroker, id, $"{Gone} unregister --id {id}")
-                    : ForNode(RemedyKind.DrainBroker, id, $"{Gone} drain --broker {id}"),
+                    ? ForNode(RemedyKind.UnregisterBroker, id, $"{Gone} barnabas cluster unregister --id {id}")
+                    : ForNode(RemedyKind.DrainBroker, id, $"{Gone} barnabas cluster drain --broker {id}"),
             ]);
     }
 }

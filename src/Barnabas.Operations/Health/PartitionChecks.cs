@@ -10,7 +10,8 @@ internal static class PartitionChecks
     {
         Dictionary<int, BrokerStatus> brokers = cluster.Brokers.ToDictionary(static broker => broker.Id);
         PartitionStatus[] offline = [.. partitions.Where(static partition => partition.Leader is null)];
-        PartitionStatus[] belowMinimum = [.. partitions.Where(static partition => partition.IsBelowMinimum)];
+        PartitionStatus[] belowMinimum =
+            [.. partitions.Where(static partition => partition.IsUnderReplicated && partition.IsBelowMinimum)];
         PartitionStatus[] incomplete =
             [.. partitions.Where(static partition => partition.IsUnderReplicated && !partition.IsBelowMinimum)];
         if (offline.Length > 0)
@@ -29,10 +30,13 @@ internal static class PartitionChecks
 
         if (incomplete.Length > 0)
         {
-            yield return Finding(Severity.Warning, "partition-under-replicated", "Under-replicated", incomplete);
+            string state = $"Under-replicated{(cluster.KnowsReassignments ? "" : ", or being reassigned")}";
+            yield return Finding(Severity.Warning, "partition-under-replicated", state, incomplete);
         }
 
-        foreach (HealthFinding finding in Impaired(brokers, partitions).Concat(GapChecks.Of(cluster, partitions)))
+        foreach (HealthFinding finding in Impaired(brokers, partitions).Concat(GapChecks.Of(cluster, partitions))
+            .Concat(StrayChecks.Of(cluster, partitions)).Concat(StalledMoves(cluster, partitions))
+            .Concat(BlockedByMoves(partitions)))
         {
             yield return finding;
         }
@@ -66,6 +70,43 @@ internal static class PartitionChecks
                 IsInferred = causes.Any(static cause => cause.Key.IsInferred)
                     || affected.Any(static partition => partition is { Leader: null, Election: null }),
             };
+        }
+    }
+
+    /// <summary>Reassignments whose new replica cannot copy until somebody acts.</summary>
+    public static IEnumerable<HealthFinding> StalledMoves(
+        ClusterStatus cluster, IEnumerable<PartitionStatus> partitions) =>
+        from partition in partitions
+        where partition.Leader is not null
+        from replica in partition.Replicas.Where(static replica => replica is { IsAdding: true, IsInSync: false })
+        let trouble = ReplicaTrouble.Of(cluster.FindBroker(replica.Broker)!, replica)
+        where trouble.StallsMove
+        group partition by trouble into stalled
+        select stalled.Key.ToFinding(
+                Severity.Warning,
+                "reassignment-stalled",
+                $"A reassignment cannot copy to broker {stalled.Key.Broker}: {Partitions([.. stalled])}")
+            .About([.. stalled]);
+
+    /// <summary>With fewer replicas than the minimum a leader needs all, also those that are being added.</summary>
+    public static IEnumerable<HealthFinding> BlockedByMoves(IEnumerable<PartitionStatus> partitions)
+    {
+        PartitionStatus[] blocked =
+            [.. partitions.Where(static partition => partition.IsBelowMinimum && !partition.IsUnderReplicated)];
+        if (blocked.Length > 0)
+        {
+            yield return HealthFinding.Of(
+                Severity.Critical,
+                "partition-below-minimum",
+                $"Below min.insync.replicas, so writes with acks=all fail: {Partitions(blocked)}",
+                "min.insync.replicas is above the replication factor, so the new replicas of a reassignment are "
+                + "needed, too",
+                new Remedy(
+                    RemedyKind.ChangeTopicConfig,
+                    "Wait for the copy, or lower the topic's min.insync.replicas to its replication factor")
+                {
+                    Topic = blocked[0].Topic,
+                }).About(blocked);
         }
     }
 

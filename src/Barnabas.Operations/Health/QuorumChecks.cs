@@ -64,8 +64,8 @@ internal static class QuorumChecks
                     RemedyKind.ReplaceVoter,
                     id,
                     $"Run: barnabas metadata-quorum remove-controller --controller-id {id} --controller-directory-id "
-                    + $"{lost}. Then run on node {id}: barnabas metadata-quorum --command-config server.properties "
-                    + "add-controller"));
+                    + $"{lost}. Then run on node {id}: barnabas metadata-quorum add-controller --command-config "
+                    + "server.properties (for a secured listener, a copy with the client's properties added)"));
         }
 
         BrokerStatus? broker = cluster.FindBroker(id);

@@ -15,6 +15,9 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
 
     public bool EndsByItself => Remedies is [{ Kind: RemedyKind.Wait }];
 
+    /// <summary>Of a new replica. It is normal that its log does not exist yet, or is behind.</summary>
+    public bool StallsMove => !EndsByItself && !(IsInferred && Remedies is [{ Kind: RemedyKind.ReadLog }]);
+
     public static ReplicaTrouble Of(BrokerStatus broker, ReplicaStatus replica)
     {
         int id = broker.Id;
@@ -123,7 +126,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
                 id,
                 offline,
                 ReadLog(id),
-                ForNode(RemedyKind.RepairLog, id, "If the files are damaged, stop it and run: barnabas fsck")),
+                ForNode(RemedyKind.RepairLog, id, "If the files are damaged, stop it and run: barnabas fsck LOG_DIR")),
             ReasonCodes.DiskFull => Unwritable(id, text, WriteFault.Full),
             ReasonCodes.DiskHangs => Unwritable(id, text, WriteFault.Hangs),
             ReasonCodes.TooManyOpenFiles => Unwritable(id, text, WriteFault.TooManyOpenFiles),

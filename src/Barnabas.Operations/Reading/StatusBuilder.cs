@@ -356,7 +356,7 @@ internal sealed class StatusBuilder(ClusterResponses cluster, IReadOnlyList<Brok
         return new PartitionStatus(id.Topic, id.Partition, leader < 0 ? null : leader, partition.LeaderEpoch, replicas)
         {
             MinInSync = minInSync is { } configured
-                ? Math.Min(configured, replicas.Count(static replica => !replica.IsAdding))
+                ? Math.Min(configured, replicas.Count)
                 : _minimums.TryGetValue(id, out int reported) ? reported : null,
             Election = leader < 0 ? _elections.GetValueOrDefault(id) : null,
             LeaderError = _leaderErrors.GetValueOrDefault(id),

@@ -75,8 +75,8 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
         List<BrokerInfo> brokers = BrokersOf(state);
         nodes.Remember(brokers.FindAll(static broker => !broker.IsFenced));
 
-        Task<ClusterResponses> controller =
-            SendToControllerAsync(source, state, brokers.Find(broker => broker.Id == state.ControllerId));
+        BrokerInfo? active = brokers.Find(broker => broker.Id == state.ControllerId);
+        Task<ClusterResponses> controller = SendToControllerAsync(source, state, active);
         NodeResult<MetadataResponse> result = await nodes
             .SendAsync<MetadataResponse>(source, StatusRequests.Metadata(scope), deadline).ConfigureAwait(false);
         MetadataResponse metadata = result.Response ?? throw result.Failure!;
@@ -95,7 +95,17 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
             TopicConfigs = await configs.ConfigureAwait(false),
             ChangingTopics = await FindChangingTopicsAsync(source, metadata, responses).ConfigureAwait(false),
         };
-        return new StatusBuilder(cluster, responses, hasAllTopics: scope.Topics is null).Build(time.GetUtcNow());
+        if (!scope.ConfirmsReplicas)
+        {
+            return Build();
+        }
+
+        using Deadline limit = new(scope.Timeout * Grace, time, deadline.Cancellation);
+        ReplicaConfirmation confirmation = new(nodes, source, cluster.UsesZooKeeper ? active ?? source : source, time);
+        return await confirmation.ReadAsync(cluster, Build, limit).ConfigureAwait(false);
+
+        ClusterStatus Build() =>
+            new StatusBuilder(cluster, responses, hasAllTopics: scope.Topics is null).Build(time.GetUtcNow());
     }
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Barnabas.Operations;
 public sealed record PartitionStatus(
     string Topic, int Partition, int? Leader, int LeaderEpoch, IReadOnlyList<ReplicaStatus> Replicas)
 {
-    /// <summary><c>min.insync.replicas</c>, at most the replication factor; null if the user may not see it.</summary>
+    /// <summary><c>min.insync.replicas</c>, at most the number of replicas; null if the user may not see it.</summary>
     public int? MinInSync { get; init; }
 
     /// <summary>Null unless offsets were asked for and the leader has answered.</summary>

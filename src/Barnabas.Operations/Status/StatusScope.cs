@@ -28,6 +28,12 @@ public sealed record StatusScope
     /// </summary>
     public bool ChecksLogs { get => field || ConfirmsVoters; init; }
 
+    /// <summary>
+    /// Reads partitions again that seem under-replicated on a running broker, as they do if a reassignment begins or
+    /// ends during the check. That takes at most a quarter of <see cref="Timeout"/>.
+    /// </summary>
+    public bool ConfirmsReplicas { get; init; }
+
     /// <summary>Also reads the counters from which a <see cref="TrafficMeter"/> computes rates.</summary>
     public bool WithTraffic { get; init; }
 

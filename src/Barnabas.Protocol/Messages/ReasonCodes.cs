@@ -17,6 +17,18 @@ public static class ReasonCodes
     /// <summary>The replica serves, but lacks older records, because segment files were deleted.</summary>
     public const string ReplicaIncomplete = "replica-incomplete";
 
+    /// <summary>
+    /// The log of a partition that the broker serves was set aside, and has a damaged copy of the topic's id. For this
+    /// and the next three codes, the count is the partition's number and the detail is the folder.
+    /// </summary>
+    public const string StrayDamagedId = "stray-damaged-id";
+
+    public const string StrayUnknownId = "stray-unknown-id";
+
+    public const string StraySameId = "stray-same-id";
+
+    public const string StrayOtherId = "stray-other-id";
+
     public const string DiskFull = "disk-full";
 
     public const string DiskHangs = "disk-hangs";

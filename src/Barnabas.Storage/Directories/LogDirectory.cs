@@ -137,7 +137,7 @@ public sealed class LogDirectory : IDisposable
     public IReadOnlyCollection<TopicPartition> PartitionsAtStart => _found.Partitions;
 
     /// <summary>Subdirectories that do not belong to a partition, or were set aside. They are left alone.</summary>
-    public IReadOnlyList<string> Ignored => _found.Ignored;
+    public IReadOnlyList<string> Ignored => [.. _found.Ignored, .. _removal.Strays];
 
     /// <summary>New replicas are placed in other directories (KIP-1066). Set according to the configuration.</summary>
     public bool IsCordoned

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Barnabas.Kernel;
 
 namespace Barnabas.Storage;
@@ -16,7 +17,11 @@ internal sealed class LogRemoval(
 {
     private readonly Lock _gate = new();
     private readonly List<Removal> _postponed = [];
+    private readonly ConcurrentQueue<string> _strays = new();
     private volatile bool _hasPostponed;
+
+    /// <summary>The new names of the folders that this process has set aside. Does not block.</summary>
+    public IEnumerable<string> Strays => _strays;
 
     /// <param name="partitions">
     /// Which partitions; with <c>IsFuture</c> the copy that is moving to this directory. Others are ignored.
@@ -123,6 +128,7 @@ internal sealed class LogRemoval(
         }
 
         logs.Take(partition, isFuture: false);
+        _strays.Enqueue(to[(path.Length + 1)..]);
         return to;
     }
 

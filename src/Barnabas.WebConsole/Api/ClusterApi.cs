@@ -30,7 +30,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
             status.Controller,
             health.IsHealthy ? "ok" : Finding.NameOf(health.Severity),
             health.IsComplete,
-            [.. health.Findings.Select(Finding.Of)],
+            FindingsFor(call, health.Findings),
             [.. brokers.Concat(controllers).OrderBy(static node => node.Id)],
             status.Quorum is { } quorum ? QuorumOf(quorum, status.Time) : null,
             health.Partitions.Topics,
@@ -42,6 +42,9 @@ internal sealed class ClusterApi(ConsoleOptions options)
             health.Partitions.Reassigning,
             view.Warnings);
     }
+
+    private static List<Finding> FindingsFor(ApiCall call, IReadOnlyList<HealthFinding> findings) =>
+        [.. call.Session.Client.Target.AddTo(findings).Select(Finding.Of)];
 
     private static NodeRow NodeOf(BrokerSummary broker, ClusterStatus status) => new(
         broker.Id,
@@ -113,7 +116,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
         int node = call.Query.Int32("node");
         StopVerdict verdict = StopCheck.Check(
             await call.Session.Client.ReadStatusAsync(new() { ConfirmsVoters = true }, call.Cancellation), node);
-        return new Verdict(verdict.IsSafe, [.. verdict.Findings.Select(Finding.Of)]);
+        return new Verdict(verdict.IsSafe, FindingsFor(call, verdict.Findings));
     }
 
     private static async Task<object?> ExplainAsync(ApiCall call)
@@ -125,7 +128,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
                 ? diagnoser.PartitionAsync(call.Query.Text("topic"), partition, call.Cancellation)
                 : diagnoser.TopicAsync(call.Query.Text("topic"), call.Cancellation));
         return new Explanation(
-            [.. diagnosis.Findings.Select(Finding.Of)],
+            FindingsFor(call, diagnosis.Findings),
             diagnosis.Facts,
             [
                 .. diagnosis.Events.Select(static candidate =>

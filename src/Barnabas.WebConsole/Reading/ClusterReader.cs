@@ -7,7 +7,9 @@ namespace Barnabas.WebConsole;
 internal sealed class ClusterReader(ClusterClient client, BrokerCalls calls, Caches caches)
 {
     public Task<ClusterView> ViewAsync(CancellationToken cancellation) => caches.GetAsync(
-        "status", async ended => new ClusterView(await client.ReadStatusAsync(null, ended)), cancellation);
+        "status",
+        async ended => new ClusterView(await client.ReadStatusAsync(new() { ConfirmsReplicas = true }, ended)),
+        cancellation);
 
     /// <summary>The high watermarks of all partitions, which is slow on a large cluster.</summary>
     public Task<Offsets> EndsAsync(CancellationToken cancellation) => caches.GetAsync(

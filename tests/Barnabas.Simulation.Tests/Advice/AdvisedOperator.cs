@@ -36,7 +36,8 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
         for (int round = 0; round < RoundsMax; round++)
         {
             HealthReport? health = Run(static async client =>
-                ClusterHealth.Check(await client.ReadStatusAsync(new() { ChecksLinks = true, ChecksLogs = true })));
+                ClusterHealth.Check(await client.ReadStatusAsync(
+                    new() { ChecksLinks = true, ChecksLogs = true, ConfirmsReplicas = true })));
             if (health is null)
             {
                 // The error names these steps.

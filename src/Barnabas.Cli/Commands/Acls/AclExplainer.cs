@@ -94,7 +94,8 @@ internal sealed class AclExplainer(KafkaAdmin admin, Messages messages, bool asJ
         List<string> remedy = [.. explanations.SelectMany(static explanation => explanation.Remedy).Distinct()];
         if (remedy.Count > 0)
         {
-            Console.Out.WriteLine("\nTo allow what is denied, run barnabas acls with each of these:");
+            Console.Out.WriteLine(
+                messages.Target.AddTo("\nTo allow what is denied, run barnabas acls with each of these:"));
             remedy.ForEach(static options => TextOutput.WriteLine($"  {options}"));
         }
     }

@@ -79,7 +79,7 @@ internal sealed class MigrationCommand
                     return response.FindingCount == 0 ? 0 : 1;
                 }
 
-                Printer(parsed).PrintStatus(response);
+                Printer(parsed).PrintStatus(response, messages.Target);
                 return 0;
             },
             _output);
@@ -145,7 +145,7 @@ internal sealed class MigrationCommand
                 MigrationRequests.DetailsOf(status));
         }
 
-        Printer(parsed).PrintStatus(status);
+        Printer(parsed).PrintStatus(status, messages.Target);
         return 0;
     }
 
@@ -215,6 +215,7 @@ internal sealed class MigrationCommand
             properties.Set("bootstrap.controllers", addresses);
         }
 
+        properties.SetTarget();
         return properties.UsesControllers
             ? new MigrationRequests(properties.ForAdmin())
             : throw new CommandFailure($"Give {_controllers.Name} with the address of a KRaft controller.");

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Barnabas.Operations;
 using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
@@ -7,7 +8,7 @@ namespace Barnabas.Cli;
 /// <summary>The output of <c>barnabas migration</c>, as text or as one JSON object.</summary>
 internal sealed class MigrationPrinter(bool isJson)
 {
-    public void PrintStatus(UpdateFeaturesResponse status)
+    public void PrintStatus(UpdateFeaturesResponse status, CommandTarget target)
     {
         if (isJson)
         {
@@ -31,7 +32,7 @@ internal sealed class MigrationPrinter(bool isJson)
         PrintList("Findings", FindingsOf(status), status.FindingCount);
         if (NextStep(status) is { } next)
         {
-            Console.Out.WriteLine($"Next: {next}");
+            Console.Out.WriteLine($"Next: {target.AddTo(next)}");
         }
     }
 

@@ -46,7 +46,7 @@ internal static class BalancerCommand
             }
             else if (pauses is null || report.State == BalancerState.Off)
             {
-                Print(report, Console.Out);
+                Print(report, messages.Target, Console.Out);
             }
             else
             {
@@ -58,15 +58,15 @@ internal static class BalancerCommand
         }
     }
 
-    private static void Print(BalancerReport report, TextWriter output)
+    private static void Print(BalancerReport report, CommandTarget target, TextWriter output)
     {
-        string reason = report.Reason.Length > 0 ? $": {report.Reason}" : "";
+        string reason = report.Reason.Length > 0 ? $": {target.AddTo(report.Reason)}" : "";
         output.WriteEscapedLine(report.State == BalancerState.Off
             ? "The balancer is off. If barnabas.balancer.enable is true, see the log of the active controller."
             : $"The balancer is {Name(report.State)}{reason}.");
         if (report.Drained.Count > 0)
         {
-            output.WriteLine("Drained, and left out until barnabas cluster balance --execute: "
+            output.WriteLine(target.AddTo("Drained, and left out until barnabas cluster balance --execute: ")
                 + $"{Nodes("broker", report.Drained)}.");
         }
 

@@ -10,7 +10,7 @@ internal static class HealthCommand
     /// <summary>With more brokers, the table would push the findings off the screen.</summary>
     private const int BrokerRowsMax = 6;
 
-    private const string BlindSpots =
+    internal const string BlindSpots =
         "This check cannot see damaged records, a disk that has only just begun to hang, or a gap that no broker has\n"
         + "noticed at the start of a log, or in a topic that is or was compacted.";
 
@@ -35,19 +35,22 @@ internal static class HealthCommand
                     ChecksLinks = true,
                     ChecksLogs = true,
                     ConfirmsVoters = parsed.GetValue(node) is not null,
+                    ConfirmsReplicas = parsed.GetValue(node) is null,
                 };
                 ClusterStatus status = await client.ReadStatusAsync(scope, cancellation).ConfigureAwait(false);
+                (bool isJson, bool isVerbose) = (cluster.IsJson(parsed), parsed.GetValue(verbose));
                 return parsed.GetValue(node) is { } id
-                    ? Print(StopCheck.Check(status, id), Console.Out, cluster.IsJson(parsed), parsed.GetValue(verbose))
-                    : Print(ClusterHealth.Check(status), Console.Out, cluster.IsJson(parsed), parsed.GetValue(verbose));
+                    ? Print(StopCheck.Check(status, id), messages.Target, Console.Out, isJson, isVerbose)
+                    : Print(ClusterHealth.Check(status), messages.Target, Console.Out, isJson, isVerbose);
             },
             cluster.Output);
         return command;
     }
 
     /// <returns>The exit code.</returns>
-    internal static int Print(HealthReport report, TextWriter output, bool isJson, bool isVerbose)
+    internal static int Print(HealthReport report, CommandTarget target, TextWriter output, bool isJson, bool isVerbose)
     {
+        report = report with { Findings = target.AddTo(report.Findings) };
         if (isJson)
         {
             output.WriteJson(report, OperationsJson.Default.HealthReport);
@@ -66,7 +69,7 @@ internal static class HealthCommand
             _ => "is healthy as far as it was checked",
         };
         output.WriteEscapedLine($"Cluster {report.ClusterId} {verdict}.");
-        output.WriteLine($"Controller: {ControllerOf(report)}");
+        output.WriteLine($"Controller: {target.AddTo(ControllerOf(report))}");
         int up = report.Brokers.Count(static broker => broker.State == BrokerState.Up);
         output.WriteLine($"Brokers:    {up} of {report.Brokers.Count} up");
         output.WriteLine(
@@ -87,8 +90,9 @@ internal static class HealthCommand
         return ReportText.ExitCodeOf(report.Findings);
     }
 
-    internal static int Print(StopVerdict verdict, TextWriter output, bool isJson, bool isVerbose)
+    internal static int Print(StopVerdict verdict, CommandTarget target, TextWriter output, bool isJson, bool isVerbose)
     {
+        verdict = verdict with { Findings = target.AddTo(verdict.Findings) };
         if (isJson)
         {
             output.WriteJson(verdict, OperationsJson.Default.StopVerdict);

@@ -103,9 +103,12 @@ internal sealed partial class MoveCommand
 
     private async Task<int> RunAsync(ParseResult parsed, Messages messages, CancellationToken cancellation)
     {
-        MovePrinter printer =
-            new(Console.Out, _cluster.IsJson(parsed), !Console.IsOutputRedirected, TimeProvider.System);
         await using ClusterClient client = _cluster.NewClient(parsed, messages);
+        MovePrinter printer =
+            new(Console.Out, _cluster.IsJson(parsed), !Console.IsOutputRedirected, TimeProvider.System)
+            {
+                Target = messages.Target,
+            };
         MoveExecutor executor = new(client);
         if (parsed.GetValue(_cancel))
         {

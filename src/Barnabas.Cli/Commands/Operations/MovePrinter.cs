@@ -23,6 +23,8 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
     private long? _printedAt;
     private bool _hasBar;
 
+    public CommandTarget Target { get; init; } = CommandTarget.None;
+
     public static void Warn(MoveCleanup cleanup, Messages messages)
     {
         foreach (string problem in cleanup.Problems)
@@ -53,7 +55,7 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
         foreach (string line in ReportText.ByReason(plan.Blocked).Select(static line => $"Cannot move {line}")
             .Concat(plan.Notes))
         {
-            output.WriteEscapedLine(line);
+            output.WriteEscapedLine(Target.AddTo(line));
         }
 
         if (plan.Moves.Count > 0 && !isExecuted)
@@ -89,7 +91,7 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
             .Select(static line => $"Stalled: {line}")
             .Concat(progress.WaitingFor is { } reason ? [$"Waiting: {reason}"] : []))
         {
-            output.WriteEscapedLine(line);
+            output.WriteEscapedLine(Target.AddTo(line));
         }
 
         _hasBar = isTerminal;
@@ -138,7 +140,7 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
 
         foreach (string line in ReportText.ByReason(end.Failed))
         {
-            output.WriteEscapedLine($"Not moved: {line}");
+            output.WriteEscapedLine($"Not moved: {Target.AddTo(line)}");
         }
 
         if (end.Moves > 0)
@@ -156,7 +158,8 @@ internal sealed class MovePrinter(TextWriter output, bool isJson, bool isTermina
         {
             output.WriteLine($"No replicas are left on {brokers}." + (usesZooKeeper
                 ? ""
-                : $" After stopping a broker for good, run: barnabas cluster unregister --id {plan.Drained[0]}"));
+                : Target.AddTo(
+                    $" After stopping a broker for good, run: barnabas cluster unregister --id {plan.Drained[0]}")));
         }
     }
 

@@ -9,6 +9,10 @@ internal static class WhyCommand
 {
     private const int EventRowsMax = 10;
 
+    private const string GroupBlindSpots =
+        "This check goes by committed offsets and by what brokers report. It cannot see what members do with their\n"
+        + "records, or a fault that no member has run into yet.";
+
     public static Command Create()
     {
         ClusterOptions cluster = new();
@@ -40,13 +44,15 @@ internal static class WhyCommand
                             "Give either --topic, with or without --partition, or --group. For the whole cluster, run: "
                             + "barnabas cluster health"),
                     }).ConfigureAwait(false);
+                diagnosis = diagnosis with { Findings = messages.Target.AddTo(diagnosis.Findings) };
                 if (cluster.IsJson(parsed))
                 {
                     Console.Out.WriteJson(diagnosis, OperationsJson.Default.Diagnosis);
                 }
                 else
                 {
-                    Print(diagnosis, Console.Out, parsed.GetValue(verbose));
+                    string blindSpots = parsed.GetValue(group) is null ? HealthCommand.BlindSpots : GroupBlindSpots;
+                    Print(diagnosis, blindSpots, Console.Out, parsed.GetValue(verbose));
                 }
 
                 return ReportText.ExitCodeOf(diagnosis.Findings);
@@ -61,7 +67,7 @@ internal static class WhyCommand
         return diagnoser.GroupAsync(id, cancellation);
     }
 
-    private static void Print(Diagnosis diagnosis, TextWriter output, bool isVerbose)
+    private static void Print(Diagnosis diagnosis, string blindSpots, TextWriter output, bool isVerbose)
     {
         string verdict = ReportText.ExitCodeOf(diagnosis.Findings) != 0 ? "Something is"
             : diagnosis.Findings.Any(static finding => finding.IsInferred || finding.Code == "not-checked")
@@ -74,6 +80,11 @@ internal static class WhyCommand
         }
 
         output.WriteFindings(diagnosis.Findings, isVerbose);
+        if (ReportText.ExitCodeOf(diagnosis.Findings) == 0)
+        {
+            output.WriteLine($"\n{blindSpots}");
+        }
+
         if (diagnosis.Events.Count == 0)
         {
             return;

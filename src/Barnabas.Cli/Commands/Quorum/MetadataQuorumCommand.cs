@@ -186,7 +186,11 @@ internal sealed class MetadataQuorumCommand
     private KafkaAdmin NewAdmin(ParseResult parsed, Messages messages)
     {
         ClientProperties properties = new(messages);
-        if (parsed.CommandResult.Command.Name != "add-controller")
+        if (parsed.CommandResult.Command.Name == "add-controller")
+        {
+            properties.AddLoginOfNode(parsed.GetValue(_commandConfig)!);
+        }
+        else
         {
             properties.AddFile(parsed.GetValue(_commandConfig));
         }

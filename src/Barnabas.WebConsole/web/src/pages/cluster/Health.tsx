@@ -36,6 +36,7 @@ export function Health({ cluster: { status, complete, findings, reassignments } 
         <Icon name={tone} />
         <h2 aria-live="polite">{headlines[tone]}</h2>
         <div class="aside">
+          {status === "ok" && <span>As the nodes report; files and connections are not tested</span>}
           {reassignments > 0 && <a href={href(["reassignments"])}>{plural(reassignments, "partition")} moving</a>}
           {findings.length > firstFindings && (
             <Button kind="quiet" onClick={() => setAll(!all)}>

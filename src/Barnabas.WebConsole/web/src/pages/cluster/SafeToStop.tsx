@@ -10,7 +10,8 @@ export function SafeToStop({ node }: { node: number }) {
   const query = useQuery<{ safe: boolean; findings: Finding[] }>("cluster/safe-to-stop", { node });
   return (
     <Dialog title={`Is it safe to stop node ${node}?`} shape="wide">
-      <Loaded query={query}>
+      {/* An earlier approval must not outlive a failed check. */}
+      <Loaded query={query.failure ? { ...query, data: undefined } : query}>
         {({ safe, findings }) => (
           <>
             {safe ? (

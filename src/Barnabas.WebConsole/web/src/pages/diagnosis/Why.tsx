@@ -23,7 +23,13 @@ export function Why({ name, about }: { name: string; about: Params }) {
 function Report({ of: { findings, facts, events } }: { of: Diagnosis }) {
   return (
     <>
-      {findings.length > 0 ? <Findings of={findings} /> : <Notice tone="ok">No problem found.</Notice>}
+      {findings.length > 0 ? (
+        <Findings of={findings} />
+      ) : (
+        <Notice tone="ok">
+          No problem found. This check cannot see damaged records, or a fault that no broker has noticed yet.
+        </Notice>
+      )}
       {facts.length > 0 && (
         <section>
           <h3>Current state</h3>

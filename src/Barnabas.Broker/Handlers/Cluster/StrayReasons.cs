@@ -1,0 +1,103 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Reports records that were set aside although this broker serves their partition. It reads the disks on a thread of
+/// its own, and only if there are such folders. From any thread.
+/// </summary>
+internal sealed class StrayReasons(
+    LocalTopics topics, LogDirectories directories, UnwritableDirectories unwritable, NodeSeams seams)
+{
+    /// <summary>They must not crowd out other reasons.</summary>
+    private const int ReasonsMax = 100;
+
+    /// <summary>Queries pile up while a disk hangs. Further ones time out.</summary>
+    private const int PendingMax = 64;
+
+    private readonly Lazy<IMailbox> _thread =
+        new(() => seams.Scheduler.CreateBlockingMailbox("stray-logs", threads: 1));
+
+    /// <summary>Only on that thread.</summary>
+    private readonly Dictionary<StrayLog, (Uuid TopicId, StrayOrigin? Origin)> _examined = [];
+
+    private int _pending;
+
+    public void Report(ReasonQuery query, Action<IEnumerable<NodeReason>> done)
+    {
+        (StrayLog Log, Uuid TopicId)[] strays =
+        [
+            .. from directory in directories.All
+               where directory.OfflineReason is null && unwritable.CauseOf(directory) is not (_, DiskFault.Hangs)
+               from log in StrayLog.In(directory)
+               where query.Includes(log.Partition.Topic, log.Partition.Partition)
+               let partition = topics.Find(log.Partition)
+               where partition is { IsOnline: true }
+               select (log, partition.TopicId),
+        ];
+        if (strays.Length == 0)
+        {
+            done([]);
+        }
+        else if (Volatile.Read(ref _pending) < PendingMax)
+        {
+            Interlocked.Increment(ref _pending);
+            _thread.Value.Post(new ActionItem(() =>
+            {
+                done(Describe(strays).Take(ReasonsMax));
+                Interlocked.Decrement(ref _pending);
+            }));
+        }
+    }
+
+    private static NodeReason ReasonFor(StrayOrigin? origin) => origin switch
+    {
+        StrayOrigin.DamagedId => new(
+            ReasonCodes.StrayDamagedId, "their topic id is damaged, and the replica began again with an empty log"),
+        StrayOrigin.SameTopic => new(
+            ReasonCodes.StraySameId, "they belong to this topic, and were kept after a repair or a move"),
+        StrayOrigin.OtherTopic => new(
+            ReasonCodes.StrayOtherId,
+            "they have another topic id, which is normal if the topic was deleted and created again"),
+        _ => new(
+            ReasonCodes.StrayUnknownId,
+            "their topic id cannot be read, so they may belong to this topic or to an earlier one of its name"),
+    };
+
+    private IEnumerable<NodeReason> Describe((StrayLog Log, Uuid TopicId)[] strays) =>
+        from stray in strays
+        let origin = FindOrigin(stray.Log, stray.TopicId)
+        where origin is not null
+        orderby origin
+        select ReasonFor(origin) with
+        {
+            Topic = stray.Log.Partition.Topic,
+            Count = stray.Log.Partition.Partition,
+            Detail = stray.Log.Folder,
+        };
+
+    private StrayOrigin? FindOrigin(StrayLog log, Uuid topicId)
+    {
+        try
+        {
+            if (!seams.Disk.DirectoryExists(log.Folder))
+            {
+                return null;
+            }
+
+            if (!_examined.TryGetValue(log, out (Uuid TopicId, StrayOrigin? Origin) known) || known.TopicId != topicId)
+            {
+                _examined[log] = known = (topicId, log.FindOrigin(seams.Disk, topicId));
+            }
+
+            return known.Origin;
+        }
+        catch (DiskException)
+        {
+            return StrayOrigin.Unknown;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using static Barnabas.Operations.Remedy;
+using static Barnabas.Operations.Wording;
+
+namespace Barnabas.Operations;
+
+/// <summary>Findings about partitions that are served beside a <c>-stray</c> folder with records. Pure.</summary>
+internal static class StrayChecks
+{
+    public static IEnumerable<HealthFinding> Of(ClusterStatus cluster, IEnumerable<PartitionStatus> partitions) =>
+        from reason in cluster.Brokers.SelectMany(static broker => broker.Reasons)
+        where reason.Code is ReasonCodes.StrayDamagedId or ReasonCodes.StrayUnknownId or ReasonCodes.StraySameId
+            or ReasonCodes.StrayOtherId
+        join partition in partitions
+            on new TopicPartition(reason.Topic ?? "", (int)(reason.Count ?? -1)) equals partition.Id
+        // Setting a replica aside is the normal way to have it copied again.
+        where reason.Code != ReasonCodes.StraySameId || partition.Replicas.Count == 1
+        group (Reason: reason, Partition: partition) by (reason.Reporter, reason.Code) into same
+        select Describe(same.First().Reason, [.. same.Select(static stray => stray.Partition).Distinct()]);
+
+    private static HealthFinding Describe(ReportedReason first, PartitionStatus[] partitions) => HealthFinding.Of(
+        first.Code == ReasonCodes.StrayDamagedId ? Severity.Warning : Severity.Info,
+        "records-set-aside",
+        $"Broker {first.Reporter} has set records aside: {Partitions(partitions)}",
+        first.Text + (first.Detail is { } folder ? $"; those of {partitions[0].Id} are in {folder}" : ""),
+        Steps(first, partitions[0])).About(partitions) with
+    {
+        Nodes = [first.Reporter],
+        IsInferred = first.Code == ReasonCodes.StrayUnknownId,
+    };
+
+    private static IEnumerable<Remedy> Steps(ReportedReason reason, PartitionStatus partition)
+    {
+        int id = reason.Reporter;
+        if (reason is { Code: ReasonCodes.StrayDamagedId, Detail: { } folder }
+            && folder.LastIndexOf('/') is > 0 and int slash
+            && partition.Replicas is [{ Bytes: 0 }])
+        {
+            (string directory, string name) = (folder[..slash], folder[(slash + 1)..]);
+            yield return ForNode(
+                RemedyKind.RestoreFiles,
+                id,
+                $"While {partition.Id} is still empty, stop broker {id} and run there: barnabas fsck "
+                + $"{Quoted(directory)} --restore {Quoted(name)}");
+        }
+
+        yield return ForNode(
+            RemedyKind.BackUpFiles,
+            id,
+            "If the topic lacks records, read the -stray folder with barnabas dump-log, and produce them again. "
+            + "Moving the folder out of the log directory ends this report");
+    }
+}
