@@ -2,6 +2,7 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -20,14 +21,7 @@ internal sealed class ReplicaWatch(SimulatedWorld world, SimulatedCluster cluste
     /// <summary>The last process of each broker that was ready, by the number of its start.</summary>
     private readonly Dictionary<SimulatedBroker, int> _lastReady = [];
 
-    /// <summary>Does nothing in ZooKeeper mode, in which brokers do not share one order of the states.</summary>
-    public void Start()
-    {
-        if (cluster.Ensemble is null)
-        {
-            Look();
-        }
-    }
+    public void Start() => Look();
 
     private void Look()
     {
@@ -38,7 +32,10 @@ internal sealed class ReplicaWatch(SimulatedWorld world, SimulatedCluster cluste
         MetadataImage newest = cluster.Nodes.Select(static node => node.Image).MaxBy(static image => image.Offset)!;
         foreach (IGrouping<TopicIdPartition, Replica> replicas in partitions)
         {
-            if (newest.FindPartition(replicas.Key) is { } state && FindViolation(newest, state, replicas) is { } wrong)
+            PartitionImage? state = cluster.Ensemble is { } ensemble
+                ? StateIn(ensemble.Store, replicas)
+                : newest.FindPartition(replicas.Key);
+            if (state is not null && FindViolation(newest, state, replicas) is { } wrong)
             {
                 findings.Add($"{replicas.First().Partition.Id}: {wrong}, in {state}");
                 return;
@@ -46,6 +43,18 @@ internal sealed class ReplicaWatch(SimulatedWorld world, SimulatedCluster cluste
         }
 
         world.After(Interval, Look);
+    }
+
+    /// <summary>The state that a broker knows and the tree still has. Under a quorum the tree may be behind.</summary>
+    private static PartitionImage? StateIn(EnsembleStore tree, IGrouping<TopicIdPartition, Replica> replicas)
+    {
+        TopicPartition id = replicas.First().Partition.Id;
+        string path = ZnodePaths.PartitionState(id.Topic, id.Partition);
+        return ControllerZnode.Decode(tree.Get(ZnodePaths.Controller)?.Data).Value is not { IsKRaft: true }
+            && tree.Get(path) is { } node
+                ? replicas.Select(replica => replica.Node.Image.FindPartition(replicas.Key))
+                    .FirstOrDefault(state => state?.PartitionEpoch == node.Stat.Version)
+                : null;
     }
 
     private static string? FindViolation(MetadataImage image, PartitionImage state, IEnumerable<Replica> replicas)

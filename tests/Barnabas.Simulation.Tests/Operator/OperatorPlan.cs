@@ -115,8 +115,7 @@ internal sealed record OperatorPlan(ClusterLayout Layout)
                 MinInSync = brokers > 2 ? drawn.Layout.MinInSync : 1,
             },
             Acts = acts,
-            // The clients of the table use the transactions of Kafka 4.
-            LosesNothing = false,
+            LosesNothing = drawn.LosesNothing || ((acts & OnEnsemble) != 0 && random.OneIn(2)),
             HasSingleReplicas = drawn.HasSingleReplicas || acts == OperatorActs.ZnodesEdited,
             HasShortMetadataLog = false,
         };
