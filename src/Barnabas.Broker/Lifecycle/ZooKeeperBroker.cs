@@ -37,6 +37,7 @@ internal sealed class ZooKeeperBroker
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
+    private bool _isCatchingUp;
 
     public ZooKeeperBroker(
         NodeServices node, NodeStorage storage, ZooKeeperMetadataSource source, NodeFailure failure, Action whenReady)
@@ -52,7 +53,7 @@ internal sealed class ZooKeeperBroker
         {
             Changed = isPaused =>
             {
-                _replicas.Services.Configs.SetRetentionPaused(isPaused);
+                _replicas.Services.Configs.SetRetentionPaused(isPaused || _isCatchingUp);
                 source.LocalController.IsRetentionPaused = isPaused;
                 if (!isPaused)
                 {
@@ -64,8 +65,8 @@ internal sealed class ZooKeeperBroker
         _unwritten = new UnwrittenIsrs(source.Session, _replicas.Orders, _pause, source.Mailbox);
         source.IsrAccepted = OnIsrAccepted;
         CopiedTopicIds ids = new(source.Session, _replicas.Ordered, _replicas.Services.Local.Disputed, source.Mailbox);
-        _requests = new ControlRequestQueue(
-            source.Brokers, source.Entities, ids, source.Images, source.Mailbox, node.Events)
+        UnreadTopicConfigs unread = new(source.Images, _replicas.Logs, _replicas.Services.Local.Disputed);
+        _requests = new ControlRequestQueue(source.Brokers, source.Entities, ids, unread, source.Mailbox, node.Events)
         {
             IsMigrating = node.Configuration.ZooKeeper!.IsMigrationEnabled,
             ControllerChanged = OnControllerChanged,
@@ -74,6 +75,7 @@ internal sealed class ZooKeeperBroker
             source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Logs, node.Self, node.Events)
         {
             Updated = OnUpdated,
+            Forgotten = source.Entities.Forget,
             Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
         };
         Runtime = new NodeRuntime(node, storage, _shared, source, _replicas.Services, failure, whenReady);
@@ -109,7 +111,7 @@ internal sealed class ZooKeeperBroker
     private void OnOlderTree()
     {
         _replicas.Stamp.Hold();
-        _pause.BeginNow();
+        _pause.OnExport();
     }
 
     private void OnEntities()
@@ -229,8 +231,21 @@ internal sealed class ZooKeeperBroker
         {
             _source.Problems.Clear(Topics);
             OpenLogs(tree);
+            CatchUp();
             StartBroker();
         }
+    }
+
+    /// <summary>No notice was read while the logs were recovered, so nothing is deleted until that is done.</summary>
+    private void CatchUp()
+    {
+        _isCatchingUp = true;
+        _replicas.Services.Configs.SetRetentionPaused(true);
+        _source.Entities.Refresh([], () =>
+        {
+            _isCatchingUp = false;
+            _replicas.Services.Configs.SetRetentionPaused(_pause.IsPaused);
+        });
     }
 
     private void OpenLogs(ZnodeTree tree)

@@ -63,6 +63,17 @@ public static class StoredValues
         && (!TryRead(key, text, out _)
             || (isLastKnown && FallbackOf(topicKey, text) is not null && !key.TryParse(text, out _, out _)));
 
+    /// <summary>
+    /// A value of a topic's or broker's key that keeps the records which either of two values keeps; null if all its
+    /// values do. Null in place of a value stands for the default.
+    /// </summary>
+    public static string? KeepingBoth(string name, string? one, string? other) =>
+        SafeValueOf(name) is not null
+        && ulong.TryParse(one, CultureInfo.InvariantCulture, out ulong first)
+        && ulong.TryParse(other, CultureInfo.InvariantCulture, out ulong second)
+            ? first > second ? one : other
+            : SafeValueOf(name);
+
     /// <summary>A sentence for each invalid value of a topic, with its effect.</summary>
     public static IEnumerable<string> ProblemsOfTopic(IReadOnlyDictionary<string, string> overrides) =>
         ProblemsOf(ConfigTables.Topic, overrides);

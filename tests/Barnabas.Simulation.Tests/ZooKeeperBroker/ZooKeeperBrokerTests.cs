@@ -52,8 +52,8 @@ public sealed class ZooKeeperBrokerTests
         BrokerRig rig = new BrokerRig(2).Start();
         rig.CreateTopic(1, [2, 1]);
         long epoch = rig.EpochOf(2);
-        rig.Tree.Put("/config/topics/t", """{"version":1,"config":{"retention.ms":"5000000"}}""");
         rig.Tree.ExpireOwnerOf("/brokers/ids/2");
+        rig.Configure("""{"version":1,"config":{"retention.ms":"5000000"}}""");
         rig.Await(() => rig.EpochOf(2) > epoch);
         rig.AwaitLine(2, "The session with ZooKeeper has expired");
         Assert.Equal("5000000", rig[2].Image.ConfigsOf(ConfigResource.Topic("t"))["retention.ms"]);

@@ -45,6 +45,11 @@ internal sealed class EnsembleReads
             return ZooKeeperError.NoNode;
         }
 
+        if (code == OpCode.GetData && !node.Acl.Any(static entry => entry.Permissions.HasFlag(ZnodePermissions.Read)))
+        {
+            return ZooKeeperError.NoAuth;
+        }
+
         WriteStat(
             code switch
             {

@@ -94,7 +94,8 @@ internal sealed class EntityCommands
         {
             if (error == ErrorCode.None && outdated.Count > 0)
             {
-                _entities.Refresh(outdated, () => Finish(next, error, null));
+                // By the notices only: the other differences may be from an export.
+                _entities.Refresh([], () => Finish(next, error, null));
             }
             else
             {
@@ -103,7 +104,7 @@ internal sealed class EntityCommands
         }
     }
 
-    /// <param name="outdated">Gets the entities that the broker's image must read before the response.</param>
+    /// <param name="outdated">Gets the entities in which the broker's image is behind.</param>
     private (MetadataImage, List<IRecordMessage>) Decide(
         ControllerCommand command, EntityScope scope, ZnodeTree tree, HashSet<string> outdated)
     {
@@ -118,6 +119,7 @@ internal sealed class EntityCommands
 
         List<IRecordMessage> records = [.. step.Records.Select(static record => record.Message)];
         outdated.UnionWith(EntityChanges.PathsOf(records, image));
+        scope.Confirmed = [.. ConfirmedEntities.Of(command, _images.Image)];
         return (image, records);
     }
 

@@ -22,6 +22,9 @@ internal sealed class CachedTopics(
     /// <summary>Called with topics that the controller says are deleted, not with missing ones.</summary>
     public required Action<List<DeletedTopic>> Deleted { get; init; }
 
+    /// <summary>Called with each topic that is neither in the image nor on this broker any more.</summary>
+    public required Action<string> Forgotten { get; init; }
+
     public ErrorCode Apply(UpdateMetadataRequest request)
     {
         MetadataImage before = images.Image;
@@ -66,9 +69,10 @@ internal sealed class CachedTopics(
     public void ForgetUnused(IEnumerable<string> topics)
     {
         MetadataImage image = images.Image;
-        List<string> unused = [.. topics.Where(name => !image.Topics.TryGet(name, out _)
-            && !image.ConfigsOf(ConfigResource.Topic(name)).IsEmpty
-            && logs.ReplicasOf(name).Count == 0)];
+        List<string> unused =
+            [.. topics.Where(name => !image.Topics.TryGet(name, out _) && logs.ReplicasOf(name).Count == 0)];
+        unused.ForEach(Forgotten);
+        unused.RemoveAll(name => image.ConfigsOf(ConfigResource.Topic(name)).IsEmpty);
         if (unused.Count > 0)
         {
             images.Update(delta => unused.ForEach(name => TopicCache.RemoveConfig(delta, name)));

@@ -25,6 +25,7 @@ internal abstract class ControlRequestHandler<TRequest>(ControlRequestQueue queu
     protected abstract IApiMessage Refuse(short error);
 
     protected sealed override void Handle(Request request, TRequest message) => queue.Add(
+        Api,
         OriginOf(message),
         ControlSequence.Of(message),
         TopicsOf(message),

@@ -1,5 +1,5 @@
 using Barnabas.Kernel;
-using Barnabas.Metadata;
+using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
@@ -13,7 +13,7 @@ internal sealed class ControlRequestQueue(
     ClusterBrokers brokers,
     TreeEntities entities,
     CopiedTopicIds copiedIds,
-    ZooKeeperImages images,
+    UnreadTopicConfigs unread,
     IMailbox mailbox,
     IBrokerEvents events)
 {
@@ -32,13 +32,14 @@ internal sealed class ControlRequestQueue(
     /// <param name="topics">The topics whose configuration the request depends on.</param>
     /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
     public void Add(
+        ApiKey api,
         ControlOrigin origin,
         ControlSequence sequence,
         IEnumerable<(string Name, Uuid Id)> topics,
         Action<ErrorCode> handle) =>
         mailbox.Post(new ActionItem(() =>
         {
-            _queue.Enqueue(new Pending(origin, sequence, topics, handle));
+            _queue.Enqueue(new Pending(api, origin, sequence, topics, handle));
             Continue();
         }));
 
@@ -58,7 +59,7 @@ internal sealed class ControlRequestQueue(
                 : epoch < 0 ? ErrorCode.StaleBrokerEpoch
                 : next.Sequence.IsBefore(_lastAccepted) ? ErrorCode.OutOfOrderSequenceNumber
                 : origin.Check(brokers.Controller, epoch);
-            if (error == ErrorCode.None && (ReadConfigs(next) || CheckTopicIds(next)))
+            if (error == ErrorCode.None && (CheckTopicIds(next) || ReadConfigs(next)))
             {
                 return;
             }
@@ -92,13 +93,7 @@ internal sealed class ControlRequestQueue(
     /// <summary>True if a read was begun.</summary>
     private bool ReadConfigs(Pending request)
     {
-        MetadataImage image = images.Image;
-        List<string> paths = request.HasConfigs
-            ? []
-            : [.. request.Topics
-                .Where(topic => TopicCache.IsNew(topic.Name, topic.Id, image))
-                .Where(static topic => ControlPartitions.IsValid(topic.Name, 0))
-                .Select(static topic => ZnodePaths.TopicConfig(topic.Name))];
+        List<string> paths = request.HasConfigs ? [] : unread.PathsFor(request.Api, request.Origin, request.Topics);
         _isReading = paths.Count > 0;
         if (_isReading)
         {
@@ -136,6 +131,7 @@ internal sealed class ControlRequestQueue(
     }
 
     private sealed record Pending(
+        ApiKey Api,
         ControlOrigin Origin,
         ControlSequence Sequence,
         IEnumerable<(string Name, Uuid Id)> Topics,

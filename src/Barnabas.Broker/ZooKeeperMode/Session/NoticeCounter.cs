@@ -5,29 +5,33 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// The number that ZooKeeper gives to the next change notice in a folder. The names of the existing notices do not show
-/// it: a tool that copies the tree keeps them, and one that loads an export brings deleted ones back.
+/// Tells the new change notices of a folder from old ones, by the number that ZooKeeper gives to the next. Names do not
+/// show that: a tool that copies the tree keeps them, and one that loads an export brings deleted ones back.
 /// </summary>
-/// <param name="FolderZxid">A folder that is created again counts from 0.</param>
-internal readonly record struct NoticeCounter(long FolderZxid, long Next)
+internal sealed class NoticeCounter
 {
-    /// <summary>Each creation and each deletion of a child has raised its parent's version.</summary>
-    public static NoticeCounter Of(ZnodeStat folder) =>
-        new(folder.Czxid, ((long)folder.Cversion + folder.ChildCount) / 2);
+    private HashSet<string> _names = [];
+    private long _folderZxid;
+    private long _next;
+    private long _highestNext;
 
-    /// <summary>The children in a later listing of the folder that may have been added since.</summary>
-    public List<string> NoticesSince(ZooKeeperResult listing)
+    /// <summary>Takes a listing of the folder, and returns the notices that were added since the last.</summary>
+    /// <param name="isComplete">False if some of them have been deleted already.</param>
+    public List<string> Advance(ZooKeeperResult listing, out bool isComplete)
     {
-        long first = listing.Stat.Czxid == FolderZxid ? Next : 0;
-        return [.. listing.Children.Where(name => NumberOf(name) >= first)];
-    }
+        // A folder that is created again counts from 0.
+        (long first, HashSet<string> known) = listing.Stat.Czxid == _folderZxid ? (_next, _names) : (0, []);
+        // Each creation and each deletion of a child has raised its parent's version.
+        long next = ((long)listing.Stat.Cversion + listing.Stat.ChildCount) / 2;
+        bool IsCounted(string name) => NumberOf(name) >= first && NumberOf(name) < next;
 
-    /// <summary>True if a later listing of the folder has every notice that was added since.</summary>
-    public bool HasAllSince(ZooKeeperResult listing)
-    {
-        NoticeCounter now = Of(listing.Stat);
-        return now.FolderZxid == FolderZxid
-            && NoticesSince(listing).Count(name => NumberOf(name) < now.Next) == now.Next - Next;
+        List<string> created = [.. listing.Children.Where(name => IsCounted(name) || !known.Contains(name))];
+        isComplete = created.Count >= next - first;
+        // Apache Kafka also follows a notice to which somebody has given a higher number by hand.
+        created.RemoveAll(name => !IsCounted(name) && NumberOf(name) < _highestNext);
+        (_folderZxid, _next, _highestNext) = (listing.Stat.Czxid, next, Math.Max(next, _highestNext));
+        _names = [.. listing.Children];
+        return created;
     }
 
     private static long NumberOf(string name) =>

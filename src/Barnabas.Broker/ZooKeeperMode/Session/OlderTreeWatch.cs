@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Notices that a tool writes an export over the tree while this broker is connected (I-78): one of
+/// Notices that a tool writes an export over the tree while this broker runs (I-78): one of
 /// <see cref="ZnodePaths.WrittenOnce"/> is written again, or <c>/controller_epoch</c> is written and does not grow. On
 /// the metadata mailbox.
 /// </summary>
@@ -16,6 +16,10 @@ internal sealed class OlderTreeWatch
     private readonly IMailbox _mailbox;
     private readonly Action<WatchEvent> _epochWatch;
     private readonly ActionTimer _retry;
+
+    /// <summary>The zxids of the znodes that are written once. No watch reports a write between two sessions.</summary>
+    private readonly Dictionary<string, long> _written = new(StringComparer.Ordinal);
+
     private volatile int _highestControllerEpoch = -1;
 
     public OlderTreeWatch(TreeSession session, IMailbox mailbox)
@@ -40,7 +44,7 @@ internal sealed class OlderTreeWatch
     {
         foreach (string path in ZnodePaths.WrittenOnce)
         {
-            _session.Current?.Exists(path, static _ => { }, OnRewritten);
+            _session.Current?.Exists(path, CompareWithLastSession, OnRewritten);
         }
 
         ReadEpoch();
@@ -49,12 +53,22 @@ internal sealed class OlderTreeWatch
     /// <summary>Takes evidence from elsewhere: a partition's state has gone back. From any thread.</summary>
     public void Report() => _mailbox.Post(new ActionItem(() => Found?.Invoke()));
 
+    private void CompareWithLastSession(ZooKeeperResult found)
+    {
+        if (found.IsOk && !_written.TryAdd(found.Path, found.Stat.Mzxid) && _written[found.Path] != found.Stat.Mzxid)
+        {
+            _written[found.Path] = found.Stat.Mzxid;
+            Found?.Invoke();
+        }
+    }
+
     private void OnRewritten(WatchEvent change) => _session.Current?.Exists(
         change.Path,
         found =>
         {
             if (found.Error != ZooKeeperError.NoNode)
             {
+                _written[found.Path] = found.Stat.Mzxid;
                 Found?.Invoke();
             }
         },

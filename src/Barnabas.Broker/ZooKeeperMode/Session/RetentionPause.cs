@@ -38,6 +38,9 @@ internal sealed class RetentionPause
     /// <summary>The broker has started with the doubtful tree, so what is written later is a correction.</summary>
     private bool _takesCorrections = true;
 
+    /// <summary>Nothing shows when the tool is done, so this outlasts the pause.</summary>
+    private bool _hasSeenExport;
+
     /// <summary>The stored values that were not in force at the last check since the znode was removed.</summary>
     private List<string> _unapplied = [];
 
@@ -48,7 +51,8 @@ internal sealed class RetentionPause
         _watch = _ => Watch();
         _retry = new ActionTimer(Watch);
         _warning = new ActionTimer(Warn);
-        entities.DistrustsTree = () => IsPaused && !_takesCorrections;
+        entities.DistrustsTree = () => _hasSeenExport || (IsPaused && !_takesCorrections);
+        entities.ValuesRefused = BeginNow;
         session.Ended += () =>
         {
             mailbox.Disarm(_retry);
@@ -83,6 +87,13 @@ internal sealed class RetentionPause
         (_mustBegin, _takesCorrections) = (true, false);
         Pause();
         Watch();
+    }
+
+    /// <summary>A tool is writing an export over the tree.</summary>
+    public void OnExport()
+    {
+        _hasSeenExport = true;
+        BeginNow();
     }
 
     /// <summary>The broker has judged the tree at its start.</summary>

@@ -7,17 +7,14 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Keeps the configurations, quotas, credentials, ACLs and tokens of the image equal to those in the tree: reads all of
-/// them in each new session, and single ones after a change notice. On the metadata mailbox.
+/// Reads the configurations, quotas, credentials, ACLs and tokens of the tree into the image: all at the start, and
+/// then those that a change notice names. What a tool writes without one may be an export. On the metadata mailbox.
 /// </summary>
-/// <remarks>One read at a time, so that an older state is never applied after a newer one.</remarks>
+/// <remarks>One round at a time, so that an older state is never applied after a newer one.</remarks>
 internal sealed class TreeEntities
 {
     private const string Reading = "reading";
     private const string Malformed = "znode ";
-
-    /// <summary>Reading everything is cheaper than reading more notices than this, and then their entities.</summary>
-    private const int NoticesMax = 1000;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
@@ -28,21 +25,13 @@ internal sealed class TreeEntities
     private readonly IMailbox _mailbox;
     private readonly ZooKeeperProblems _problems;
     private readonly ActionTimer _retry;
-    private readonly Action<WatchEvent> _watch;
-    private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _stale = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _malformed = new(StringComparer.Ordinal);
-    private readonly List<Action> _waiting = [];
+    private readonly NoticeReader _notices;
+    private readonly Dictionary<string, string> _warnings = new(StringComparer.Ordinal);
+    private readonly List<Waiter> _waiting = [];
 
-    /// <summary>The folders whose counters are from an earlier session.</summary>
-    private readonly HashSet<string> _unlisted = new(StringComparer.Ordinal);
-
-    /// <summary>The notices that were counted, and are still to be read.</summary>
-    private int _noticeReads;
-
-    private bool _isAllStale = true;
-    private bool _isWatching;
+    private bool _hasReadAll;
     private bool _isReading;
+    private bool _isRoundDue;
 
     public TreeEntities(
         TreeSession session,
@@ -59,41 +48,49 @@ internal sealed class TreeEntities
         _mailbox = mailbox;
         _problems = problems;
         _retry = new ActionTimer(Read);
-        _watch = changed => Watch(changed.Path);
-        session.Ended += OnSessionEnded;
+        _notices = new NoticeReader(session, Read);
+        session.Ended += () => _isReading = false;
     }
 
-    /// <summary>
-    /// True while the tree may have an export. A new session then follows the notices that the broker has missed, and
-    /// reads everything only if some are gone.
-    /// </summary>
+    /// <summary>True if the tree may have an export. The broker then takes no value whose notice it has lost.</summary>
     public Func<bool> DistrustsTree { get; set; } = static () => false;
+
+    /// <summary>Called when it has refused such values.</summary>
+    public Action? ValuesRefused { get; set; }
 
     /// <summary>Called when the image has got other configurations.</summary>
     public Action? ConfigsChanged { get; set; }
 
     /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
-    public string? MalformedAcls => _malformed.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
+    public string? MalformedAcls => _warnings.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
 
     /// <summary>What may hide dynamic <c>ssl.*</c> values of this broker in the last read; null if nothing.</summary>
     public ZnodeProblem? UnreadableTls { get; private set; }
 
     /// <summary>
     /// Runs an action when the image has these entities as they are now, or later. That takes as long as ZooKeeper is
-    /// unavailable. The first call in a session reads all entities and sets the watches.
+    /// unavailable. It has all announced changes then, too. To be called at least once in each session.
     /// </summary>
     public void Refresh(IEnumerable<string> paths, Action whenDone)
     {
-        _stale.UnionWith(paths);
-        _waiting.Add(whenDone);
+        _waiting.Add(new Waiter(_hasReadAll ? [.. paths] : null, whenDone));
         Read();
     }
 
     /// <summary>Like <see cref="Refresh"/>, for all entities.</summary>
     public void RefreshAll(Action whenDone)
     {
-        _isAllStale = true;
-        Refresh([], whenDone);
+        _waiting.Add(new Waiter(Paths: null, whenDone));
+        Read();
+    }
+
+    /// <summary>Ends the warning about the configuration of a topic that was deleted.</summary>
+    public void Forget(string topic)
+    {
+        if (_warnings.Remove(ZnodePaths.TopicConfig(topic)))
+        {
+            _problems.Replace(Malformed, _warnings);
+        }
     }
 
     /// <summary>
@@ -125,153 +122,117 @@ internal sealed class TreeEntities
         ];
     }
 
-    private void OnSessionEnded()
-    {
-        _isAllStale |= !DistrustsTree() || _isReading || _noticeReads > 0;
-        (_isWatching, _isReading, _noticeReads) = (false, false, 0);
-        _unlisted.UnionWith(_counters.Keys);
-    }
-
-    private void Watch(string folder) => _session.Current?.GetChildren(folder, OnNotices, _watch);
-
-    private void OnNotices(ZooKeeperResult found)
-    {
-        string folder = found.Path;
-        if (found.Error == ZooKeeperError.NoNode)
-        {
-            // It is created with the first ACL or token.
-            if (_unlisted.Remove(folder) && _counters[folder] != default)
-            {
-                ReadAllLater(problem: null);
-            }
-
-            _counters[folder] = default;
-            _session.Current!.Exists(folder, OnFolder, _watch);
-            return;
-        }
-
-        if (!found.IsOk)
-        {
-            ReadAllLater($"The change notices cannot be read from ZooKeeper: {found}");
-            return;
-        }
-
-        List<string> unseen = _counters.TryGetValue(folder, out NoticeCounter last) ? last.NoticesSince(found) : [];
-        _counters[folder] = NoticeCounter.Of(found.Stat);
-        bool hasLostNotices = _unlisted.Remove(folder) && !last.HasAllSince(found);
-        if (hasLostNotices || unseen.Count > NoticesMax)
-        {
-            ReadAllLater(problem: null);
-            return;
-        }
-
-        _noticeReads += unseen.Count;
-        unseen.ForEach(name => _session.Current!.GetData(ZnodePaths.Child(folder, name), OnNotice));
-    }
-
-    private void OnFolder(ZooKeeperResult found)
-    {
-        if (found.IsOk)
-        {
-            Watch(found.Path);
-        }
-        else if (found.Error != ZooKeeperError.NoNode)
-        {
-            ReadAllLater($"The change notices cannot be read from ZooKeeper: {found}");
-        }
-    }
-
-    private void OnNotice(ZooKeeperResult found)
-    {
-        _noticeReads--;
-        if (found.IsOk && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
-        {
-            _stale.Add(entity);
-            Read();
-        }
-        else
-        {
-            // It is unknown what has changed.
-            ReadAllLater(problem: null);
-        }
-    }
-
-    private void ReadAllLater(string? problem)
-    {
-        if (problem is not null)
-        {
-            _problems.Set(Reading, problem, logsChanges: false);
-        }
-
-        (_isAllStale, _isWatching) = (true, false);
-        _mailbox.Arm(_retry, problem is null ? TimeSpan.Zero : RetryInterval);
-    }
-
     private void Read()
     {
-        if (_isReading || _session.Current is not { } tree || !(_isAllStale || _stale.Count + _waiting.Count > 0))
+        _isRoundDue = true;
+        if (_isReading || _session.Current is not { } tree)
         {
             return;
         }
 
-        if (!_isWatching)
+        (_isReading, _isRoundDue) = (true, false);
+        Round round = new(tree, [.. _waiting]);
+        _notices.Read(tree, failure =>
         {
-            _isWatching = true;
-            if (_isAllStale)
-            {
-                _counters.Clear();
-                _unlisted.Clear();
-            }
+            round.Failure = failure?.ToString();
+            ReadNamed(round);
+        });
+    }
 
-            ChangeNotices.Folders.ToList().ForEach(Watch);
+    private void ReadNamed(Round round)
+    {
+        List<string> paths = [.. _notices.Announced.Union(round.Waiting.SelectMany(static one => one.Paths ?? []))];
+        ZnodeCalls.ForEach(paths, (path, then) => round.Tree.GetData(path, then), results =>
+        {
+            ZnodeTree tree = new();
+            results.FindAll(static read => read.IsOk).ForEach(read => tree.Put(Znode.Of(read.Path, read)));
+            HashSet<string> failed = [.. results.Where(ZnodeCalls.HasFailed).Select(static read => read.Path)];
+            round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
+            round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
+            _notices.Announced.IntersectWith(failed);
+            Apply(tree, [.. paths.Except(failed)], isAnnounced: true);
+            if (round.NeedsAll || _notices.Incomplete.Count > 0)
+            {
+                TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
+            }
+            else
+            {
+                Finish(round);
+            }
+        });
+    }
+
+    private void OnAllRead(Round round, ZnodeTree tree, ZnodeProblem? problem)
+    {
+        if (problem is not null)
+        {
+            round.Failure ??= $"{problem}";
+            round.Waiting.RemoveAll(static waiter => waiter.Paths is null);
+            Finish(round);
+            return;
         }
 
-        List<string>? paths = _isAllStale ? null : [.. _stale];
-        int waiting = _waiting.Count;
-        _stale.Clear();
-        (_isAllStale, _isReading) = (false, true);
-        if (paths is null)
+        if (round.NeedsAll)
         {
-            TreeReader.Read(tree, TreeParts.Entities, (read, problem) => OnRead(read, null, waiting, problem));
+            _hasReadAll = true;
+            Apply(tree, paths: null, isAnnounced: true);
         }
         else
         {
-            ZnodeTree read = new();
-            TreeReader.ReadNodes(tree, paths, read, problem => OnRead(read, paths, waiting, problem));
+            MakeUpForLostNotices(tree);
+        }
+
+        _notices.Incomplete.Clear();
+        Finish(round);
+    }
+
+    /// <summary>Takes the entities that the notices may have named, so that a revoked permission ends.</summary>
+    private void MakeUpForLostNotices(ZnodeTree tree)
+    {
+        if (!DistrustsTree())
+        {
+            MetadataImage image = _images.Image;
+            IEnumerable<string> paths = EntityChanges
+                .PathsOf(EntityChanges.ToImage(tree, image, _passwords, paths: null, problems: []), image)
+                .Where(path => _notices.Incomplete.Contains(ZnodePaths.ParentOf(ChangeNotices.For(path).Path)))
+                // A topic's znode goes only with the topic.
+                .Where(path => tree.Contains(path) || !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs));
+            Apply(tree, [.. paths], isAnnounced: false);
+        }
+        else if (Unapplied(tree).Count > 0)
+        {
+            ValuesRefused?.Invoke();
         }
     }
 
-    /// <param name="paths">Null for all.</param>
-    /// <param name="waiting">How many actions were waiting when the read began.</param>
-    private void OnRead(ZnodeTree tree, List<string>? paths, int waiting, ZnodeProblem? problem)
+    private void Finish(Round round)
     {
-        _isReading = false;
-        if (problem is not null)
+        if (round.Failure is { } failure)
         {
-            ReadAllLater($"Configurations and ACLs cannot be read from ZooKeeper: {problem}");
-            return;
+            _problems.Set(
+                Reading, $"Configurations and ACLs cannot be read from ZooKeeper: {failure}", logsChanges: false);
+            _mailbox.Arm(_retry, RetryInterval);
         }
-
-        if (_isWatching)
+        else
         {
             _problems.Clear(Reading);
         }
 
-        Apply(tree, paths);
-        List<Action> done = _waiting[..waiting];
-        _waiting.RemoveRange(0, waiting);
-        done.ForEach(static action => action());
-        if (!_retry.IsArmed || _isWatching)
+        _isReading = false;
+        round.Waiting.ForEach(waiter => _waiting.Remove(waiter));
+        round.Waiting.ForEach(static waiter => waiter.Done());
+        if (_isRoundDue)
         {
             Read();
         }
     }
 
-    private void Apply(ZnodeTree tree, List<string>? paths)
+    /// <param name="paths">Null for all.</param>
+    private void Apply(ZnodeTree tree, List<string>? paths, bool isAnnounced)
     {
         List<ZnodeProblem> problems = [];
         List<IRecordMessage> records = EntityChanges.ToImage(tree, _images.Image, _passwords, paths, problems);
-        (paths ?? [.. _malformed.Keys]).ForEach(path => _malformed.Remove(path));
+        (paths ?? [.. _warnings.Keys]).ForEach(path => _warnings.Remove(path));
         string own = ZnodePaths.Child(ZnodePaths.BrokerConfigs, $"{_self}");
         if (paths?.Contains(own) != false)
         {
@@ -280,6 +241,11 @@ internal sealed class TreeEntities
         }
 
         records.RemoveAll(IsIgnored);
+        if (!isAnnounced)
+        {
+            records.OfType<ConfigRecord>().ToList().ForEach(KeepRecords);
+        }
+
         NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
         foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
         {
@@ -296,10 +262,10 @@ internal sealed class TreeEntities
                 effect += "; if that is unknown, no records are deleted or compacted, and acks=all needs all replicas";
             }
 
-            _malformed[problem.Path] = $"A znode is malformed: {problem}. {effect}";
+            _warnings[problem.Path] = $"A znode is malformed: {problem}. {effect}";
         }
 
-        _problems.Replace(Malformed, _malformed);
+        _problems.Replace(Malformed, _warnings);
         if (records.Count > 0 || paths is null)
         {
             _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
@@ -308,6 +274,24 @@ internal sealed class TreeEntities
         if (records.Exists(static record => record is ConfigRecord))
         {
             ConfigsChanged?.Invoke();
+        }
+    }
+
+    /// <summary>A stored value may be newer than that in force, or from an export. Neither may cost records.</summary>
+    private void KeepRecords(ConfigRecord stored)
+    {
+        ConfigResource resource = new((ConfigResourceType)stored.ResourceType, stored.ResourceName);
+        string path = EntityPaths.Of(resource)!;
+        string? used = _images.Image.ConfigsOf(resource).GetValueOrDefault(stored.Name);
+        bool isInUse = resource.Type == ConfigResourceType.Topic
+            ? _images.Image.Topics.TryGet(resource.Name, out _)
+            : !IsOfOtherBroker(path);
+        if (isInUse && StoredValues.KeepingBoth(stored.Name, used, stored.Value) is { } safe && safe != stored.Value)
+        {
+            stored.Value = safe;
+            _warnings[path] = $"This broker has missed a change notice, and {path} has another {stored.Name} than it "
+                + $"used. So that no records are lost, {stored.Name}={safe} applies here. Set the right value with "
+                + "'barnabas configs', or restart the broker to accept the stored one";
         }
     }
 
@@ -324,7 +308,7 @@ internal sealed class TreeEntities
                 && ConfigZnode.Decode(path, tree.Find(path)?.Data).TryGet(out ConfigZnode? stored)
                 && string.Join(". ", InvalidValues.Of(resource, stored.Values, _self.Value)) is { Length: > 0 } text)
             {
-                _malformed[path] = text;
+                _warnings[path] = text;
             }
         }
     }
@@ -353,4 +337,15 @@ internal sealed class TreeEntities
     /// <summary>Its passwords may be encrypted with another secret.</summary>
     private bool IsOfOtherBroker(string path) =>
         ZnodePaths.IsBelow(path, ZnodePaths.BrokerConfigs) && ResourceOf(path) is null;
+
+    /// <param name="Paths">Null for all.</param>
+    private sealed record Waiter(List<string>? Paths, Action Done);
+
+    /// <param name="Waiting">Those from before the round, except for those whose reads have failed.</param>
+    private sealed record Round(IZooKeeper Tree, List<Waiter> Waiting)
+    {
+        public bool NeedsAll => Waiting.Exists(static waiter => waiter.Paths is null);
+
+        public string? Failure { get; set; }
+    }
 }

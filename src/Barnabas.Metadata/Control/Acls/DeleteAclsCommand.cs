@@ -61,7 +61,7 @@ public sealed class DeleteAclsCommand(DeleteAclsRequest request)
         }
     }
 
-    private static AccessControlFilter FilterOf(DeleteAclsRequest.DeleteAclsFilter requested) => new(
+    public static AccessControlFilter FilterOf(DeleteAclsRequest.DeleteAclsFilter requested) => new(
         (ResourceType)requested.ResourceTypeFilter,
         requested.ResourceNameFilter,
         (PatternType)requested.PatternTypeFilter,

@@ -26,6 +26,9 @@ public sealed class EntityScope
     {
     }
 
+    /// <summary>The <see cref="ConfirmedEntities"/> of the last decision, which sets them.</summary>
+    public IReadOnlyList<string> Confirmed { get; set; } = [];
+
     /// <summary>The entities that are named, without those that only a filter or an HMAC selects.</summary>
     internal IReadOnlyCollection<string> Entities => _entities;
 
@@ -109,7 +112,7 @@ public sealed class EntityScope
         }
     }
 
-    private static string? PathOf(sbyte type, string name) =>
+    internal static string? PathOf(sbyte type, string name) =>
         EntityPaths.Of(new ConfigResource((ConfigResourceType)type, name));
 
     private static string? TopicOf(string path) =>

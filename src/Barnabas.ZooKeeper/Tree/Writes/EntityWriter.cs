@@ -99,6 +99,10 @@ public sealed class EntityWriter
         TreeWrites writes = new(tree, _passwords);
         EntityScope.AddConditions(writes, tree, before.Keys);
         writes.AddRecords(image, records, controllerEpoch: -1);
+        // A change of quotas without keys has read nothing.
+        before.Keys.Concat(_scope.Confirmed.Where(path => EntityPaths.IsAcl(path) || _scope.Entities.Contains(path)))
+            .ToList()
+            .ForEach(writes.Announce);
         if (writes.Problems is [var problem, ..])
         {
             _done(ErrorCode.InvalidRequest, $"Cannot be stored in ZooKeeper: {problem}");
@@ -131,13 +135,13 @@ public sealed class EntityWriter
         bool IsAsPlanned(string path) => found.Find(path)?.Data.AsSpan().SequenceEqual(planned.Find(path)?.Data)
             ?? !planned.Contains(path);
 
-        if (before.Keys.All(IsAsPlanned))
-        {
-            _done(ErrorCode.None, null);
-        }
-        else if (before.All(entry => found.Find(entry.Key)?.Mzxid == entry.Value?.Mzxid))
+        if (before.All(entry => found.Find(entry.Key)?.Mzxid == entry.Value?.Mzxid))
         {
             OnWritten(failure);
+        }
+        else if (before.Keys.All(IsAsPlanned))
+        {
+            _done(ErrorCode.None, null);
         }
         else
         {

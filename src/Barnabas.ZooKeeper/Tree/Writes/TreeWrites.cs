@@ -30,6 +30,9 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
     /// <summary>Fails the multi unless the znode exists.</summary>
     internal void Require(string path) => _plan.Require(path);
 
+    /// <inheritdoc cref="WritePlan.Announce"/>
+    internal void Announce(string entityPath) => _plan.Announce(entityPath);
+
     /// <summary>Adds the writes for records that follow an image. Records without a znode are ignored.</summary>
     /// <param name="controllerEpoch">Written into the states of partitions.</param>
     public void AddRecords(MetadataImage before, IEnumerable<IRecordMessage> records, int controllerEpoch)

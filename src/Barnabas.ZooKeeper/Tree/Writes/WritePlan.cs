@@ -11,6 +11,7 @@ internal sealed class WritePlan(ZnodeTree tree)
 
     // The operations of one step go into the same multi.
     private readonly List<ZnodeOperation[]> _steps = [];
+    private readonly HashSet<string> _announced = new(StringComparer.Ordinal);
 
     public List<ZnodeProblem> Problems { get; } = [];
 
@@ -48,6 +49,15 @@ internal sealed class WritePlan(ZnodeTree tree)
     /// <summary>Fails the multi unless the znode exists.</summary>
     public void Require(string path) => TryAdd(ZnodeOperation.Check(path, ZnodeStat.AnyVersion), notifies: false);
 
+    /// <summary>Adds a change notice for an entity, unless it has one.</summary>
+    public void Announce(string entityPath)
+    {
+        if (!_announced.Contains(entityPath))
+        {
+            TryAdd(NoticeFor(entityPath), notifies: false);
+        }
+    }
+
     /// <summary>The steps in as few multis as fit, each beginning with the guards.</summary>
     public List<List<ZnodeOperation>> ToMultis(ReadOnlySpan<ZnodeOperation> guards)
     {
@@ -77,16 +87,17 @@ internal sealed class WritePlan(ZnodeTree tree)
         }
     }
 
+    private ZnodeOperation NoticeFor(string entityPath)
+    {
+        _announced.Add(entityPath);
+        (string path, byte[] data) = ChangeNotices.For(entityPath);
+        PutIfAbsent(ZnodePaths.ParentOf(path));
+        return ZnodeOperation.Create(path, data, ZnodeMode.PersistentSequential);
+    }
+
     private bool TryAdd(ZnodeOperation operation, bool notifies)
     {
-        ZnodeOperation[] step = [operation];
-        if (notifies)
-        {
-            (string path, byte[] data) = ChangeNotices.For(operation.Path);
-            PutIfAbsent(ZnodePaths.ParentOf(path));
-            step = [operation, ZnodeOperation.Create(path, data, ZnodeMode.PersistentSequential)];
-        }
-
+        ZnodeOperation[] step = notifies ? [operation, NoticeFor(operation.Path)] : [operation];
         if (step.Sum(static candidate => candidate.Size) > StepBytesMax)
         {
             Problems.Add(new ZnodeProblem(

@@ -1,0 +1,88 @@
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Finds out from the change notices which entities must be read. What a session leaves unfinished is done in the next.
+/// On the metadata mailbox.
+/// </summary>
+internal sealed class NoticeReader
+{
+    private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unlisted = new(ChangeNotices.Folders, StringComparer.Ordinal);
+    private readonly SortedSet<string> _unread = new(StringComparer.Ordinal);
+    private readonly Action<WatchEvent> _watch;
+
+    /// <param name="whenDue">Called when <see cref="Read"/> may find something new.</param>
+    public NoticeReader(TreeSession session, Action whenDue)
+    {
+        _watch = changed =>
+        {
+            _unlisted.Add(changed.Path);
+            whenDue();
+        };
+        session.Ended += () => _unlisted.UnionWith(ChangeNotices.Folders);
+    }
+
+    /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
+    public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The folders with notices that are gone or unreadable, until the caller has made up for them.</summary>
+    public HashSet<string> Incomplete { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Reads all notices that were written before the call. One call at a time.</summary>
+    /// <param name="done">Gets what has failed, if anything; the call must be repeated then.</param>
+    public void Read(IZooKeeper tree, Action<ZooKeeperResult?> done) => tree.Sync(synced =>
+    {
+        ZooKeeperResult? failure = synced.IsOk ? null : synced;
+        List<string> folders = [.. _unlisted];
+        _unlisted.Clear();
+        // A folder is created with the first ACL or token, and only this call watches an absent znode.
+        folders.ForEach(folder => tree.Exists(folder, static _ => { }, _watch));
+        ZnodeCalls.ForEach(folders, (folder, then) => tree.GetChildren(folder, then, _watch), listings =>
+        {
+            listings.ForEach(OnListed);
+            ZnodeCalls.ForEach([.. _unread], (path, then) => tree.GetData(path, then), notices =>
+            {
+                notices.ForEach(OnNotice);
+                done(failure ?? listings.Find(ZnodeCalls.HasFailed));
+            });
+        });
+    });
+
+    private void OnListed(ZooKeeperResult listing)
+    {
+        string folder = listing.Path;
+        if (ZnodeCalls.HasFailed(listing))
+        {
+            _unlisted.Add(folder);
+            Incomplete.Add(folder);
+            return;
+        }
+
+        bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
+        if (listing.IsOk)
+        {
+            List<string> added = _counters[folder].Advance(listing, out bool isComplete);
+            _unread.UnionWith(isFirst ? [] : added.Select(name => ZnodePaths.Child(folder, name)));
+            if (isFirst || !isComplete)
+            {
+                Incomplete.Add(folder);
+            }
+        }
+    }
+
+    /// <summary>One that names no entity is ignored, as in Apache Kafka.</summary>
+    private void OnNotice(ZooKeeperResult found)
+    {
+        _unread.Remove(found.Path);
+        if (!found.IsOk)
+        {
+            Incomplete.Add(ZnodePaths.ParentOf(found.Path));
+        }
+        else if (ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
+        {
+            Announced.Add(entity);
+        }
+    }
+}
