@@ -184,6 +184,57 @@ public sealed class ToldDamageTests
         Assert.Equal(new Offset(40), Reopen(test.Restart()).LogEndOffset);
     }
 
+    [Theory]
+    [InlineData("junk", false)]
+    [InlineData("version: 0\ntopic_id: ?", false)]
+    [InlineData("", true)]
+    [InlineData("version: 0\0\0", true)]
+    public void A_power_failure_explains_only_a_torn_topic_id_of_a_new_log(string content, bool isCheckpointed)
+    {
+        var test = new TestLog();
+        PartitionLog log = test.Open();
+        log.Append(TestLog.Batch());
+        log.UpdateHighWatermark(log.LogEndOffset);
+        if (isCheckpointed)
+        {
+            test.Directory.CheckpointHighWatermarks();
+        }
+
+        AtomicFile.Write(
+            test.Disk, PartitionPath, PartitionMetadataFile.Name, Encoding.UTF8.GetBytes(content));
+
+        test = test.Restart();
+        LogOpenResult refused = test.Directory.Open(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now);
+        Assert.Equal(ErrorCode.KafkaStorageError, refused.Error);
+        Assert.Contains("delete this file", refused.Message, StringComparison.Ordinal);
+    }
+
+    // Bytes 0 to 7 of a batch are its base offset, 23 to 26 its last offset delta. Every third batch is in the index.
+    [Theory]
+    [InlineData(5, 0x01)]
+    [InlineData(7, 0x20)]
+    [InlineData(23, 0x80)]
+    [InlineData(24, 0x40)]
+    [InlineData(26, 0x02)]
+    public void A_batch_with_damaged_offsets_does_not_hide_those_after_it(int position, byte bits)
+    {
+        for (int damaged = 33; damaged < 39; damaged++)
+        {
+            PartitionLog log = Filled(valueBytes: 1500).Directory.Find(TestLog.Partition)!;
+            LogRead batch = log.Read(new Offset(damaged), 1, log.LogEndOffset, atLeastOneBatch: true);
+            byte[] one = new byte[1];
+            batch.Region.File.File.Read(one, batch.Region.Position + position);
+            one[0] ^= bits;
+            batch.Region.File.File.Write(one, batch.Region.Position + position);
+
+            for (Offset from = new(damaged + 1); from < log.LogEndOffset; from += 1)
+            {
+                LogRead read = log.Read(from, 1, log.LogEndOffset, atLeastOneBatch: true);
+                Assert.Equal((ErrorCode.None, from), (read.Error, read.BaseOffset));
+            }
+        }
+    }
+
     private static TestLog Filled(int segmentBytes = 1_000_000, int valueBytes = 10)
     {
         var test = new TestLog(config: LogConfig.Default with { SegmentBytes = segmentBytes });

@@ -32,6 +32,18 @@ internal static class PartitionMetadataFile
         }
     }
 
+    /// <summary>True for what a power failure can leave of the file: its beginning, or zeros.</summary>
+    public static bool IsTorn(ReadOnlySpan<byte> content)
+    {
+        ReadOnlySpan<byte> head = "version: 0\ntopic_id: "u8;
+        ReadOnlySpan<byte> written = content.TrimEnd((byte)0);
+        return head.StartsWith(written)
+            || (written.StartsWith(head)
+                && written.Length < Format(Uuid.Zero).Length
+                && Encoding.ASCII.GetString(written[head.Length..])
+                    .All(static digit => char.IsAsciiLetterOrDigit(digit) || digit is '-' or '_'));
+    }
+
     public static Uuid Parse(ReadOnlySpan<byte> content, string name)
     {
         Uuid id = default;

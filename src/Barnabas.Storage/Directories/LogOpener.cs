@@ -21,6 +21,9 @@ internal sealed class LogOpener(
     /// <summary>The damage that <see cref="Recover"/> has found, until the log is opened.</summary>
     private readonly ConcurrentDictionary<TopicPartition, (Uuid TopicId, LogOpenResult Result)> _damaged = new();
 
+    /// <summary>The last process ran since the machine was booted and the volume was mounted.</summary>
+    private readonly bool _wasOnlyKilled = found is { IntactBrokerEpoch: >= 0, Validated.BootId.Length: > 0 };
+
     private bool WasCleanShutdown => found.Marker is not null;
 
     /// <summary>See <see cref="LogDirectory.TailTruncated"/>.</summary>
@@ -159,8 +162,11 @@ internal sealed class LogOpener(
             };
         }
 
-        // A validated position is from this boot, so no power failure can have taken the topic id since.
-        bool mayBeTorn = MayBeUnfinished(opening) && opening.Validated is null;
+        // The topic id is synced before a high watermark above zero is checkpointed. A validated position is from this
+        // boot, so no power failure can have taken the topic id since.
+        bool mayBeTorn = MayBeUnfinished(opening)
+            && opening is { HighWatermark.Value: 0, Validated: null }
+            && !_wasOnlyKilled;
         mismatch = isNew ? null : TopicIdCheck.FindMismatch(services.Disk, path, names, topicId, mayBeTorn);
         return mismatch is null
             ? new RecoveredLog(identity, opening, new LogRecovery(services.Disk, opening, host).Open())

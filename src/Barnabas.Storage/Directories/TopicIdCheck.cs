@@ -13,7 +13,7 @@ internal static class TopicIdCheck
     /// <param name="names">The names of the files in the directory.</param>
     /// <param name="topicId">Zero accepts any topic.</param>
     /// <param name="mayBeUnfinished">
-    /// The partition may have been created just before a power failure, which explains an unreadable file. Otherwise
+    /// The partition may have been created just before a power failure, which explains a torn file. Otherwise
     /// <see cref="LogDamagedException"/> is thrown, so that the records are not replaced by an empty log.
     /// </param>
     public static string? FindMismatch(
@@ -26,9 +26,10 @@ internal static class TopicIdCheck
             return null;
         }
 
+        byte[] content = AtomicFile.Read(disk, file);
         try
         {
-            Uuid found = PartitionMetadataFile.Parse(AtomicFile.Read(disk, file), file);
+            Uuid found = PartitionMetadataFile.Parse(content, file);
             if (IsDamagedCopy(found, topicId) && HasRecords(disk, directory, names))
             {
                 throw Damaged($"{file}: the topic id {found} seems to have a damaged character", topicId);
@@ -40,7 +41,7 @@ internal static class TopicIdCheck
         }
         catch (CheckpointFormatException damage) when (HasRecords(disk, directory, names))
         {
-            return mayBeUnfinished
+            return mayBeUnfinished && PartitionMetadataFile.IsTorn(content)
                 ? $"It is unknown to which topic the records in {directory} belong: {damage.Message}"
                 : throw Damaged(damage.Message, topicId);
         }

@@ -33,6 +33,9 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
     /// </summary>
     public Offset DurableBase => new(Volatile.Read(ref _durableBase));
 
+    /// <summary>True once the folder and its topic id have been synced.</summary>
+    public bool IsNameDurable => Volatile.Read(ref _isNameDurable);
+
     /// <summary>Segment files were created or renamed, which is not durable before the directory is synced.</summary>
     public void NamesChanged() => _namesChanged = true;
 
