@@ -9,6 +9,11 @@ namespace Barnabas.Broker;
 /// <summary>The partitions of a coordinator's topic as its log.</summary>
 internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppender appender) : ICoordinatorLog
 {
+    public bool ChecksCrcs { get; init; } = true;
+
+    /// <summary>Is told of a partition that this broker leads in an epoch, and cannot load.</summary>
+    public Action<Partition, LeaderEpoch>? Damaged { get; init; }
+
     public int MaxBatchBytes(int partition) =>
         Find(partition) is { IsOnline: true } found ? found.Log.Config.Append.MaxMessageBytes : 0;
 
@@ -66,6 +71,14 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
 
     public bool DeleteBefore(int partition, LeaderEpoch epoch, Offset offset) =>
         Find(partition) is { } found && Leads(found, epoch) && found.DeleteRecords(offset, out _) == ErrorCode.None;
+
+    public void OnDamaged(int partition, LeaderEpoch epoch)
+    {
+        if (Find(partition) is { } found)
+        {
+            Damaged?.Invoke(found, epoch);
+        }
+    }
 
     private static bool Leads(Partition partition, LeaderEpoch epoch) =>
         partition.Leadership is { IsLocal: true } leadership && leadership.Epoch == epoch;

@@ -17,7 +17,7 @@ internal static class GroupSetup
     private const int LoadersMax = 4;
 
     public static GroupCoordinator Make(
-        NodeServices node, SharedState shared, LocalTopics topics, LogAppender appender, IShareStatePersister shares)
+        NodeServices node, SharedState shared, ReplicaServices replicas, IShareStatePersister shares)
     {
         // The partition of a group depends on the number of partitions. So that of the existing topic counts; the
         // setting is only used to create it.
@@ -41,7 +41,7 @@ internal static class GroupSetup
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
             },
-            new CoordinatorLog(InternalTopics.ConsumerOffsets, topics, appender),
+            CoordinatorLogSetup.Make(InternalTopics.ConsumerOffsets, node, replicas),
             new CoordinatorTopics(shared.Cluster),
             shares,
             node.Events,

@@ -24,7 +24,7 @@ internal sealed class ShareStateServices
         Lazy<IMailbox> mailbox = new(() => node.Seams.Scheduler.CreateMailbox("share-state"));
         Local = new LocalShareCoordinator(cluster, partitions => new ShareCoordinator(
             Options(node, partitions),
-            new CoordinatorLog(InternalTopics.ShareGroupState, replicas.Topics, replicas.Appender),
+            CoordinatorLogSetup.Make(InternalTopics.ShareGroupState, node, replicas),
             new CoordinatorTopics(cluster),
             node.Events,
             node.Seams.Time,

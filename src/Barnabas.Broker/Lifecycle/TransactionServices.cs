@@ -13,19 +13,18 @@ internal sealed class TransactionServices
         NodeServices node,
         SharedState shared,
         IControllerChannel controller,
-        LocalTopics topics,
-        LogAppender appender,
+        ReplicaServices replicas,
         GroupCoordinator groups)
     {
         (NodeConfiguration configuration, TimeProvider time) = (node.Configuration, node.Seams.Time);
         ClusterView cluster = shared.Cluster;
         TimeSpan timeout = configuration.Network.RequestTimeout;
         ProducerIds = new ProducerIds(cluster, controller, node.Control);
-        Markers = new EndTxnMarkerAppender(topics, appender, groups, time, node.Control, timeout);
+        Markers = new EndTxnMarkerAppender(replicas.Topics, replicas.Appender, groups, time, node.Control, timeout);
         TransactionMarkerChannel markerChannel = new(cluster, Markers, ChannelsFor("markers"), node.Control);
         Coordinator = new TransactionCoordinator(
             Options(cluster.Image, configuration, node.Codecs),
-            new CoordinatorLog(InternalTopics.TransactionState, topics, appender),
+            CoordinatorLogSetup.Make(InternalTopics.TransactionState, node, replicas),
             new CoordinatorTopics(cluster),
             new TransactionCluster(cluster, ProducerIds, markerChannel),
             node.Events,

@@ -160,7 +160,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     public bool IsUnwritableIgnored => _isUnwritableIgnored;
 
     private bool WantsFence =>
-        !_isReady || (_isUnwritableIgnored && _isYielding) || (IsStalled() && (_isUnwritableIgnored || !ServesReads()));
+        !_isReady || _isYielding || (IsStalled() && (_isUnwritableIgnored || !ServesReads()));
 
     /// <summary>Asks to be fenced while replicas have to leave the ISR and have no other way.</summary>
     public void SetYielding(bool isYielding)

@@ -31,6 +31,11 @@ public static class GroupKeys
             "How long a write of the coordinator may take until its replicas have it.",
             AtLeast(1));
 
+    public static readonly ConfigKey<bool> CoordinatorCheckCrcs =
+        Key<bool>("barnabas.coordinator.check.crcs", Bool, "true", Low, Fixed,
+            "Whether a coordinator refuses a log that has a batch with a wrong checksum. With false it uses the " +
+            "batch, as Apache Kafka does, and a damaged offset can make consumers skip records.");
+
     public static readonly ConfigKey<int> OffsetsLoadBufferSize =
         Key<int>("offsets.load.buffer.size", Int, "5242880", High, Fixed,
             "How many bytes are read at once when a coordinator loads its state.",
@@ -76,6 +81,7 @@ public static class GroupKeys
         GroupMaxSize,
         OffsetMetadataMaxBytes,
         OffsetsCommitTimeoutMs,
+        CoordinatorCheckCrcs,
         OffsetsLoadBufferSize,
         OffsetsRetentionMinutes,
         OffsetsRetentionCheckIntervalMs,

@@ -37,6 +37,11 @@ internal sealed class CoordinatorLoader<TShard>(CoordinatorSettings<TShard> sett
         if (read.Error != ErrorCode.None)
         {
             load.Failure = $"the log cannot be read: {read.Error}";
+            if (read.Error == ErrorCode.CorruptMessage)
+            {
+                settings.Log.OnDamaged(load.Partition, load.Epoch);
+            }
+
             return false;
         }
 
@@ -72,6 +77,13 @@ internal sealed class CoordinatorLoader<TShard>(CoordinatorSettings<TShard> sett
     {
         foreach (RecordBatch batch in new RecordBatchIterator(_buffer.AsSpan(0, read.Count)))
         {
+            if (settings.Log.ChecksCrcs && !batch.IsCrcValid())
+            {
+                load.Failure = $"the batch at offset {batch.BaseOffset} has a wrong checksum";
+                settings.Log.OnDamaged(load.Partition, load.Epoch);
+                return;
+            }
+
             // The committed state ends at the high watermark: readers see the last snapshot before it.
             if (batch.BaseOffset >= read.HighWatermark && load.Registry.Count == 0)
             {

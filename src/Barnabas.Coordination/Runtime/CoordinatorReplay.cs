@@ -25,11 +25,6 @@ internal sealed class CoordinatorReplay(CompressionCodecs codecs, CoordinatorCou
 
     private string? ReplayRecords(ICoordinatorShard shard, RecordBatch batch)
     {
-        if (!batch.IsCrcValid())
-        {
-            return $"the batch at offset {batch.BaseOffset} has a wrong checksum";
-        }
-
         RecordReader records = _scratch.Read(batch, codecs, DecompressionLimit.Off);
         while (records.MoveNext())
         {

@@ -6,6 +6,9 @@ namespace Barnabas.Coordination;
 /// <summary>The partitions of a coordinator's topic. Implemented by the broker.</summary>
 public interface ICoordinatorLog
 {
+    /// <summary>False if batches with a wrong checksum are loaded, as in Apache Kafka.</summary>
+    bool ChecksCrcs => true;
+
     /// <summary>The maximum size of a batch in bytes (<c>max.message.bytes</c> of the topic).</summary>
     int MaxBatchBytes(int partition);
 
@@ -40,4 +43,9 @@ public interface ICoordinatorLog
     /// a mailbox that may block.
     /// </summary>
     bool DeleteBefore(int partition, LeaderEpoch epoch, Offset offset);
+
+    /// <summary>A load has met damage, which other replicas may not have. On the loading mailbox.</summary>
+    void OnDamaged(int partition, LeaderEpoch epoch)
+    {
+    }
 }
