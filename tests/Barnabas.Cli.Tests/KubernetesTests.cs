@@ -72,9 +72,35 @@ public sealed class KubernetesTests
     public void A_quorum_does_not_start_to_shrink_to_one_voter() =>
         Assert.Equal(RolloutAction.Wait, Next(Pool(3, 1), Cluster(3)).Action);
 
+    [Fact]
+    public void A_grown_cluster_adds_replicas_then_restarts_then_raises_the_minimums()
+    {
+        Assert.Equal(RolloutAction.Replicate, Next(Outdated(GrownFrom(1), 0), Cluster(3, 0)).Action);
+        Assert.Equal(RolloutAction.Replicate, Next(GrownFrom(2), Cluster(3, 0, 1)).Action);
+        Assert.Equal((RolloutAction.Evict, 0), Next(Outdated(GrownFrom(1), 0), Cluster(3, 0, 1, 2)));
+        Assert.Equal(RolloutAction.Settle, Next(GrownFrom(1), Cluster(3, 0, 1, 2)).Action);
+    }
+
+    [Fact]
+    public void A_factor_that_the_user_has_chosen_is_kept()
+    {
+        Assert.Equal(RolloutAction.Done, Next(GrownFrom(3), Cluster(3, 0)).Action);
+        Assert.Equal(RolloutAction.Settle, Next(GrownFrom(null), Cluster(3, 0)).Action);
+        Assert.Equal(2, Goal(GrownFrom(1), new TopicSpec("t", [], ReplicationFactor: 2)).FactorOf("t"));
+        Assert.Equal(3, Goal(GrownFrom(3), new TopicSpec("t", [], ReplicationFactor: 5)).FactorOf("t"));
+    }
+
+    private static ReplicationGoal Goal(NodePool pool, params TopicSpec[] topics) =>
+        new(pool, new(3, 2, [], []), topics);
+
+    private static NodePool GrownFrom(int? factor) => Pool(3, 3) with
+    {
+        Claims = new Dictionary<int, VolumeClaim> { [0] = new("data-k-0", Member) { Factor = factor } },
+    };
+
     private static (RolloutAction Action, int Ordinal) Next(NodePool pool, ClusterStatus? cluster)
     {
-        RolloutStep step = new RolloutPlanner(Release(pool), cluster, allowsDowntime: false).Next();
+        RolloutStep step = new RolloutPlanner(Release(pool), cluster, Goal(pool), allowsDowntime: false).Next();
         return (step.Action, step.Ordinal);
     }
 
@@ -86,7 +112,10 @@ public sealed class KubernetesTests
             Pods = Enumerable.Range(0, replicas)
                 .ToDictionary(static one => one, static one => new NodePod($"k-{one}", "", PodPhase.Ready, false)),
             Claims = claims.Index().ToDictionary(static one => one.Index, static one =>
-                new VolumeClaim($"data-k-{one.Index}", one.Item, one.Item == Member ? "id" : null, "combined")),
+                new VolumeClaim($"data-k-{one.Index}", one.Item, one.Item == Member ? "id" : null, "combined")
+                {
+                    Factor = 3,
+                }),
         };
 
     private static NodePool Outdated(NodePool pool, params int[] ordinals) =>

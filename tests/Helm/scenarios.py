@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import shutil
 import signal
 import socket
@@ -9,7 +10,7 @@ import ssl
 from typing import Any
 
 from control_plane import BRIDGE, CORE
-from release import DOMAIN, PARTITIONS, Release
+from release import BOOTSTRAP, DOMAIN, PARTITIONS, Release
 from tools import sh
 
 THREE = [0, 1, 2]
@@ -75,6 +76,46 @@ def scaling(release: Release) -> None:
     release.wait("the operator's refusal", lambda: "cannot move" in release.logs("operator*"))
     assert release.pods() == pods
     release.upgrade(replicas=3)
+    release.check_load()
+
+
+def growing(release: Release) -> None:
+    """From one node to two and three under load. Existing topics get more replicas, and stay writable."""
+    def layout(topic: str) -> tuple[set[int], str]:
+        """The numbers of in-sync replicas, and their minimum."""
+        text = release.tool("topics", "--describe", "--topic", topic)
+        return ({len(ids.split(",")) for ids in re.findall(r"Isr: ([\d,]+)", text)},
+                re.findall(r"min.insync.replicas=(\d+)", text)[0])
+
+    release.upgrade(replicas=1, topics={**SOURCE, "strict": {"config": {"min.insync.replicas": 2}}},
+                    config={"offsets.topic.num.partitions": 3, "transaction.state.log.num.partitions": 3})
+    release.start_load()
+    release.tool("producer-perf-test", "--topic", "strict", "--num-records", "1000", "--record-size", "1000",
+                 "--throughput", "-1", "--transactional-id", "filler")
+    pods = release.pods()
+
+    release.step("hold the copy of a topic with fewer replicas than its minimum, write to it, and restart the operator")
+    brokers = ("configs", "--alter", "--entity-type", "brokers", "--entity-default")
+    release.tool("producer-perf-test", "--topic", "strict", "--num-records", "20000", "--record-size", "1000",
+                 "--throughput", "-1")
+    release.tool(*brokers, "--add-config", "leader.replication.throttled.rate=1000")
+    release.upgrade(wait=False, replicas=2)
+    release.wait("the copy", lambda: "it needs 2 replicas" in release.logs("operator*")
+                 and "strict-0" in release.tool("reassign-partitions", "--list"))
+    sh("kcat", "-P", "-b", BOOTSTRAP, "-t", "strict", "-X", "acks=all", "-X", "retries=0", text="during\n")
+    assert layout("strict") == ({1}, "1")
+    sh("kubectl", "delete", "pod", "--selector", "barnabas/operator")
+    release.tool(*brokers, "--delete-config", "leader.replication.throttled.rate")
+    release.upgrade()
+    assert (layout("source"), layout("strict")) == (({2}, "1"), ({2}, "2"))
+    assert pods.items() <= release.pods().items()
+
+    release.upgrade(replicas=3)
+    release.healthy(THREE, THREE)
+    release.tool("topics", "--create", "--topic", "later")
+    for topic in ("source", "strict", "later", "__consumer_offsets", "__transaction_state"):
+        assert layout(topic) == ({3}, "2"), topic
+    assert release.kubelet.most_terminating == 1
     release.check_load()
 
 
@@ -224,4 +265,5 @@ def secure(release: Release) -> None:
     assert "hush" not in public and base64.b64encode(b"hush-s").decode() not in public and "PRIVATE KEY" not in public
 
 
-SCENARIOS = {scenario.__name__: scenario for scenario in (lifecycle, scaling, balancing, dedicated, single, secure)}
+SCENARIOS = {scenario.__name__: scenario
+             for scenario in (lifecycle, scaling, growing, balancing, dedicated, single, secure)}

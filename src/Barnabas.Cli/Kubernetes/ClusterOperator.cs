@@ -36,9 +36,10 @@ internal sealed class ClusterOperator(ReleaseObjects objects, OperatorSpec spec,
             problem = $"; {failure.Message}";
         }
 
-        RolloutStep step = new RolloutPlanner(release, status, spec.AllowDowntime).Next();
-        // Not before all brokers are known, so that new topics are spread over them; but also while a rollout waits.
         NodePool brokers = release.Pools.First(static pool => pool.IsBroker);
+        ReplicationGoal goal = new(brokers, spec.Replication, spec.Topics);
+        RolloutStep step = new RolloutPlanner(release, status, goal, spec.AllowDowntime).Next();
+        // Not before all brokers are known, so that new topics are spread over them; but also while a rollout waits.
         if (step.Action is RolloutAction.Wait or RolloutAction.Done && status?.Quorum is not null
             && Enumerable.Range(brokers.FirstId, brokers.Wanted).All(id => status.FindBroker(id) is not null))
         {
@@ -46,7 +47,7 @@ internal sealed class ClusterOperator(ReleaseObjects objects, OperatorSpec spec,
         }
 
         loop.Log(step.Text + problem);
-        await ExecuteAsync(step, client, status, cancellation).ConfigureAwait(false);
+        await ExecuteAsync(step, client, status, goal, cancellation).ConfigureAwait(false);
         return step.Action == RolloutAction.Done && problem.Length == 0;
     }
 
@@ -79,7 +80,11 @@ internal sealed class ClusterOperator(ReleaseObjects objects, OperatorSpec spec,
     }
 
     private async Task ExecuteAsync(
-        RolloutStep step, ClusterClient client, ClusterStatus? status, CancellationToken cancellation)
+        RolloutStep step,
+        ClusterClient client,
+        ClusterStatus? status,
+        ReplicationGoal goal,
+        CancellationToken cancellation)
     {
         if (step.Pool is not { } pool)
         {
@@ -95,6 +100,9 @@ internal sealed class ClusterOperator(ReleaseObjects objects, OperatorSpec spec,
             RolloutAction.Shrink => ShrinkAsync(pool, step.Ordinal, cancellation),
             RolloutAction.Unregister =>
                 UnregisterAsync(client.Admin, status!, pool, pool.FirstId + step.Ordinal, cancellation),
+            RolloutAction.Replicate => ReplicateAsync(client, status!, goal, cancellation),
+            RolloutAction.Settle =>
+                new InSyncMinimums(client.Admin, objects, goal, cancellation).SettleAsync(status!, spec.Replication),
             _ => AdmitAsync(client, status!, pool, cancellation),
         }).ConfigureAwait(false);
     }
@@ -108,6 +116,22 @@ internal sealed class ClusterOperator(ReleaseObjects objects, OperatorSpec spec,
         IReadOnlyList<BlockedMove> left = plan.Blocked.Count > 0
             ? plan.Blocked
             : (await MoveAsync(client, plan, cancellation).ConfigureAwait(false)).Failed;
+        await WaitIfBlockedAsync(left, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task ReplicateAsync(
+        ClusterClient client, ClusterStatus status, ReplicationGoal goal, CancellationToken cancellation)
+    {
+        MovePlan plan = ReplicationPlanner.Plan(status, goal.FactorOf, _moves);
+        await new InSyncMinimums(client.Admin, objects, goal, cancellation).LowerAsync(status).ConfigureAwait(false);
+        IReadOnlyList<BlockedMove> left = plan.Moves.Count == 0
+            ? plan.Blocked
+            : (await MoveAsync(client, plan, cancellation).ConfigureAwait(false)).Failed;
+        await WaitIfBlockedAsync(left, cancellation).ConfigureAwait(false);
+    }
+
+    private async Task WaitIfBlockedAsync(IReadOnlyList<BlockedMove> left, CancellationToken cancellation)
+    {
         if (ReportText.ByReason(left).FirstOrDefault() is { } blocked)
         {
             loop.Log($"Waiting: cannot move {blocked}");

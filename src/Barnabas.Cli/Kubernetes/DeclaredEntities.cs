@@ -103,7 +103,7 @@ internal sealed class DeclaredEntities(OperatorSpec spec)
                 && partition.Replicas.Count != (topic.ReplicationFactor ?? partition.Replicas.Count)))
         {
             throw new CommandFailure($"it has {partitions.Count} partitions with {partitions[0].Replicas.Count} "
-                + "replicas. Partitions can only be added, and reassign-partitions changes the replication factor");
+                + "replicas. The operator only adds partitions and replicas, at most one replica for each broker");
         }
 
         if (topic.Partitions > partitions.Count)

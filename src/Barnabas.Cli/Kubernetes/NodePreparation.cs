@@ -107,7 +107,8 @@ internal sealed class NodePreparation(KubernetesApi api, NodeSpec spec, string f
             keys.Remove("controller.quorum.voters");
         }
 
-        spec.Config.ToList().ForEach(entry => keys[entry.Key] = entry.Value);
+        NodePool brokers = release.Pools.First(static candidate => candidate.IsBroker);
+        spec.Config.ToList().ForEach(entry => keys[entry.Key] = ReplicationGoal.Resolve(entry.Value, brokers));
         string id = keys["node.id"] = (pool.FirstId + Ordinal).ToString(CultureInfo.InvariantCulture);
         keys["controller.quorum.bootstrap.servers"] = spec.Access.Addresses(
             release.Pools.First(static candidate => candidate.IsController), ClusterAccess.ControllerPort);

@@ -10,6 +10,7 @@ internal sealed record OperatorSpec(
     bool Balance,
     bool IgnoreRacks,
     bool AllowDowntime,
+    ReplicationDefaults Replication,
     IReadOnlyList<TopicSpec> Topics,
     IReadOnlyList<UserSpec> Users,
     IReadOnlyList<string> RemovedUsers);

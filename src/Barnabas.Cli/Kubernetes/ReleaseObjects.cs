@@ -29,6 +29,16 @@ internal sealed class ReleaseObjects(KubernetesApi api, string cluster)
             annotations["barnabas/cluster-id"] = claim.ClusterId;
         }
 
+        if (claim.Factor is { } factor)
+        {
+            annotations["barnabas/replication-factor"] = factor.ToString(CultureInfo.InvariantCulture);
+        }
+
+        if (claim.Lowered is not null)
+        {
+            annotations["barnabas/lowered-min-insync"] = claim.Lowered;
+        }
+
         if (claim.Layout is not null)
         {
             labels["barnabas/layout"] = claim.Layout;
@@ -78,7 +88,13 @@ internal sealed class ReleaseObjects(KubernetesApi api, string cluster)
         NameOf(claim),
         Enum.TryParse(Annotation(claim, "state"), out ClaimState state) ? state : ClaimState.Unknown,
         Annotation(claim, "cluster-id"),
-        (string?)claim["metadata"]!["labels"]?["barnabas/layout"]);
+        (string?)claim["metadata"]!["labels"]?["barnabas/layout"])
+    {
+        Factor = int.TryParse(Annotation(claim, "replication-factor"), CultureInfo.InvariantCulture, out int factor)
+            ? factor
+            : null,
+        Lowered = Annotation(claim, "lowered-min-insync"),
+    };
 
     private static NodePool Pool(JsonNode set, JsonNode[] pods, VolumeClaim[] claims)
     {

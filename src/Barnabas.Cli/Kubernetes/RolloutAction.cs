@@ -23,6 +23,12 @@ internal enum RolloutAction
     /// <summary>Removes a stopped node from the voters and the brokers.</summary>
     Unregister,
 
+    /// <summary>Adds the replicas that the <see cref="ReplicationGoal"/> asks for.</summary>
+    Replicate,
+
+    /// <summary>Sets the minimums of in-sync replicas for that goal, and records that it is reached.</summary>
+    Settle,
+
     /// <summary>Gives new brokers their share, and makes their claims members.</summary>
     Admit,
 }

@@ -7,7 +7,8 @@ namespace Barnabas.Cli;
 /// point. Pure.
 /// </summary>
 /// <param name="cluster">Null if no broker answers.</param>
-internal sealed class RolloutPlanner(ReleaseState release, ClusterStatus? cluster, bool allowsDowntime)
+internal sealed class RolloutPlanner(
+    ReleaseState release, ClusterStatus? cluster, ReplicationGoal goal, bool allowsDowntime)
 {
     private IEnumerable<(NodePool Pool, int Ordinal, NodePod Pod)> Outdated => release.Pools
         .SelectMany(static pool => pool.Pods.Select(pod => (Pool: pool, Ordinal: pod.Key, Pod: pod.Value)))
@@ -17,7 +18,8 @@ internal sealed class RolloutPlanner(ReleaseState release, ClusterStatus? cluste
 
     public RolloutStep Next() =>
         Grow() ?? ReplaceStopped() ?? AwaitPods() ?? AwaitCluster() ?? ReplaceUnready() ?? Unregister()
-        ?? AwaitNodes() ?? Shrink() ?? Roll() ?? Admit() ?? new(RolloutAction.Done, "All nodes are up to date");
+        ?? AwaitNodes() ?? Shrink() ?? Replicate() ?? Roll() ?? Settle() ?? Admit()
+        ?? new(RolloutAction.Done, "All nodes are up to date");
 
     private static RolloutStep Wait(string reason) => new(RolloutAction.Wait, $"Waiting: {reason}");
 
@@ -117,6 +119,15 @@ internal sealed class RolloutPlanner(ReleaseState release, ClusterStatus? cluste
             : Obstacle(pool, last) is { } obstacle ? Wait(obstacle)
             : new(RolloutAction.Shrink, $"Stopping {pool.PodName(last)}", pool, last);
     }
+
+    /// <summary>Before the restarts, which are not safe with too few replicas.</summary>
+    private RolloutStep? Replicate() => cluster!.Topics.Any(goal.LacksReplicas)
+        ? new(RolloutAction.Replicate, "Raising replication factors", goal.Brokers)
+        : null;
+
+    /// <summary>After the restarts, because until then new topics can get the former defaults.</summary>
+    private RolloutStep? Settle() =>
+        goal.IsOpen ? new(RolloutAction.Settle, "Checking min.insync.replicas", goal.Brokers) : null;
 
     private RolloutStep? Roll() => Outdated
         .Select(item => Obstacle(item.Pool, item.Ordinal) is { } obstacle

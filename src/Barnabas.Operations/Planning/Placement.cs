@@ -3,7 +3,7 @@ using static Barnabas.Operations.Wording;
 namespace Barnabas.Operations;
 
 /// <summary>
-/// The replicas of a cluster while a plan is made. A replica can only be replaced by another one, on a broker that is
+/// The replicas of a cluster while a plan is made. A replica can only be added or replaced, on a broker that is
 /// up and has room, and not so that the partition is in fewer racks (I-121).
 /// </summary>
 internal sealed class Placement
@@ -123,6 +123,26 @@ internal sealed class Placement
         Brokers[source].Weight -= partition.Weight;
         target.Weight += partition.Weight;
         target.Room -= partition.Bytes;
+    }
+
+    /// <summary>Adds a replica on the lightest broker of the emptiest rack; false if none can take it.</summary>
+    public bool TryAdd(PlacedPartition partition, string reason)
+    {
+        PlacedBroker? target = Receivers
+            .Where(broker => !partition.Replicas.Contains(broker.Id) && broker.HasRoomFor(partition.Bytes))
+            .MinBy(broker => (
+                partition.Replicas.Count(id => Brokers[id].Status.Rack == broker.Status.Rack),
+                Scale.Pressure(partition.Weight, broker.Weight)));
+        if (target is null)
+        {
+            return false;
+        }
+
+        partition.Replicas.Add(target.Id);
+        partition.CopyReason ??= reason;
+        target.Weight += partition.Weight;
+        target.Room -= partition.Bytes;
+        return true;
     }
 
     /// <summary>For each broker, how many partitions it will lead.</summary>

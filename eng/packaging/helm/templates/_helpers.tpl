@@ -114,16 +114,39 @@ super.users: {{ prepend $values.auth.superUsers "barnabas-node" | join ";User:" 
 {{- end }}
 {{- end -}}
 
-{{/* The keys that the value config may override. */}}
-{{- define "barnabas.defaults" -}}
-{{- $factor := min 3 .Values.replicas -}}
+{{/* The defaults that depend on the number of brokers. Without that number, a pod fills them in when it starts. */}}
+{{- define "barnabas.replication" -}}
+{{- $factor := ternary "'{replication-factor}'" (min 3 .) (empty .) -}}
+{{- $inSync := ternary "'{min-insync}'" (max 1 (sub (min 3 .) 1)) (empty .) -}}
 default.replication.factor: {{ $factor }}
 offsets.topic.replication.factor: {{ $factor }}
 transaction.state.log.replication.factor: {{ $factor }}
 share.coordinator.state.topic.replication.factor: {{ $factor }}
-min.insync.replicas: {{ max 1 (sub $factor 1) }}
-transaction.state.log.min.isr: {{ max 1 (sub $factor 1) }}
-share.coordinator.state.topic.min.isr: {{ max 1 (sub $factor 1) }}
+min.insync.replicas: {{ $inSync }}
+transaction.state.log.min.isr: {{ $inSync }}
+share.coordinator.state.topic.min.isr: {{ $inSync }}
+{{- end -}}
+
+{{/* What the operator raises existing topics to after a scale-up from one or two brokers. */}}
+{{- define "barnabas.replicationGoal" -}}
+{{- $keys := mergeOverwrite (include "barnabas.replication" .Values.replicas | fromYaml) .Values.config -}}
+{{- $offsets := get $keys "offsets.topic.replication.factor" | int -}}
+{{- $schemas := get $keys "barnabas.schema.registry.topic" | default "_schemas" | quote -}}
+factor: {{ get $keys "default.replication.factor" | int }}
+minInSync: {{ get $keys "min.insync.replicas" | int }}
+topicFactors:
+  __consumer_offsets: {{ $offsets }}
+  __transaction_state: {{ get $keys "transaction.state.log.replication.factor" | int }}
+  __share_group_state: {{ get $keys "share.coordinator.state.topic.replication.factor" | int }}
+  {{ $schemas }}: {{ $offsets }}
+topicMinInSync:
+  __transaction_state: {{ get $keys "transaction.state.log.min.isr" | int }}
+  __share_group_state: {{ get $keys "share.coordinator.state.topic.min.isr" | int }}
+  {{ $schemas }}: {{ div (add1 $offsets) 2 }}
+{{- end -}}
+
+{{/* Further keys that the value config may override. */}}
+{{- define "barnabas.defaults" -}}
 {{- if .Values.schemaRegistry.enabled }}
 {{- $short := printf "%s.%s" (include "barnabas.name" .) .Release.Namespace }}
 barnabas.schema.registry.allowed.hosts: {{ printf "%s,%s.svc.%s" $short $short .Values.clusterDomain | quote }}

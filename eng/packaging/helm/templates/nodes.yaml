@@ -10,7 +10,9 @@
 {{- if hasKey $config $key }}{{ fail (printf "config.%s is set by the chart" $key) }}{{ end }}
 {{- $_ := set $config $key $value }}
 {{- end }}
-{{- range $key, $value := include "barnabas.defaults" $ | fromYaml }}
+{{- /* Fewer than three voters cannot restart safely, so scaling must not change their pods. */}}
+{{- $brokers := ternary 0 $values.replicas (and (contains "controller" $pool.roles) (lt (int $pool.values.replicas) 3)) }}
+{{- range $key, $value := merge (include "barnabas.replication" $brokers | fromYaml) (include "barnabas.defaults" $ | fromYaml) }}
 {{- if not (hasKey $config $key) }}{{ $_ := set $config $key $value }}{{ end }}
 {{- end }}
 {{- $spec := dict "access" (include "barnabas.access" $ | fromYaml) "pool" $pool.name "layout" (include "barnabas.layout" $) "config" (include "barnabas.strings" $config | fromJson) }}

@@ -11,7 +11,7 @@
 {{- $passwords = append $passwords (dict "secret" (dict "name" $settings.secretName "optional" true "items" (list (dict "key" ($settings.secretKey | default "password") "path" $user)))) }}
 {{- end }}
 {{- $spec := omit .Values.operator "resources" }}
-{{- range $key, $value := dict "access" (include "barnabas.access" . | fromYaml) "revision" $revision "topics" $topics "users" $users "removedUsers" .Values.removedUsers }}
+{{- range $key, $value := dict "access" (include "barnabas.access" . | fromYaml) "revision" $revision "replication" (include "barnabas.replicationGoal" . | fromYaml) "topics" $topics "users" $users "removedUsers" .Values.removedUsers }}
 {{- $_ := set $spec $key $value }}
 {{- end }}
 apiVersion: v1
