@@ -101,6 +101,38 @@ public sealed class CopiedGapMoveTests : IDisposable
         Assert.All(end.Failed, static move => Assert.StartsWith("segment files are missing on broker 1", move.Reason));
     }
 
+    [Theory]
+    [InlineData("delete", "retention.ms", "-1", true)]
+    [InlineData("delete", "retention.bytes", "9000000", true)]
+    [InlineData("compact", "retention.ms", "1", true)]
+    [InlineData("delete", "retention.ms", "1", false)]
+    [InlineData("delete", "retention.bytes", "700000", false)]
+    public async Task A_drain_keeps_the_oldest_records_unless_they_have_expired(
+        string policy, string key, string value, bool isKept)
+    {
+        await using EmbeddedCluster cluster =
+            await EmbeddedCluster.StartAsync(new() { DataDirectory = _data.FullName });
+        await using ClusterClient client = new(AdminOptions.From(cluster.ClientProperties));
+        await CreateTopicAsync(cluster, policy);
+        await ProduceAsync(cluster, 0, 3, 600_000);
+        await AssignAsync(client, 2, 1);
+        await client.Admin.AlterConfigsAsync(
+            new ConfigResource(ConfigResourceType.Topic, "t"), [new(key, ConfigOperation.Set, value)]);
+
+        // With a later start offset, the broker cannot tell the loss from retention.
+        await cluster.Nodes[0].StopAsync();
+        await File.WriteAllTextAsync($"{_data.FullName}/node-1/log-start-offset-checkpoint", "0\n1\nt 0 1\n");
+        await cluster.Nodes[0].StartAsync();
+        ClusterStatus status = null!;
+        await AwaitAsync(async () => (status = await client.ReadStatusAsync(Scope)) is { Gaps: [] }
+            && status.Partitions().Single().Replicas.All(static r => r is { IsInSync: true, Bytes: not null }));
+
+        MoveProgress end = await new MoveExecutor(client).ExecuteAsync(DrainPlanner.Plan(status, [2], Fast), _ => { });
+
+        Assert.Equal(isKept ? 0 : 2, end.MovesDone);
+        Assert.All(end.Failed, static move => Assert.Contains("that broker 1 lacks, such as offset 0", move.Reason));
+    }
+
     [Fact]
     public async Task A_broker_that_was_drained_while_it_was_cut_off_sets_its_log_aside()
     {

@@ -130,7 +130,8 @@ internal static class HandlerTable
             Disconnected = controller is null ? null : controller.Disconnected,
         };
         LoadReport load = new(replicas.Topics, node.Connections);
-        LogChecker logs = new(replicas.Topics, replicas.Directories, replicas.Unwritable, node.Seams);
+        LogChecker logs =
+            new(replicas.Topics, replicas.Directories, replicas.Unwritable, replicas.Local.Uncompared, node.Seams);
         table.Add(new DescribeClusterHandler(cluster, runtime.Source, report, load, node.Reasons, logs)
         {
             Former = former,

@@ -22,7 +22,6 @@ internal sealed class MetadataApplier(
     ConfigApplier configs,
     CoordinatorLeaderships coordinators) : IMetadataSubscriber
 {
-    private readonly UncomparedReplicas _uncompared = new(cluster.Self);
     private bool _isOpened;
 
     /// <summary>See <see cref="DirectoryAssignments.AddAll"/>.</summary>
@@ -157,9 +156,28 @@ internal sealed class MetadataApplier(
         && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
         && partition.Replicas.Contains(cluster.Self);
 
+    /// <summary>One delta or snapshot can both fence and unfence the broker.</summary>
+    private bool MayHaveBeenFenced(MetadataImage image, MetadataDelta delta)
+    {
+        if (delta.Before.Brokers.GetValueOrDefault(cluster.Self) is not { Fenced: false } before
+            || image.Brokers.GetValueOrDefault(cluster.Self) is not { Fenced: false } after)
+        {
+            return true;
+        }
+
+        // Directories are cordoned just before their replicas are moved away.
+        bool isOnlyCordoning = delta.ChangedTopics.Count == 0
+            && before.CordonedLogDirectories?.Length != after.CordonedLogDirectories?.Length;
+        return before.ChangedAt != after.ChangedAt && !isOnlyCordoning;
+    }
+
     private void GiveOrders(MetadataImage image, MetadataDelta delta)
     {
-        _uncompared.OnImage(image, delta);
+        if (MayHaveBeenFenced(image, delta))
+        {
+            replicas.Uncompared.OnAbsent();
+        }
+
         ApplyDeletions(delta);
         foreach (TopicDelta topic in delta.ChangedTopics.Values)
         {
@@ -178,19 +196,18 @@ internal sealed class MetadataApplier(
     private void ApplyPartition(string topic, Uuid topicId, int number, PartitionImage state)
     {
         TopicPartition id = new(topic, number);
-        TopicIdPartition key = new(topicId, number);
-        bool isPostponed = recovery.Postpones(id, topicId, state);
+        if (recovery.Postpones(id, topicId, state))
+        {
+            return;
+        }
+
         if (state.Replicas.Contains(cluster.Self))
         {
-            _uncompared.OnAssigned(key, state, isPostponed);
-            if (!isPostponed)
-            {
-                replicas.LeadOrFollow(id, topicId, state);
-            }
+            replicas.LeadOrFollow(id, topicId, state);
         }
-        else if (!isPostponed)
+        else
         {
-            replicas.Remove(key, _uncompared.OnRemoved(key));
+            replicas.Remove(new TopicIdPartition(topicId, number));
         }
     }
 

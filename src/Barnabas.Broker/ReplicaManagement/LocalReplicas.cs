@@ -36,6 +36,8 @@ internal sealed class LocalReplicas(
 
     public DisputedTopicIds Disputed => logs.Disputed;
 
+    public UncomparedReplicas Uncompared { get; } = new(metadata.Self, time);
+
     /// <summary>Before the first orders: see <see cref="StartupRecovery"/>.</summary>
     public void Recover(IReadOnlyList<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas) =>
         recovery.Run(replicas, () => _isStopped);
@@ -74,27 +76,40 @@ internal sealed class LocalReplicas(
     /// <inheritdoc cref="LostReplicas.AddNeverCopied"/>
     public void AddNeverCopied(TopicPartition id, Uuid topicId) => logs.AddNeverCopied(id, topicId);
 
-    /// <summary>Stops a replica, if this broker has it, and deletes its files.</summary>
-    /// <param name="isUncompared">Sets them aside instead, as it does with a log that could not be opened.</param>
-    public void Remove(TopicIdPartition id, bool isUncompared)
+    /// <summary>Stops a reassigned replica, if this broker has it, and deletes its files or sets them aside.</summary>
+    public void Remove(TopicIdPartition id)
     {
-        if (!_isStopped && Find(id) is { } partition)
+        if (!_isStopped && Find(id) is { } partition && !KeepIfUncompared(partition.Id))
         {
             Stop(partition);
-            if (isUncompared || logs.IsDamaged(id))
-            {
-                Keep(partition.Id, partition.TopicId);
-            }
-            else
-            {
-                logs.Delete([partition]);
-            }
+            logs.Delete([partition]);
         }
+    }
+
+    /// <summary>Stops a reassigned replica and sets its log aside, unless that may be deleted (I-121).</summary>
+    /// <returns>False if the caller has to delete it.</returns>
+    public bool KeepIfUncompared(TopicPartition id)
+    {
+        Partition? partition = topics.Find(id);
+        if (partition is { IsOnline: true } && !Uncompared.MustKeep(id))
+        {
+            return false;
+        }
+
+        if (partition is not null)
+        {
+            Stop(partition);
+        }
+
+        Keep(id, partition?.TopicId ?? Uuid.Zero);
+        return true;
     }
 
     /// <summary>Sets aside the log of a replica that was removed, and is not served (I-121).</summary>
     public void Keep(TopicPartition id, Uuid topicId) => logs.Keep(
-        id, topicId, "It was reassigned while it was not available, and may have records that the other replicas lack");
+        id,
+        topicId,
+        "It was reassigned while or just after it was unavailable, and may have records that the other replicas lack");
 
     /// <summary>Stops replicas and deletes their files, also of those that are not open.</summary>
     public void Delete(List<TopicPartition> ids)
@@ -212,6 +227,11 @@ internal sealed class LocalReplicas(
                 mailbox.Arm(_retry ??= new RetryTimer(this), RetryInterval);
             }
 
+            if (partition.IsOnline)
+            {
+                Uncompared.OnOpened(id, isEmpty: partition.Log.LogStartOffset == partition.Log.LogEndOffset);
+            }
+
             topics.Put(partition);
             if (partition is { IsOnline: true, Log.AwaitsFlush: true })
             {
@@ -220,6 +240,7 @@ internal sealed class LocalReplicas(
             }
         }
 
+        Uncompared.OnAssigned(id, wanted);
         partition.Apply(LeadershipOf(wanted), time.Monotonic);
         if (partition is { IsOnline: true, Leadership.IsLocal: true })
         {
@@ -339,6 +360,7 @@ internal sealed class LocalReplicas(
         partition.Retire();
         moves.Cancel(partition);
         flushes.Forget(partition);
+        Uncompared.OnStopped(partition.Id);
     }
 
     private sealed class RetryTimer(LocalReplicas owner) : TimerItem

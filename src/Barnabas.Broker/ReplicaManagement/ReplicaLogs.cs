@@ -195,9 +195,6 @@ internal sealed class ReplicaLogs(
         }
     }
 
-    /// <summary>True if a log could not be opened, and may have records that no other replica has.</summary>
-    public bool IsDamaged(TopicIdPartition id) => _damaged.Contains(id);
-
     /// <summary>Like <see cref="Delete"/>, but sets the log aside unless it is empty.</summary>
     public void Keep(TopicPartition id, Uuid topicId, string why)
     {

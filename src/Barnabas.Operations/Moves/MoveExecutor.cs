@@ -15,6 +15,12 @@ public sealed class MoveExecutor(ClusterClient client)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// No move starts from an older status. A broker that has returned since was not compared, and keeps its log only
+    /// if the move starts within a minute (I-121).
+    /// </summary>
+    private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(40);
+
     private readonly ThrottleChanges _throttles = new();
 
     // What this run has asked the controller to copy, and has not seen end.
@@ -146,6 +152,10 @@ public sealed class MoveExecutor(ClusterClient client)
         {
             return error.Message;
         }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return "the cluster responds too slowly to start a move";
+        }
     }
 
     private async Task AdaptAsync(
@@ -190,6 +200,7 @@ public sealed class MoveExecutor(ClusterClient client)
             return null;
         }
 
+        using Deadline outdated = new(StatusAgeMax, client.Time, cancellation);
         ClusterStatus cluster = await ReadAsync(due, cancellation).ConfigureAwait(false);
         if (ObstacleOf(cluster) is { } obstacle)
         {
@@ -214,7 +225,8 @@ public sealed class MoveExecutor(ClusterClient client)
         Dictionary<TopicPartition, IReadOnlyList<int>?> targets = moves
             .Where(static move => move is { IsResumed: false, Disk: null })
             .ToDictionary(static move => move.Id, static move => (IReadOnlyList<int>?)move.To);
-        List<PartitionResult> results = [.. await ReassignAsync(targets, cancellation).ConfigureAwait(false)];
+        outdated.Token.ThrowIfCancellationRequested();
+        List<PartitionResult> results = [.. await ReassignAsync(targets, outdated.Token).ConfigureAwait(false)];
         foreach (PlannedMove move in moves.Where(static move => move is { IsResumed: false, Disk: not null }))
         {
             results.Add(await client.Changes

@@ -21,6 +21,16 @@ internal static class RemovalRule
 
         IReadOnlyDictionary<int, MeasuredLog> logs = comparison.Logs;
         long compactedTo = logs.Values.Select(static log => log.CompactedTo).DefaultIfEmpty().Max();
+
+        // Followers delete what precedes the start of their leader, so no successor may have lost its oldest segments.
+        if (pair.Removed == pair.Partition.Leader
+            && comparison.WholeLogs is { } whole
+            && whole.GetValueOrDefault(pair.Removed)?.UnexpiredFrom is >= 0 and long unexpired
+            && Array.FindAll(kept, broker => whole.GetValueOrDefault(broker)?.LogStart > unexpired) is [_, ..] late)
+        {
+            return new RemovalVerdict.Read(late, long.MaxValue, compactedTo) { UnexpiredFrom = unexpired };
+        }
+
         int[] measured = Array.FindAll(kept, logs.ContainsKey);
         if (!logs.TryGetValue(pair.Removed, out MeasuredLog? own) || measured.Length == 0 || comparison.Shorter is null)
         {

@@ -14,5 +14,8 @@ internal abstract record RemovalVerdict
     {
         /// <summary>For brokers that measure nothing, where every partition would have to be read whole.</summary>
         public bool IsSampled { get; init; }
+
+        /// <summary>The records from this offset up to the start of the kept logs have not expired.</summary>
+        public long UnexpiredFrom { get; init; } = long.MaxValue;
     }
 }

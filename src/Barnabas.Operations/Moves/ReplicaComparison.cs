@@ -33,6 +33,15 @@ internal sealed class ReplicaComparison(ReplicaReader reader, ReplicaPair pair, 
             (start, end) = (Math.Max(start, range.Start), Math.Min(end, range.End));
         }
 
+        for (long next = read.UnexpiredFrom; next < start;)
+        {
+            (long? lost, next) = await SearchAsync(new([(next, start)])).ConfigureAwait(false);
+            if (lost is not null)
+            {
+                return lost;
+            }
+        }
+
         long samples = Math.Clamp(pair.Partition.Bytes.GetValueOrDefault() / BytesPerSample, SamplesMin, SamplesMax);
         _stride = read.IsSampled ? Math.Max(1, (end - start) / samples) : 1;
         while (start < end)

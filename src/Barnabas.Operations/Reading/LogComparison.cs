@@ -21,6 +21,9 @@ internal sealed class LogComparison(TopicPartition partition, int[] brokers)
     /// <summary>What the brokers have measured in the last round.</summary>
     public IReadOnlyDictionary<int, MeasuredLog> Logs { get; private set; } = new Dictionary<int, MeasuredLog>();
 
+    /// <summary>What they have measured in the first round; null before it.</summary>
+    public IReadOnlyDictionary<int, MeasuredLog>? WholeLogs { get; private set; }
+
     /// <summary>The brokers that have fewer bytes than another one; null until the comparison has ended.</summary>
     public IReadOnlyList<int>? Shorter { get; private set; }
 
@@ -49,6 +52,7 @@ internal sealed class LogComparison(TopicPartition partition, int[] brokers)
         int[] dropped = [.. Brokers.Except(measured.Select(static item => item.Broker))];
         Brokers = [.. measured.Select(static item => item.Broker)];
         Logs = measured.ToDictionary();
+        WholeLogs ??= Logs;
         Range = measured.Length < 2
             ? default
             : (measured.Max(static item => item.Log.From), measured.Min(static item => item.Log.To));

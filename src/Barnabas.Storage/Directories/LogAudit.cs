@@ -41,6 +41,32 @@ public static class LogAudit
         return null;
     }
 
+    /// <summary>
+    /// Retention keeps the records from this offset on, on every replica, however its segments are divided.
+    /// </summary>
+    public static Offset UnexpiredFrom(PartitionLog log, long nowMs)
+    {
+        (LogConfig config, Offset from, Offset end) = (log.Config, log.LogStartOffset, log.LogEndOffset);
+        if (config is { CleanupDelete: true, RetentionMs: >= 0 }
+            && log.FindOffsetByTimestamp(Math.Max(0, nowMs - config.RetentionMs)) is { Error: ErrorCode.None } first)
+        {
+            from = first.Offset == Offset.None ? end : Offset.Max(from, first.Offset);
+        }
+
+        if (config is { CleanupDelete: true, RetentionBytes: >= 0 })
+        {
+            Segment[] segments = log.Contents.Segments.All;
+            long excess = segments.Sum(static segment => (long)segment.Size) - config.RetentionBytes;
+            for (int next = 1; excess > 0 && next <= segments.Length; next++)
+            {
+                excess -= segments[next - 1].Size;
+                from = Offset.Max(from, next < segments.Length ? segments[next].BaseOffset : end);
+            }
+        }
+
+        return from;
+    }
+
     private static long? BytesBefore(PartitionLog log, Segment[] segments, Offset offset)
     {
         if (offset <= segments[0].BaseOffset)

@@ -236,7 +236,8 @@ public sealed class HiddenFaultTests
         _world.RunFor(TimeSpan.FromSeconds(20));
         Assert.Contains("-stray", Assert.Single(FoldersOn(3)));
 
-        // One that was up all the time deletes it.
+        // One that has been up for a minute deletes it.
+        _world.RunFor(TimeSpan.FromMinutes(1));
         Reassign(2, 3);
         Assert.DoesNotContain(FoldersOn(4), static name => !name.EndsWith("-delete", StringComparison.Ordinal));
 

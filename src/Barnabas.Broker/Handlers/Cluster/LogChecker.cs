@@ -9,10 +9,14 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Checks the directories and logs of this broker when a tool asks, on a thread of its own and for a limited time. It
-/// changes nothing. From any thread.
+/// changes no log. From any thread.
 /// </summary>
 internal sealed class LogChecker(
-    LocalTopics topics, LogDirectories directories, UnwritableDirectories unwritable, NodeSeams seams)
+    LocalTopics topics,
+    LogDirectories directories,
+    UnwritableDirectories unwritable,
+    UncomparedReplicas uncompared,
+    NodeSeams seams)
 {
     /// <summary>Half of the longest timeout of the commands.</summary>
     private const int TimeoutMsMax = 300_000;
@@ -49,6 +53,12 @@ internal sealed class LogChecker(
                 .DistinctBy(static range => (range.Topic, range.Partition))
                 .Where(range => (seesCluster || range.From >= range.To) && sees(range.Topic)),
         ];
+        if (message.MeasureLogs.Count > 0)
+        {
+            // Only the comparison before a move asks for both files and sizes.
+            Array.ForEach(listed, partition => uncompared.OnCompared(partition.Id));
+        }
+
         TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Min(message.LogTimeoutMs, TimeoutMsMax));
         PendingReply reply = new(request, response);
         if (Admit() is not { } thread)
@@ -119,7 +129,7 @@ internal sealed class LogChecker(
     }
 
     private DescribeClusterResponse Check(
-        bool testsWrites, Partition[] listed, LogRange[] ranges, MonotonicTime deadline)
+        bool checksFiles, Partition[] listed, LogRange[] ranges, MonotonicTime deadline)
     {
         DescribeClusterResponse found = new() { LogCheck = (sbyte)LogCheckResult.Complete };
         // Directories with a known fault are reported anyway, and one that hangs would block the check.
@@ -129,7 +139,7 @@ internal sealed class LogChecker(
                 directory.OfflineReason is null && unwritable.CauseOf(directory) is not (_, DiskFault.Hangs)),
         ];
         found.UnwritableDirectories.AddRange(usable
-            .Where(directory => testsWrites && unwritable.CauseOf(directory) is null)
+            .Where(directory => checksFiles && unwritable.CauseOf(directory) is null)
             .Select(TestWrite)
             .OfType<DescribeClusterResponse.UnwritableDirectory>());
         foreach (Partition partition in listed.TakeWhile(_ => GoesOn()))
@@ -153,7 +163,14 @@ internal sealed class LogChecker(
             if (topics.Find(new TopicPartition(range.Topic, range.Partition)) is { } partition
                 && HomeOf(partition) is { } home)
             {
-                found.MeasuredLogs.Add(Measure(home, partition.Log, range));
+                DescribeClusterResponse.MeasuredLog measured = Measure(home, partition.Log, range);
+                if (checksFiles)
+                {
+                    measured.LogStart = partition.Log.LogStartOffset.Value;
+                    measured.UnexpiredFrom = LogAudit.UnexpiredFrom(partition.Log, seams.Time.UnixMilliseconds).Value;
+                }
+
+                found.MeasuredLogs.Add(measured);
             }
         }
 

@@ -30,6 +30,8 @@ internal sealed class OrderedReplicas(
     /// <summary>The topics whose logs have another id than the controller names.</summary>
     private readonly HashSet<string> _conflicts = [];
 
+    private long? _brokerEpoch;
+
     /// <summary>Called if the controller has an older state than the last order of a replica.</summary>
     public required Action FoundOlderTree { get; init; }
 
@@ -107,6 +109,7 @@ internal sealed class OrderedReplicas(
 
     public LeaderAndIsrResponse Apply(LeaderAndIsrRequest request)
     {
+        NoteRegistration(request.BrokerEpoch);
         LeaderAndIsrResponse response = new();
         // Without a sequence number, an older state may only have been delayed.
         bool isLatestOfTree = request is { ChannelId: not 0, IsKRaftController: false };
@@ -164,6 +167,7 @@ internal sealed class OrderedReplicas(
 
     public StopReplicaResponse Apply(StopReplicaRequest request)
     {
+        NoteRegistration(request.BrokerEpoch);
         StopReplicaResponse response = new();
         List<TopicPartition> deleted = [];
         foreach (StopReplicaRequest.StopReplicaTopicState topic in request.TopicStates)
@@ -230,6 +234,15 @@ internal sealed class OrderedReplicas(
                 orders.Given[id] = next;
                 supervision.Carry(id);
             }
+        }
+    }
+
+    private void NoteRegistration(long brokerEpoch)
+    {
+        if (brokerEpoch != _brokerEpoch)
+        {
+            _brokerEpoch = brokerEpoch;
+            local.Uncompared.OnAbsent();
         }
     }
 
@@ -408,7 +421,14 @@ internal sealed class OrderedReplicas(
         {
             SetAsideIfInDoubt(id);
             supervision.Forget(id);
-            deleted.Add(id);
+            if (state.LeaderEpoch >= 0 && local.KeepIfUncompared(id))
+            {
+                ClearConflict(id.Topic);
+            }
+            else
+            {
+                deleted.Add(id);
+            }
         }
         else
         {
