@@ -137,7 +137,8 @@ internal static class StartCheck
     {
         NodeConfiguration configuration = node.Configuration;
         MetadataImage image = ReadImage(node, storage);
-        IReadOnlyDictionary<string, string> stored = ConfigsOf(configuration, image).DynamicOwn;
+        BrokerConfigs configs = ConfigsOf(configuration, image);
+        IReadOnlyDictionary<string, string> stored = configs.DynamicOwn;
         return
         [
             image.Version is not null && configuration.Roles.HasFlag(ProcessRoles.Controller)
@@ -145,8 +146,15 @@ internal static class StartCheck
                 : null,
             ListenerConflicts.Find(configuration, stored),
             ListenerConflicts.UnopenedListeners(configuration, stored),
+            .. configuration.TlsLinks.Select(link => ProblemOfTrust(TlsValues.Of(link, configs), node.Seams.Disk)),
         ];
     }
+
+    /// <summary>A node starts with an unusable dynamic trust store, but then accepts no certificate.</summary>
+    private static string? ProblemOfTrust(TlsValues values, IDisk disk) =>
+        values.DecidesClientsDynamically && RefusalOf(() => new TlsFiles(values, disk).Parse()) is { } reason
+            ? $"The {values.Link} would trust no certificate: {reason}"
+            : null;
 
     /// <summary>Null if the node has no metadata on its disk, or cannot read them.</summary>
     private static BrokerConfigs? ReadConfigs(NodeServices node)
