@@ -124,6 +124,7 @@ def all_parts() -> list[Part]:
         Part("JobQueue", "default", ("examples/JobQueue/bin/Release/net10.0/Barnabas.Examples.JobQueue",),
              report="none", load=0.5),
         script("Listeners", "default", "tests/Listeners/run", native=False, load=0.5, packages=("kcat",)),
+        script("Security.start", "default", "tests/Security/secure_start.py", native=False),
 
         script("MainJob.interop", "interop", "tests/MainJob/run --legs codecs,exchange,takeover,state,transactions",
                short="--ci", load=1, minutes=60, packages=with_kafka),
