@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Barnabas.Kernel;
 
@@ -231,6 +232,49 @@ public sealed class ToldDamageTests
             {
                 LogRead read = log.Read(from, 1, log.LogEndOffset, atLeastOneBatch: true);
                 Assert.Equal((ErrorCode.None, from), (read.Error, read.BaseOffset));
+            }
+        }
+    }
+
+    // The batches are at offsets 0, 10, 20 and so on. An overlap with one neighbour leaves open which is damaged.
+    [Theory]
+    [InlineData(1_000_000, 1)]
+    [InlineData(25, 1)]
+    [InlineData(12, 2)]
+    [InlineData(-10, 1)]
+    [InlineData(-1_000_000, 1)]
+    public void A_damaged_base_offset_does_not_hide_other_batches_of_a_compacted_log(long change, int unreadable)
+    {
+        const int Batches = 12;
+        for (int damaged = 1; damaged < Batches - 1; damaged++)
+        {
+            PartitionLog log = new TestLog().Open();
+            byte[] batch = TestLog.Batch(valueBytes: 800);
+            for (int i = 0; i < Batches; i++)
+            {
+                BinaryPrimitives.WriteInt64BigEndian(batch, 10 * i);
+                lock (log.Gate)
+                {
+                    Assert.Equal(ErrorCode.None, log.AppendWithOffsets(batch, new LeaderEpoch(0), TestLog.Now).Error);
+                }
+            }
+
+            FileRegion region = log.Read(new Offset(10 * damaged), 1, log.LogEndOffset, atLeastOneBatch: true).Region;
+            BinaryPrimitives.WriteInt64BigEndian(batch, (10 * damaged) + change);
+            region.File.File.Write(batch.AsSpan(0, sizeof(long)), region.Position);
+
+            for (Offset from = Offset.Zero; from < log.LogEndOffset; from += 1)
+            {
+                LogRead read = log.Read(from, 1, log.LogEndOffset, atLeastOneBatch: true);
+                long position = (from.Value + 9) / 10 * batch.Length;
+                if (position < region.Position || from.Value >= 10 * (damaged + unreadable))
+                {
+                    Assert.Equal((from, ErrorCode.None, position), (from, read.Error, read.Region.Position));
+                }
+                else if (change > 0)
+                {
+                    Assert.True(read.Error == ErrorCode.CorruptMessage || read.Region.Position <= position);
+                }
             }
         }
     }

@@ -103,7 +103,7 @@ internal static class LogLookup
             options.IsForFollower && recent is not null && recent.TryFind(from, end, out first)
             && file.IsJustWritten(first.Position)
                 ? SearchOutcome.Found
-                : SegmentSearch.Find(file, segment, from, end, options.MayWait, out first);
+                : SegmentSearch.Find(file, segment, from, end, segmentEnd, options.MayWait, out first);
         if (outcome != SearchOutcome.Found)
         {
             return outcome;
@@ -118,7 +118,7 @@ internal static class LogLookup
         {
             outcome = recent is not null && recent.TryFind(limit, end, out BatchPosition beyond)
                 ? SearchOutcome.Found
-                : SegmentSearch.Find(file, segment, limit, end, options.MayWait, out beyond);
+                : SegmentSearch.Find(file, segment, limit, end, segmentEnd, options.MayWait, out beyond);
             end = outcome == SearchOutcome.Found ? beyond.Position : end;
         }
 

@@ -22,9 +22,16 @@ internal static class SegmentSearch
     /// <summary>
     /// The first batch that ends at or after <paramref name="offset"/>, within the first <paramref name="end"/> bytes.
     /// </summary>
+    /// <param name="endOffset">No intact batch of the segment reaches it.</param>
     /// <param name="mayWait">If false, only data in memory is searched.</param>
     public static SearchOutcome Find(
-        IDiskFile file, Segment segment, Offset offset, int end, bool mayWait, out BatchPosition found)
+        IDiskFile file,
+        Segment segment,
+        Offset offset,
+        int end,
+        Offset endOffset,
+        bool mayWait,
+        out BatchPosition found)
     {
         Span<byte> buffer = stackalloc byte[LookupBuffer];
         int known = segment.Indexes.Offsets.Lookup(offset - segment.BaseOffset, out OffsetIndexEntry next);
@@ -51,7 +58,9 @@ internal static class SegmentSearch
             RecordBatch batch = scanner.Current;
             if (!batch.MayFollow(expected))
             {
-                return FindByCounting(file, segment, offset, end, mayWait, ref found) ?? SearchOutcome.Damaged;
+                return FindByCounting(file, segment, offset, end, mayWait, ref found)
+                    ?? FindAfterMisplaced(ref scanner, offset, ref found)
+                    ?? SearchOutcome.Damaged;
             }
 
             if (batch.LastOffset >= offset)
@@ -62,7 +71,9 @@ internal static class SegmentSearch
                     : IsDense(batch, expected);
                 return isRegular
                     ? SearchOutcome.Found
-                    : FindByCounting(file, segment, offset, end, mayWait, ref found) ?? SearchOutcome.Found;
+                    : FindByCounting(file, segment, offset, end, mayWait, ref found)
+                        ?? FindAfterRaised(ref scanner, offset, endOffset, ref found)
+                        ?? SearchOutcome.Found;
             }
 
             expected = batch.NextOffset;
@@ -198,8 +209,77 @@ internal static class SegmentSearch
             counted += batch.RecordCount;
         }
 
-        return scanner.End == ScanEnd.NotInMemory ? SearchOutcome.NotInMemory : null;
+        return NotInMemoryOrNull(in scanner);
     }
+
+    /// <summary>
+    /// The current batch contradicts the one before it, and either may be damaged. Null unless the offset is in or
+    /// after the next one.
+    /// </summary>
+    private static SearchOutcome? FindAfterMisplaced(ref BatchScanner scanner, Offset offset, ref BatchPosition found)
+    {
+        return scanner.MoveNext() && scanner.Current.BaseOffset <= offset
+            ? FindInOrder(ref scanner, offset, ref found)
+            : NotInMemoryOrNull(in scanner);
+    }
+
+    /// <summary>
+    /// Passes the current batch if its offsets are too high, and the offset is in or after the next one; otherwise
+    /// null. An overlap with only the next batch proves nothing, because that one's offsets may be too low.
+    /// </summary>
+    private static SearchOutcome? FindAfterRaised(
+        ref BatchScanner scanner, Offset offset, Offset endOffset, ref BatchPosition found)
+    {
+        Offset claimed = scanner.Current.LastOffset;
+        if (!scanner.MoveNext() || scanner.Current.BaseOffset > offset)
+        {
+            return NotInMemoryOrNull(in scanner);
+        }
+
+        if (claimed >= endOffset)
+        {
+            return FindInOrder(ref scanner, offset, ref found);
+        }
+
+        BatchPosition next = At(in scanner);
+        if (!scanner.MoveNext() || scanner.Current.BaseOffset > claimed)
+        {
+            return NotInMemoryOrNull(in scanner);
+        }
+
+        if (next.LastOffset < offset)
+        {
+            return FindInOrder(ref scanner, offset, ref found);
+        }
+
+        found = next;
+        return SearchOutcome.Found;
+    }
+
+    /// <summary>Searches from the current batch on; null at further damage.</summary>
+    private static SearchOutcome? FindInOrder(ref BatchScanner scanner, Offset offset, ref BatchPosition found)
+    {
+        Offset expected = Offset.Zero;
+        while (scanner.Current.MayFollow(expected))
+        {
+            if (scanner.Current.LastOffset >= offset)
+            {
+                found = At(in scanner);
+                return SearchOutcome.Found;
+            }
+
+            expected = scanner.Current.NextOffset;
+            if (!scanner.MoveNext())
+            {
+                return scanner.End == ScanEnd.Complete ? SearchOutcome.Missing : NotInMemoryOrNull(in scanner);
+            }
+        }
+
+        return null;
+    }
+
+    private static SearchOutcome? NotInMemoryOrNull(in BatchScanner scanner) =>
+        scanner.End == ScanEnd.NotInMemory ? SearchOutcome.NotInMemory : null;
 
     /// <summary>True if the batch begins at an offset, and has a record for each of its offsets.</summary>
     private static bool IsDense(RecordBatch batch, Offset first) =>
