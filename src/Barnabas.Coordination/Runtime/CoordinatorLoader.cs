@@ -75,12 +75,20 @@ internal sealed class CoordinatorLoader<TShard>(CoordinatorSettings<TShard> sett
 
     private void Replay(CoordinatorLoad<TShard> load, CoordinatorRead read)
     {
+        int left = read.Count;
         foreach (RecordBatch batch in new RecordBatchIterator(_buffer.AsSpan(0, read.Count)))
         {
-            if (settings.Log.ChecksCrcs && !batch.IsCrcValid())
+            if (FindDamage(batch, load.Position, read.LogEndOffset) is { } damage)
             {
-                load.Failure = $"the batch at offset {batch.BaseOffset} has a wrong checksum";
+                load.Failure = damage;
                 settings.Log.OnDamaged(load.Partition, load.Epoch);
+                return;
+            }
+
+            left -= batch.Size;
+            if (settings.Log.ChecksCrcs && left == 0 && batch.Size < read.Count && batch.BaseOffset > load.Position)
+            {
+                // Only the next batch tells a gap from a raised base offset, so this one is read again with that.
                 return;
             }
 
@@ -98,5 +106,16 @@ internal sealed class CoordinatorLoader<TShard>(CoordinatorSettings<TShard> sett
 
             load.Position = batch.NextOffset;
         }
+    }
+
+    /// <summary>The checksum does not cover the base offset, which decides where the next read begins.</summary>
+    private string? FindDamage(RecordBatch batch, Offset expected, Offset logEnd)
+    {
+        const string Override = "(see barnabas.coordinator.check.crcs)";
+        return batch.LastOffset >= logEnd ? $"the batch near offset {expected} has offsets beyond the end of the log"
+            : !settings.Log.ChecksCrcs ? null
+            : !batch.IsCrcValid() ? $"the batch at offset {batch.BaseOffset} has a wrong checksum {Override}"
+            : !batch.MayFollow(expected) ? $"the batch at offset {batch.BaseOffset} is out of order {Override}"
+            : null;
     }
 }

@@ -6,7 +6,7 @@ namespace Barnabas.Coordination;
 /// <summary>The partitions of a coordinator's topic. Implemented by the broker.</summary>
 public interface ICoordinatorLog
 {
-    /// <summary>False if batches with a wrong checksum are loaded, as in Apache Kafka.</summary>
+    /// <summary>False if batches with a wrong checksum or out of order are loaded, as in Apache Kafka.</summary>
     bool ChecksCrcs => true;
 
     /// <summary>The maximum size of a batch in bytes (<c>max.message.bytes</c> of the topic).</summary>

@@ -1,10 +1,11 @@
+using System.Buffers.Binary;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>An outdated batch of <c>__consumer_offsets</c> has a wrong checksum on one replica.</summary>
+/// <summary>An outdated batch of <c>__consumer_offsets</c> is damaged on one replica.</summary>
 public sealed class DamagedCoordinatorTests
 {
     private const string Topic = "orders";
@@ -24,20 +25,26 @@ public sealed class DamagedCoordinatorTests
     public void An_intact_replica_takes_over(string mode, bool reports)
     {
         Start(mode, reports, "offsets.topic.replication.factor=2");
-        SimulatedBroker preferred = Leader;
-        Restart(preferred);
-        Damage(preferred);
-        LeaderEpoch before = State.LeaderEpoch;
+        AssertTakeover(Damage);
+    }
 
-        _client.Ask<ElectLeadersResponse>(
-            _cluster.Brokers.First(broker => broker != preferred),
-            new ElectLeadersRequest { TopicPartitions = null, TimeoutMs = 5000 },
-            2);
-        _world.RunFor(TimeSpan.FromSeconds(5));
-
-        Assert.NotEqual(before, State.LeaderEpoch);
-        Assert.Equal((ErrorCode.None, Committed), FetchOffset());
-        Await(_cluster.IsWhole);
+    // A read of 1,000 bytes ends with one of these batches.
+    [Theory]
+    [InlineData(5, 65_536)]
+    [InlineData(6, Committed - 1)]
+    [InlineData(7, Committed - 1)]
+    [InlineData(8, Committed - 1)]
+    public void An_intact_replica_takes_over_from_one_with_a_raised_base_offset(int batch, long baseOffset)
+    {
+        Start("kraft", true, "offsets.topic.replication.factor=2\noffsets.load.buffer.size=1000");
+        AssertTakeover(node =>
+        {
+            using IDiskFile file = node.Node.Disk.Open($"/data/{Offsets}-0/{0:D20}.log", FileOpening.ReadWrite);
+            byte[] bytes = new byte[sizeof(long)];
+            BinaryPrimitives.WriteInt64BigEndian(bytes, baseOffset);
+            Assert.InRange(1000 / (file.Length / Committed), 7, 9);
+            file.Write(bytes, file.Length / Committed * batch);
+        });
     }
 
     [Theory]
@@ -57,6 +64,25 @@ public sealed class DamagedCoordinatorTests
         using IDiskFile file =
             node.Node.Disk.Open($"/data/{Offsets}-0/{0:D20}.log", FileOpening.ReadWrite);
         file.Write("junk"u8, CrcPosition);
+    }
+
+    private void AssertTakeover(Action<SimulatedBroker> damage)
+    {
+        SimulatedBroker preferred = Leader;
+        Restart(preferred);
+        damage(preferred);
+        LeaderEpoch before = State.LeaderEpoch;
+
+        _client.Ask<ElectLeadersResponse>(
+            _cluster.Brokers.First(broker => broker != preferred),
+            new ElectLeadersRequest { TopicPartitions = null, TimeoutMs = 5000 },
+            2);
+        _world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.NotEqual(before, State.LeaderEpoch);
+        Assert.NotSame(preferred, Leader);
+        Assert.Equal((ErrorCode.None, Committed), FetchOffset());
+        Await(_cluster.IsWhole);
     }
 
     private void Start(string mode, bool reports, string properties)
