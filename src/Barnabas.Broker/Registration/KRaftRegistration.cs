@@ -44,7 +44,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
             controller, heartbeats, () => quorum.Image.Offset, request, settings.BrokerHeartbeatInterval)
         {
             WhenApplied = quorum.WhenApplied,
-            Changed = () => quorum.WhenApplied(OnChanged),
+            Changed = OnChanged,
             Refused = error => quorum.WhenApplied(() => OnRefused(error)),
             // A leader that has not applied the latest metadata may have been replaced without knowing it.
             Confirmed = until => quorum.WhenApplied(() => listener.OnConfirmed(until)),
@@ -96,12 +96,19 @@ internal sealed class KRaftRegistration : IBrokerRegistration
 
     private void OnChanged()
     {
+        // Read now: a later unfencing must wait for its own image, which has the leaderships.
+        bool isFenced = _lease.IsFenced;
+        _quorum.WhenApplied(() => Report(isFenced));
+    }
+
+    private void Report(bool isFenced)
+    {
         _listener.OnEpoch(_lease.Epoch);
         if (_lease.MayStop)
         {
             _listener.OnMayStop();
         }
-        else if (!_lease.IsFenced)
+        else if (!isFenced)
         {
             _listener.OnUnfenced();
         }

@@ -15,7 +15,6 @@ internal sealed class QuorumNode : IMetadataSubscriber
     public const int NodeId = 1;
 
     private readonly SimulatedWorld _world;
-    private readonly LogDirectories _directories;
 
     private QuorumNode(SimulatedWorld world, NodeSeams seams, string directory, MetadataQuorumOptions options)
     {
@@ -24,16 +23,16 @@ internal sealed class QuorumNode : IMetadataSubscriber
         var scratch = new RecordScratchPool(1, 1024 * 1024);
         var services = new LogServices(
             seams.Disk, seams.Entropy, new RecordBatchValidator(codecs, scratch), codecs, scratch);
-        _directories = LogDirectories.Open(new LogDirectoriesOptions([directory], NodeId), services);
+        Directories = LogDirectories.Open(new LogDirectoriesOptions([directory], NodeId), services);
         var workspaces = new ReactorWorkspaces(seams.Network.Reactors, seams.Network.Reactors[0]);
         var network = new PeerNetwork(seams, workspaces, new PeerOptions());
-        Quorum = new MetadataQuorum(options, seams, _directories.All[0], new QuorumConfigs(), network);
+        Quorum = new MetadataQuorum(options, seams, Directories.All[0], new QuorumConfigs(), network);
         Quorum.Failed = failure => Failure = failure;
         Quorum.RoomChanged = lack => Room.Add(lack is null ? "room" : "full");
         Quorum.Subscribe(this);
         BrokerRegistrationRequest registration = Registration(NodeId, Uuid.Random(seams.Entropy));
-        registration.PreviousBrokerEpoch = _directories.All[0].IntactBrokerEpoch;
-        registration.LogDirs = [_directories.All[0].Id];
+        registration.PreviousBrokerEpoch = Directories.All[0].IntactBrokerEpoch;
+        registration.LogDirs = [Directories.All[0].Id];
         Lease = new BrokerLease(
             Quorum, Quorum.Mailbox, () => Quorum.Image.Offset, registration, TimeSpan.FromSeconds(2));
     }
@@ -51,7 +50,9 @@ internal sealed class QuorumNode : IMetadataSubscriber
 
     public MetadataImage Image => Quorum.Image;
 
-    public Uuid DirectoryId => _directories.All[0].Id;
+    public LogDirectories Directories { get; }
+
+    public Uuid DirectoryId => Directories.All[0].Id;
 
     public static MetadataQuorumOptions Options(bool isStatic = true) => new()
     {
@@ -149,7 +150,7 @@ internal sealed class QuorumNode : IMetadataSubscriber
         Assert.True(_world.RunUntil(() => Lease.MayStop, TimeSpan.FromSeconds(10)));
         Quorum.Stop();
         _world.RunFor(TimeSpan.FromSeconds(1));
-        foreach (LogDirectory directory in _directories.All)
+        foreach (LogDirectory directory in Directories.All)
         {
             directory.Close(Lease.Epoch);
             directory.Dispose();

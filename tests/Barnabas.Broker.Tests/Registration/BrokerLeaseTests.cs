@@ -1,3 +1,4 @@
+using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
@@ -53,6 +54,55 @@ public sealed class BrokerLeaseTests
         Assert.Equal(Epoch, LastHeartbeat.CurrentMetadataOffset);
     }
 
+    // The quorum has a world of its own, so that its mailbox lags behind the heartbeats.
+    [Fact]
+    public void The_broker_is_ready_only_after_the_metadata_that_were_committed_with_its_unfencing()
+    {
+        SimulatedWorld lagging = new(2);
+        NodeSeams seams = lagging.AddNode("quorum").Start();
+        new StorageFormatter(seams.Disk, seams.Entropy, seams.Time).Format(QuorumNode.Format("/data"));
+        var node = QuorumNode.Start(lagging, seams, "/data");
+        List<string> order = [];
+        CreateRegistration(node, new Listener(() => order.Add("ready"))).Start();
+        RunMailbox();
+        Assert.IsType<RegisterBrokerCommand>(_controller.Last).Response.BrokerEpoch = Epoch;
+        Respond();
+
+        node.Quorum.WhenApplied(() => order.Add("applied"));
+        Respond(isFenced: false);
+        lagging.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(["applied", "ready"], order);
+    }
+
+    private KRaftRegistration CreateRegistration(QuorumNode node, Listener listener)
+    {
+        TestEvents events = new();
+        NodeConfiguration configuration = NodeConfiguration.Parse(PropertiesFile.Parse("""
+            process.roles=broker
+            node.id=2
+            listeners=PLAINTEXT://127.0.0.1:0
+            controller.listener.names=CONTROLLER
+            controller.quorum.voters=1@127.0.0.1:19393
+            log.dirs=/data
+            """)).Configuration!;
+        return new KRaftRegistration(
+            node.Quorum,
+            _controller,
+            _world.AddNode("heartbeats").Start().Network.Reactors[0],
+            new BrokerRegistrationRequest { BrokerId = 2, IncarnationId = Incarnation },
+            configuration.Quorum,
+            node.Directories,
+            new UnwritableDirectories(node.Directories, metadata: null, events),
+            topics: new(),
+            reportsUnwritable: true,
+            listener)
+        {
+            Events = events,
+            Failed = Assert.Fail,
+        };
+    }
+
     private void ApplyRegistration()
     {
         MetadataDelta delta = new(MetadataImage.Empty);
@@ -64,14 +114,27 @@ public sealed class BrokerLeaseTests
         RunMailbox();
     }
 
-    private void Respond()
+    private void Respond(bool isFenced = true)
     {
-        (_controller.Last as BrokerHeartbeatCommand)?.Response.IsFenced = true;
+        (_controller.Last as BrokerHeartbeatCommand)?.Response.IsFenced = isFenced;
         _controller.Respond!();
         RunMailbox();
     }
 
     private void RunMailbox() => _world.RunFor(TimeSpan.FromSeconds(1));
+
+    private sealed class Listener(Action unfenced) : IRegistrationListener
+    {
+        public void OnEpoch(long epoch) => Assert.Equal(Epoch, epoch);
+
+        public void OnUnfenced() => unfenced();
+
+        public void OnConfirmed(MonotonicTime until)
+        {
+        }
+
+        public void OnMayStop() => Assert.Fail("The broker does not leave.");
+    }
 
     private sealed class ScriptedController : IControllerChannel
     {
