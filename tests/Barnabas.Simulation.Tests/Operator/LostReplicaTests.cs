@@ -137,6 +137,30 @@ public sealed class LostReplicaTests
         Assert.Equal(3, Produce(2));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_eligible_replica_without_its_segments_is_copied_although_the_minimum_needs_it(bool hasLeader)
+    {
+        Begin(replicas: [2, 3], minInSync: 2);
+        Stop(3);
+        _nodes[2].Node.Disk.DeleteFile(SegmentPath(0));
+        if (hasLeader)
+        {
+            Start(3);
+        }
+        else
+        {
+            Stop(2);
+            Start(3);
+            Assert.False(Partition.HasLeader);
+            Start(2);
+        }
+
+        Assert.Equal(2, Partition.Isr.Length);
+        Assert.Equal(3, Produce(2));
+    }
+
     [Fact]
     public void A_replica_that_returns_after_an_unclean_election_keeps_a_copy_of_what_it_truncates()
     {
@@ -306,7 +330,7 @@ public sealed class LostReplicaTests
         .Count(static segment => !segment.Content.IsEmpty);
 
     /// <summary>Starts the cluster, and writes three records.</summary>
-    private void Begin(List<int> replicas, string? release = null, int? segmentBytes = null)
+    private void Begin(List<int> replicas, string? release = null, int? segmentBytes = null, int? minInSync = null)
     {
         for (int id = 1; id <= 3; id++)
         {
@@ -318,13 +342,13 @@ public sealed class LostReplicaTests
         _client = new ScriptedClient(_world);
         _nodes.ForEach(static node => node.Start());
         Wait();
-        CreateTopic(replicas, segmentBytes);
+        CreateTopic(replicas, segmentBytes, minInSync);
         Assert.Equal([0, 1, 2], Enumerable.Range(0, 3).Select(_ => Produce(replicas[0])).ToList());
     }
 
-    private void CreateTopic(List<int> replicas, int? segmentBytes = null)
+    private void CreateTopic(List<int> replicas, int? segmentBytes = null, int? minInSync = null)
     {
-        _client!.CreateTopic(_nodes[0], "t", replicas, segmentBytes);
+        _client!.CreateTopic(_nodes[0], "t", replicas, segmentBytes, minInSync);
         Wait();
     }
 

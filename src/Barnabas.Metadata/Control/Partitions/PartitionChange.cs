@@ -92,6 +92,7 @@ internal sealed class PartitionChange
             record.Leader = _before.Leader.Value;
         }
 
+        RemoveLostFromElr(record);
         SetElr(record);
         // Without the ELR feature the last member stays in the ISR, unless its log is in doubt and can be compared.
         bool mayBeEmpty = UsesElr || (ComparesLogs && _before.Isr.Contains(UncleanlyShutDown));
@@ -273,6 +274,20 @@ internal sealed class PartitionChange
         UsesElr && Isr.IsEmpty && Elr.IsEmpty && _before.LastKnownElr.Length == 1 && MayLead(_before.LastKnownElr[0])
             ? _before.LastKnownElr[0]
             : null;
+
+    /// <summary>
+    /// A replica is copied again only when it is not eligible, and the ISR may never reach its minimum without it.
+    /// </summary>
+    private void RemoveLostFromElr(PartitionChangeRecord record)
+    {
+        if (!Elr.IsEmpty && (record.NamesLeader() ? record.Leader >= 0 : _before.HasLeader))
+        {
+            Elr = Elr.RemoveAll(replica => _before.Elr.Contains(replica) && DirectoryOf(replica) == DirectoryId.Lost);
+        }
+    }
+
+    private Uuid DirectoryOf(BrokerId replica) =>
+        Directory is { } assigned && assigned.Replica == replica ? assigned.Directory : _before.DirectoryOf(replica);
 
     private void SetElr(PartitionChangeRecord record)
     {
