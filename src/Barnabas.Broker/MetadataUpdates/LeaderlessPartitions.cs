@@ -15,7 +15,7 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(5);
 
     private SortedSet<TopicIdPartition> _leaderless = [];
-    private HashSet<TopicIdPartition> _atLastCheck = [];
+    private Dictionary<TopicIdPartition, string?> _lastReasons = [];
     private MetadataImage _image = MetadataImage.Empty;
     private List<string> _reported = [];
     private MonotonicTime _reportedAt;
@@ -70,9 +70,12 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         }
 
         _leaderless = [.. _leaderless.Where(id => _image.FindPartition(id) is { HasLeader: false })];
+        Dictionary<TopicIdPartition, string?> reasons =
+            _leaderless.ToDictionary(static id => id, id => Explain(_image.FindPartition(id)!, election: ""));
+        // A reason must last: in ZooKeeper mode a broker that returns is alive before its replicas are online.
         List<string> messages = [.. _leaderless
-            .Where(_atLastCheck.Contains)
-            .GroupBy(id => Explain(_image.FindPartition(id)!, election: ""))
+            .Where(id => reasons[id] == _lastReasons.GetValueOrDefault(id))
+            .GroupBy(id => reasons[id])
             .Where(static waiting => waiting.Key is not null)
             .Select(waiting => $"No leader for {PartitionNames.Of(waiting.Select(NameOf))}: "
                 + Explain(_image.FindPartition(waiting.First())!, UncleanElection([.. waiting])))];
@@ -84,7 +87,7 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         }
 
         _reported = messages;
-        _atLastCheck = [.. _leaderless];
+        _lastReasons = reasons;
         if (_leaderless.Count > 0)
         {
             mailbox.Arm(this, CheckInterval);

@@ -39,6 +39,8 @@ internal sealed class ScriptedController
 
     public List<int> Isr { get; private set; } = [];
 
+    public List<int> Offline { get; init; } = [];
+
     private int PartitionEpoch => _rig.Tree.Get(StatePath)?.Stat.Version ?? 0;
 
     private static string StatePath => $"/brokers/topics/{BrokerRig.Topic}/partitions/0/state";
@@ -129,6 +131,7 @@ internal sealed class ScriptedController
                 ZkVersion = PartitionEpoch,
                 Isr = Isr,
                 Replicas = _replicas,
+                OfflineReplicas = Offline,
             };
             request.TopicStates = [new() { TopicName = BrokerRig.Topic, TopicId = TopicId, PartitionStates = [state] }];
         }
