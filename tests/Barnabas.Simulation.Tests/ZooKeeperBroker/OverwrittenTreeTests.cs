@@ -160,9 +160,13 @@ public sealed class OverwrittenTreeTests
         rig.World.RunFor(TimeSpan.FromMinutes(1));
         Assert.Equal(0, rig.Offset(1, -2));
 
-        // A new folder counts from 0 again.
+        // A new folder counts from 0 again, so its first notice may be new or imported.
         rig.Tree.Delete(ZnodePaths.ConfigChanges);
-        rig.Configure(ShortRetention);
+        rig.Tree.Put(notice, exported, default);
+        rig.World.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Equal(0, rig.Offset(1, -2));
+
+        rig.Tree.Delete(ZnodePaths.RetentionPaused);
         rig.World.RunFor(TimeSpan.FromMinutes(1));
         Assert.Equal(1, rig.Offset(1, -2));
     }

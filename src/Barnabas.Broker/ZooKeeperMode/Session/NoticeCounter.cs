@@ -15,6 +15,9 @@ internal sealed class NoticeCounter
     private long _next;
     private long _highestNext;
 
+    /// <summary>True if the folder was deleted and created again since the last listing.</summary>
+    public bool IsRecreated(ZooKeeperResult listing) => _folderZxid != 0 && listing.Stat.Czxid != _folderZxid;
+
     /// <summary>Takes a listing of the folder, and returns the notices that were added since the last.</summary>
     /// <param name="isComplete">False if some of them have been deleted already.</param>
     public List<string> Advance(ZooKeeperResult listing, out bool isComplete)

@@ -24,6 +24,12 @@ internal sealed class NoticeReader
         session.Ended += () => _unlisted.UnionWith(ChangeNotices.Folders);
     }
 
+    /// <summary>
+    /// Called when <see cref="ZnodePaths.ConfigChanges"/> was created again, before its notices are read. Those of an
+    /// export cannot be told from new ones then.
+    /// </summary>
+    public required Action ConfigFolderRecreated { get; init; }
+
     /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
     public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
 
@@ -63,6 +69,11 @@ internal sealed class NoticeReader
         bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
         if (listing.IsOk)
         {
+            if (folder == ZnodePaths.ConfigChanges && _counters[folder].IsRecreated(listing))
+            {
+                ConfigFolderRecreated();
+            }
+
             List<string> added = _counters[folder].Advance(listing, out bool isComplete);
             _unread.UnionWith(isFirst ? [] : added.Select(name => ZnodePaths.Child(folder, name)));
             if (isFirst || !isComplete)

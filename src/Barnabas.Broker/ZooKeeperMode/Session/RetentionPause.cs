@@ -52,7 +52,7 @@ internal sealed class RetentionPause
         _retry = new ActionTimer(Watch);
         _warning = new ActionTimer(Warn);
         entities.DistrustsTree = () => _hasSeenExport || (IsPaused && !_takesCorrections);
-        entities.ValuesRefused = BeginNow;
+        entities.PauseRetention = BeginNow;
         session.Ended += () =>
         {
             mailbox.Disarm(_retry);

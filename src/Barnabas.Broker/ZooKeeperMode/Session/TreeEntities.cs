@@ -48,15 +48,15 @@ internal sealed class TreeEntities
         _mailbox = mailbox;
         _problems = problems;
         _retry = new ActionTimer(Read);
-        _notices = new NoticeReader(session, Read);
+        _notices = new NoticeReader(session, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
         session.Ended += () => _isReading = false;
     }
 
     /// <summary>True if the tree may have an export. The broker then takes no value whose notice it has lost.</summary>
     public Func<bool> DistrustsTree { get; set; } = static () => false;
 
-    /// <summary>Called when it has refused such values.</summary>
-    public Action? ValuesRefused { get; set; }
+    /// <summary>Called when it has refused such values, and before it follows notices that may be old.</summary>
+    public Action? PauseRetention { get; set; }
 
     /// <summary>Called when the image has got other configurations.</summary>
     public Action? ConfigsChanged { get; set; }
@@ -201,7 +201,7 @@ internal sealed class TreeEntities
         }
         else if (Unapplied(tree).Count > 0)
         {
-            ValuesRefused?.Invoke();
+            PauseRetention?.Invoke();
         }
     }
 
