@@ -6,6 +6,7 @@ internal static class Program
 {
     private static int Main(string[] args)
     {
+        using Utf8Console? console = OperatingSystem.IsWindows() ? new() : null;
         RootCommand root = Root();
         ParseResult parsed = root.Parse(KafkaCommandLine.Translate(KafkaCommandLine.Program(), args, root));
         MoveCommand.AllowCleanup(parsed);

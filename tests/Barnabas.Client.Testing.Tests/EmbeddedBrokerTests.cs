@@ -79,6 +79,7 @@ public sealed class EmbeddedBrokerTests
     }
 
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task A_broker_that_fails_later_says_why()
     {
         await using EmbeddedBroker kafka = await EmbeddedBroker.StartAsync(

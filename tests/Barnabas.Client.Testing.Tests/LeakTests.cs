@@ -5,6 +5,7 @@ namespace Barnabas.Client.Testing.Tests;
 /// <summary>Counts what the whole process has, so nothing runs beside it.</summary>
 [CollectionDefinition(nameof(LeakTests), DisableParallelization = true)]
 [Collection(nameof(LeakTests))]
+[Trait("Needs", "Linux")]
 public sealed class LeakTests
 {
     [Fact]

@@ -183,6 +183,8 @@ internal sealed class LocalCluster
         List<Process> processes = [.. _nodes.Select(Start)];
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using PosixSignalRegistration? controlBreak =
+            OperatingSystem.IsWindows() ? PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop) : null;
         if (AreReady(processes))
         {
             string addresses = string.Join(',', _nodes.Select(static node => $"localhost:{node.Port}"));

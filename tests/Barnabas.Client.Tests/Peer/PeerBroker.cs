@@ -58,7 +58,7 @@ public class PeerBroker : IAsyncLifetime
             advertised.listeners=PLAINTEXT://127.0.0.1:{port},PROXIED://127.0.0.1:{ProxiedPorts.Advertised}
             listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PROXIED:PLAINTEXT,CONTROLLER:PLAINTEXT
             controller.listener.names=CONTROLLER
-            log.dirs={Path.Combine(_directory, "data")}
+            log.dirs={Path.Combine(_directory, "data").Replace('\\', '/')}
             num.partitions=3
             offsets.topic.num.partitions=4
             offsets.topic.replication.factor=1
@@ -127,12 +127,15 @@ public class PeerBroker : IAsyncLifetime
     /// <summary>The binary of this checkout as the build leaves it, beside the output of these tests.</summary>
     internal static ProcessStartInfo OwnNode(params ReadOnlySpan<string> arguments)
     {
-        string output = Path.GetFileName(AppContext.BaseDirectory.TrimEnd('/'));
-        string configuration = Path.GetFileName(Path.GetDirectoryName(AppContext.BaseDirectory.TrimEnd('/'))!);
+        string tests = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+        string output = Path.GetFileName(tests);
+        string configuration = Path.GetFileName(Path.GetDirectoryName(tests)!);
         string binary = Path.GetFullPath(Path.Combine(
             AppContext.BaseDirectory, "../../../../../src/Barnabas.Cli/bin", configuration, output, "barnabas.dll"));
-        ProcessStartInfo start = new("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.ArgumentList.Add(binary);
+        ProcessStartInfo start = OperatingSystem.IsWindows()
+            ? new(Path.ChangeExtension(binary, ".exe"))
+            : new("dotnet", [binary]);
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
         foreach (string argument in arguments)
         {
             start.ArgumentList.Add(argument);

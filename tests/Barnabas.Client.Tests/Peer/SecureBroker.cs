@@ -52,15 +52,15 @@ public sealed class SecureBroker : IAsyncLifetime
             listener.name.client.oauthbearer.sasl.server.callback.handler.class=\
               {Bearer}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler
             ssl.keystore.type=PEM
-            ssl.keystore.location={Path.Combine(_directory, "broker.pem")}
+            ssl.keystore.location={Path.Combine(_directory, "broker.pem").Replace('\\', '/')}
             ssl.truststore.type=PEM
-            ssl.truststore.location={AuthorityPath}
+            ssl.truststore.location={AuthorityPath.Replace('\\', '/')}
             connections.max.reauth.ms=3000
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             super.users=User:broker;User:ANONYMOUS
             allow.everyone.if.no.acl.found=true
             delegation.token.secret.key=only-for-tests
-            log.dirs={Path.Combine(_directory, "data")}
+            log.dirs={Path.Combine(_directory, "data").Replace('\\', '/')}
             offsets.topic.num.partitions=1
             offsets.topic.replication.factor=1
             """);
