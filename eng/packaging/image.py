@@ -1,5 +1,6 @@
 """The container image: a layer of Debian packages and one with the tarball. It needs no engine and no root rights."""
 
+import hashlib
 import io
 import json
 import re
@@ -10,7 +11,7 @@ from typing import Any
 
 import tarball
 from apt import Apt
-from release import HERE, SUMMARY, Architecture, Release, need_packages, run
+from release import ARCHITECTURES, HERE, HOST, SUMMARY, Architecture, Release, need_packages, run
 from tree import Entry, Tree
 
 FILES = HERE / "container"
@@ -20,6 +21,7 @@ UNUSED = re.compile(
     r"usr/(share/(man|info|locale|lintian|doc-base|menu|doc/[^/]+/(?!copyright$).*)|lib/[^/]+/gconv)(/|$)")
 MERGED = ("bin", "sbin", "lib", "lib64")
 USER = 1000
+INDEX = "application/vnd.oci.image.index.v1+json"
 SETTINGS = [
     f"user={USER}:{USER}", "cmd=/etc/kafka/docker/run", "exposedports=9092/tcp", "workingdir=/",
     "env=PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -85,8 +87,7 @@ def barnabas_layer(release: Release, binary: Path, notices: str) -> Tree:
     return tree
 
 
-def build(release: Release, architecture: Architecture, binary: Path, notices: str) -> None:
-    need_packages("umoci", "busybox")
+def build_layout(release: Release, architecture: Architecture, binary: Path, notices: str) -> Path:
     work = release.work / f"image-{architecture.debian}"
     layers = [system_layer(architecture, work / "packages"), barnabas_layer(release, binary, notices)]
     layout = work / "layout"
@@ -102,29 +103,51 @@ def build(release: Release, architecture: Architecture, binary: Path, notices: s
     run("umoci", "config", "--image", image, "--no-history", f"--created={created}", "--os=linux",
         f"--architecture={architecture.debian}", *(f"--config.{setting}" for setting in SETTINGS + labels))
     run("umoci", "gc", "--layout", layout)
+    return layout
 
-    suffix = "" if architecture.dotnet == "x64" else f"-{architecture.dotnet}"
-    archive = archive_of(layout, release.number)
+
+def build(release: Release, notices: str) -> None:
+    need_packages("umoci", "busybox")
+    layouts = {one: build_layout(release, one, binary, notices) for one, binary in release.binaries.items()}
+    suffix = "" if ARCHITECTURES["x64"] in layouts else f"-{HOST.dotnet}"
+    archive = archive_of(layouts, release.number)
     (release.output / f"barnabas-{release.version}{suffix}.oci.tar").write_bytes(archive.to_tar(release.timestamp))
     for name in ("Dockerfile", "compose.yaml"):
         (release.output / name).write_text((FILES / name).read_text().replace("@VERSION@", release.number))
 
 
-def archive_of(layout: Path, tag: str) -> Tree:
-    """The OCI layout with the name of the image, and with the manifest.json that Docker without containerd needs."""
-    def blob(descriptor: dict[str, Any]) -> str:
-        return "blobs/" + str(descriptor["digest"]).replace(":", "/")
+def blob(descriptor: dict[str, Any]) -> str:
+    return "blobs/" + str(descriptor["digest"]).replace(":", "/")
 
+
+def add_index(tree: Tree, images: dict[Architecture, dict[str, Any]]) -> dict[str, Any]:
+    """Adds the list from which an engine picks the image for its processor, and returns its descriptor."""
+    content = json.dumps({"schemaVersion": 2, "mediaType": INDEX, "manifests": [
+        {**image, "platform": {"os": "linux", "architecture": one.debian}} for one, image in images.items()]}).encode()
+    descriptor = {"mediaType": INDEX, "digest": f"sha256:{hashlib.sha256(content).hexdigest()}", "size": len(content)}
+    tree.file(blob(descriptor), content)
+    return descriptor
+
+
+def archive_of(layouts: dict[Architecture, Path], tag: str) -> Tree:
+    """One OCI layout with the name of the image, and with the manifest.json that Docker without containerd needs."""
     tree = Tree()
-    for path in layout.rglob("*"):
-        if path.is_file():
-            tree.file(str(path.relative_to(layout)), path)
-    index = json.loads((layout / "index.json").read_text())
-    [descriptor] = index["manifests"]
-    descriptor["annotations"] = {"org.opencontainers.image.ref.name": f"barnabas:{tag}"}
-    tree.file("index.json", json.dumps(index))
-    manifest = json.loads((layout / blob(descriptor)).read_text())
-    tree.file("manifest.json", json.dumps([{
-        "Config": blob(manifest["config"]), "RepoTags": [f"barnabas:{tag}"],
-        "Layers": [blob(layer) for layer in manifest["layers"]]}]))
+    images: dict[Architecture, dict[str, Any]] = {}
+    for_docker = []
+    for architecture, layout in layouts.items():
+        for path in layout.rglob("*"):
+            if path.is_file():
+                tree.file(str(path.relative_to(layout)), path)
+        [image] = json.loads((layout / "index.json").read_text())["manifests"]
+        del image["annotations"]
+        images[architecture] = image
+        manifest = json.loads((layout / blob(image)).read_text())
+        # That format has one architecture for each tag.
+        name = f"barnabas:{tag}" if architecture == HOST else f"barnabas:{tag}-{architecture.debian}"
+        for_docker.append({"Config": blob(manifest["config"]), "RepoTags": [name],
+                           "Layers": [blob(layer) for layer in manifest["layers"]]})
+    named = add_index(tree, images) if len(images) > 1 else images[HOST]
+    named["annotations"] = {"org.opencontainers.image.ref.name": f"barnabas:{tag}"}
+    tree.file("index.json", json.dumps({"schemaVersion": 2, "manifests": [named]}))
+    tree.file("manifest.json", json.dumps(for_docker))
     return tree

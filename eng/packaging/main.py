@@ -3,7 +3,6 @@
 import argparse
 import hashlib
 import os
-import platform
 import re
 import subprocess
 import sys
@@ -12,15 +11,17 @@ import time
 from pathlib import Path
 
 import chart
+import cross
 import deb
+import dotnet_tool
 import image
 import licenses
 import nuget
 import tarball
-from release import ARCHITECTURES, ROOT, PackagingError, Release, run
+from release import ARCHITECTURES, HOST, ROOT, Architecture, PackagingError, Release, run
 
-OF_A_BINARY = {"tarball": tarball.build, "deb": deb.build, "image": image.build}
-KINDS = (*OF_A_BINARY, "chart", "tool", "nuget")
+OF_A_BINARY = {"tarball": tarball.build, "deb": deb.build}
+KINDS = (*OF_A_BINARY, "image", "chart", "tool", "nuget")
 # What an earlier run has left. Other files in the output folder stay.
 RESULTS = re.compile(r"(?i)barnabas.*\.(tar\.gz|tgz|deb|oci\.tar|s?nupkg)")
 EXTRAS = ("Dockerfile", "compose.yaml", "LICENSE", "THIRD-PARTY-NOTICES")
@@ -30,6 +31,11 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./package", description=__doc__)
     parser.add_argument("--only", nargs="+", choices=KINDS, default=KINDS, help="build only these")
     parser.add_argument("--binary", type=Path, help="package this result of ./build instead of running it")
+    parser.add_argument("--managed", type=Path, metavar="FOLDER", help="package this managed build in the tool")
+    other = parser.add_mutually_exclusive_group()
+    other.add_argument("--cross", choices=sorted(ARCHITECTURES.keys() - {HOST.dotnet}),
+                       help="also compile and package for this architecture")
+    other.add_argument("--cross-binary", type=Path, help="also package this result of an earlier --cross")
     parser.add_argument("--output", type=Path, default=ROOT / "out/packages", help="default: out/packages")
     return parser.parse_args()
 
@@ -47,6 +53,17 @@ def native_binary(given: Path | None) -> tuple[Path, str]:
     return binary, line.split()[1]
 
 
+def other_binaries(arguments: argparse.Namespace, version: str, work: Path) -> dict[Architecture, Path]:
+    if arguments.cross:
+        architecture = ARCHITECTURES[arguments.cross]
+        print(f"building out/{architecture.runtime}/barnabas", flush=True)
+        commit = run("bash", "-c", ". eng/machine.sh && source_commit").strip()
+        binary = cross.build(architecture, commit, work)
+    else:
+        binary = arguments.cross_binary
+    return {cross.architecture_of(binary, version): binary.resolve()} if binary else {}
+
+
 def timestamp(version: str) -> int:
     if (given := os.environ.get("SOURCE_DATE_EPOCH")) is not None:
         if not given.isdecimal():
@@ -58,9 +75,8 @@ def timestamp(version: str) -> int:
     return int(run("git", "log", "-1", "--format=%ct", commit, "--"))
 
 
-def build(release: Release, kinds: list[str]) -> None:
-    host = next(one for one in ARCHITECTURES.values() if one.machine == platform.machine())
-    notices = licenses.third_party_notices(host.runtime)
+def build(release: Release, kinds: list[str], managed: Path | None) -> None:
+    notices = licenses.third_party_notices(HOST.runtime)
     for kind in (kind for kind in KINDS if kind in kinds):
         print(f"packaging: {kind}", flush=True)
         if kind == "nuget":
@@ -68,9 +84,12 @@ def build(release: Release, kinds: list[str]) -> None:
         elif kind == "chart":
             chart.build(release)
         elif kind == "tool":
-            nuget.build_tool(release, {host: release.binary}, notices)
+            dotnet_tool.build(release, managed, notices)
+        elif kind == "image":
+            image.build(release, notices)
         else:
-            OF_A_BINARY[kind](release, host, release.binary, notices)
+            for architecture, binary in release.binaries.items():
+                OF_A_BINARY[kind](release, architecture, binary, notices)
     (release.output / "THIRD-PARTY-NOTICES").write_text(notices, encoding="utf-8")
     (release.output / "LICENSE").write_bytes((ROOT / "LICENSE").read_bytes())
 
@@ -108,9 +127,10 @@ def main() -> int:
         prepare(output)
         binary, version = native_binary(arguments.binary)
         with tempfile.TemporaryDirectory(prefix="barnabas-package-") as work:
-            release = Release(version, timestamp(version), binary, Path(work, "results"), Path(work))
+            binaries = {HOST: binary, **other_binaries(arguments, version, Path(work))}
+            release = Release(version, timestamp(version), binaries, Path(work, "results"), Path(work))
             release.output.mkdir()
-            build(release, arguments.only)
+            build(release, arguments.only, arguments.managed)
             deliver(release.output, output)
     except PackagingError as failure:
         print(f"error: {failure}", file=sys.stderr)

@@ -1,4 +1,4 @@
-"""The NuGet packages of all packable projects in src, and the .NET tool."""
+"""The NuGet packages of all packable projects in src."""
 
 import re
 import shutil
@@ -6,8 +6,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 from xml.sax.saxutils import quoteattr
 
-from release import HERE, ROOT, SUMMARY, Architecture, PackagingError, Release, run
-from tree import Tree
+from release import ROOT, PackagingError, Release, run
 
 GUIDE = re.compile(r"The guide for users is \[[^\]]*\]\(([^)]+)\)")
 CODE_OR_LINK = re.compile(r"```.*?```|`[^`\n]*`|!?\[([^\]]*)\]\((?!https?:)([^)\s]*)\)", re.DOTALL)
@@ -64,34 +63,3 @@ def build_libraries(release: Release) -> None:
         f"-p:SourceCommit={release.commit}", f"-p:PackageOutputPath={release.work / 'nuget'}")
     for package in (release.work / "nuget").iterdir():
         shutil.move(package, release.output / package.name)
-
-
-def build_tool(release: Release, binaries: dict[Architecture, Path], notices: str) -> None:
-    """The package barnabas names one package for each architecture, which contains the native binary."""
-    choices = ""
-    for architecture, binary in binaries.items():
-        name, tools = f"barnabas.{architecture.runtime}", f"tools/any/{architecture.runtime}"
-        choices += f'<RuntimeIdentifierPackage RuntimeIdentifier="{architecture.runtime}" Id="{name}" />'
-        tree = Tree()
-        tree.file(f"{tools}/barnabas", binary, 0o755)
-        tree.file(f"{tools}/DotnetToolSettings.xml", tool_settings('EntryPoint="barnabas" Runner="executable"', ""))
-        tree.file("THIRD-PARTY-NOTICES.txt", notices)
-        pack_tool(release, name, "DotnetToolRidPackage", tree)
-    tree = Tree()
-    tree.file("tools/net10.0/any/DotnetToolSettings.xml",
-              tool_settings("", f"<RuntimeIdentifierPackages>{choices}</RuntimeIdentifierPackages>"))
-    pack_tool(release, "barnabas", "DotnetTool", tree)
-
-
-def tool_settings(command: str, rest: str) -> str:
-    commands = f'<Commands><Command Name="barnabas" {command} /></Commands>'
-    return f'<DotNetCliTool Version="2">{commands}{rest}</DotNetCliTool>'
-
-
-def pack_tool(release: Release, name: str, kind: str, tree: Tree) -> None:
-    tree.file("README.md", HERE / "tool/README.md")
-    tree.file("icon.png", HERE / "icon.png")
-    tree.file(f"{name}.nuspec", (HERE / "tool/tool.nuspec").read_text().format(
-        name=name, version=release.version, description=f"{SUMMARY}.", kind=kind))
-    tree.write(release.work / name)
-    run("dotnet", "pack", f"{name}.nuspec", "--output", release.output, cwd=release.work / name)

@@ -1,5 +1,6 @@
 """What is packaged, and how the tools that do it are run."""
 
+import platform
 import re
 import subprocess
 import time
@@ -21,13 +22,19 @@ class Architecture:
     dotnet: str
     debian: str
     machine: str
+    # e_machine in the header of a binary.
+    elf: int
 
     @property
     def runtime(self) -> str:
         return f"linux-{self.dotnet}"
 
 
-ARCHITECTURES = {"x64": Architecture("x64", "amd64", "x86_64"), "arm64": Architecture("arm64", "arm64", "aarch64")}
+ARCHITECTURES = {
+    "x64": Architecture("x64", "amd64", "x86_64", 62),
+    "arm64": Architecture("arm64", "arm64", "aarch64", 183),
+}
+HOST = next(one for one in ARCHITECTURES.values() if one.machine == platform.machine())
 
 
 @dataclass(frozen=True)
@@ -36,8 +43,8 @@ class Release:
     version: str
     # The time of the commit in seconds. All files have it, so that the same commit gives the same archives.
     timestamp: int
-    # A binary that runs on this machine.
-    binary: Path
+    # That of this machine is the first.
+    binaries: dict[Architecture, Path]
     output: Path
     work: Path
 
@@ -53,7 +60,7 @@ class Release:
         return time.strftime(pattern, time.gmtime(self.timestamp))
 
     def ask(self, *arguments: str) -> str:
-        return run(self.binary, *arguments)
+        return run(self.binaries[HOST], *arguments)
 
 
 def run(*command: str | Path, cwd: Path = ROOT) -> str:

@@ -52,6 +52,7 @@ def tool(packages, folder):
     sh("dotnet", "tool", "install", "barnabas", "--add-source", packages.folder, "--tool-path", folder / "tools",
        env={**os.environ, "NUGET_PACKAGES": str(folder / "cache")})
     binary = folder / "tools/barnabas"
+    expect(sh(binary, "version"), ", native, ")
     log = folder / "node.log"
     with log.open("wb") as output:
         node = spawn([binary, "start", "--port", str(free_ports(1)[0]), "--override", "barnabas.metrics.listener="],
@@ -62,6 +63,15 @@ def tool(packages, folder):
     expect(log.read_text().splitlines()[0], packages.version)
     run_main_job(binary)
     return "installed, started, ran the main job"
+
+
+def portable_tool(packages, folder):
+    for runtime in ("linux-musl-x64", "osx-arm64", "win-x64"):
+        sh("dotnet", "tool", "install", "barnabas", "--source", packages.folder, "--tool-path", folder / runtime,
+           env={**os.environ, "NUGET_PACKAGES": str(folder / "cache"), "DOTNET_RUNTIME_ID": runtime})
+        assert any((folder / runtime).rglob("barnabas.dll")), runtime
+    sh(ROOT / "tests/Platforms/run", "portable", "--packages", packages.folder, "--only", "node", "secure", seconds=900)
+    return "chosen for other systems; ran the quick start, also with TLS"
 
 
 def mistakes(packages, folder):

@@ -54,8 +54,9 @@ def volume(folder, name):
 def archive(packages, _folder):
     """Podman loads an archive with the library behind skopeo. Docker reads the same manifest.json as skopeo does."""
     size = packages.image.stat().st_size
-    assert size < 45e6, size
-    as_docker = json.loads(sh("skopeo", "inspect", "--config", f"docker-archive:{packages.image}"))["config"]
+    images = json.loads(sh("tar", "--extract", "--to-stdout", "--file", packages.image, "manifest.json"))
+    assert size / len(images) < 45e6, size
+    as_docker = json.loads(sh("skopeo", "inspect", "--config", f"docker-archive:{packages.image}:@0"))["config"]
     assert as_docker == packages.unpacked_image[1] and as_docker["User"] == "1000:1000", as_docker
     return f"{size / 1e6:.1f} MB, readable as an archive of OCI and of Docker"
 
