@@ -180,6 +180,9 @@ def all_parts() -> list[Part]:
                minutes=60, packages=(*CLIENTS, "curl", "iproute2", "openssl", "skopeo", "socat")),
         script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
         script("Console", "package", "tests/Console/run", load=CORES, packages=("chromium", "kcat")),
+        script("Platforms.portable", "package", "tests/Platforms/run portable", native=False),
+        script("Platforms.wine", "package", "tests/Platforms/run wine", native=False,
+               packages=("wine", "wine64", "iproute2")),
         script("NativeClient", "package", "tests/NativeClient/run", load=CORES, packages=("kcat",)),
 
         script("KafkaSuite.long", "long", "tests/KafkaSuite/run --clusters", load=CORES, minutes=240, packages=JAVA),
