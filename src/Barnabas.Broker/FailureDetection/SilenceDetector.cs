@@ -12,6 +12,9 @@ internal sealed class SilenceDetector : TimerItem
 {
     private const int PingsPerTimeout = 5;
 
+    /// <summary>Witnesses may still have the default timeout, as during a rolling restart that raises it.</summary>
+    private static readonly TimeSpan PingIntervalMax = TimeSpan.FromMilliseconds(100);
+
     /// <summary>The interval while there is nobody to ping, as on a single node.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
 
@@ -37,6 +40,9 @@ internal sealed class SilenceDetector : TimerItem
     }
 
     public Witness Witness { get; }
+
+    private TimeSpan PingInterval =>
+        new(Math.Min(_settings.SilenceTimeout.Ticks / PingsPerTimeout, PingIntervalMax.Ticks));
 
     /// <summary>From any thread.</summary>
     public void Start() => _reactor.Post(new ActionItem(() => Arm(TimeSpan.Zero)));
@@ -64,7 +70,7 @@ internal sealed class SilenceDetector : TimerItem
             PublishLease();
         }
 
-        Arm(_controller.IsWatching || _leases.HasWitnesses ? _settings.SilenceTimeout / PingsPerTimeout : IdleInterval);
+        Arm(_controller.IsWatching || _leases.HasWitnesses ? PingInterval : IdleInterval);
     }
 
     private void Arm(TimeSpan interval)

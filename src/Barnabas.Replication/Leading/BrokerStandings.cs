@@ -88,9 +88,8 @@ public sealed class BrokerStandings(BrokerId self)
     /// </summary>
     public Func<Partition, bool> IsYielding { get; set; } = static _ => false;
 
-    /// <summary>False if other brokers may lead the partitions of this one already, which it would not know.</summary>
-    public bool IsConfirmed(MonotonicTime now) =>
-        ConfirmedUntil > now && WitnessedUntil > now && !IsLeaving && !IsStalled;
+    /// <summary>False if this broker may have been replaced unawares, for another reason than silence.</summary>
+    public bool IsConfirmed(MonotonicTime now) => ConfirmedUntil > now && !IsLeaving && !IsStalled;
 
     /// <summary>Reads the clock, because the process may have been paused since the current turn began.</summary>
     internal bool AcknowledgesAlone() =>

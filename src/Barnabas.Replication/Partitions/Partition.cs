@@ -354,7 +354,10 @@ public sealed class Partition
     }
 
     /// <summary>False if another broker may be the leader already, which this one would not know.</summary>
-    public bool IsConfirmed(MonotonicTime now) => _brokers.IsConfirmed(now) && !Leader.MayBeReassigned();
+    public bool IsConfirmed(MonotonicTime now) =>
+        _brokers.IsConfirmed(now)
+        && (_brokers.WitnessedUntil > now || Leader.IsOnlyInSync())
+        && !Leader.MayBeReassigned();
 
     /// <summary>False while acks=1 waits for the followers, because one of them may lead already (I-58).</summary>
     public bool AcknowledgesAlone() => _brokers.AcknowledgesAlone() || Leader.IsOnlyInSync();

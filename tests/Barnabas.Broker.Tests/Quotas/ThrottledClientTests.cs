@@ -56,6 +56,17 @@ public sealed class ThrottledClientTests : IDisposable
     }
 
     [Fact]
+    public void Pings_of_brokers_are_not_throttled()
+    {
+        SetDefault("request_percentage", 1e-9);
+        using RawConnection connection = _node.Connect();
+        DescribeClusterRequest ping = new() { PingBrokerId = 7, PingBrokerEpoch = 1 };
+
+        Assert.Equal(0, connection.Ask<DescribeClusterResponse>(ping, 2).ThrottleTimeMs);
+        Assert.NotEqual(0, connection.Ask<DescribeClusterResponse>(new DescribeClusterRequest(), 2).ThrottleTimeMs);
+    }
+
+    [Fact]
     public void Who_changes_too_many_partitions_is_refused()
     {
         SetDefault("controller_mutation_rate", 0.1);

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Protocol;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -145,6 +146,35 @@ public sealed class SilentMachineTests
         Assert.Equal([true, true, false, false], [LeavesIsr(), LeavesIsr(), LeavesIsr(), LeavesIsr()]);
         Run(60_000);
         Assert.True(LeavesIsr());
+    }
+
+    [Fact]
+    public void A_broker_with_a_longer_timeout_than_its_witnesses_stays_in_sync()
+    {
+        Start(new(0, 1, 3));
+        _followers[0].OwnProperties = "barnabas.silence.timeout.ms=30000";
+        _followers[0].Stop(SimulatedEnd.Kill);
+        Run(1000);
+        _cluster.Revive();
+        Await(_cluster.IsWhole);
+
+        int epoch = State.PartitionEpoch;
+        Run(20_000);
+        Assert.Equal((epoch, 3), (State.PartitionEpoch, State.Isr.Length));
+    }
+
+    [Fact]
+    public void An_only_replica_needs_no_witnesses_to_refuse_an_offset()
+    {
+        Start(new(0, 1, 3));
+        _client.CreateTopic(_leader, "single", [_leader.Id]);
+        Array.ForEach(_followers, follower => _world.Links.Cut(follower.Node, _leader.Node));
+        Run(3000);
+
+        FetchRequest fetch = new();
+        fetch.Topics.Add(new() { Topic = "single", Partitions = [new() { FetchOffset = 9, PartitionMaxBytes = 99 }] });
+        FetchResponse response = _client.Ask<FetchResponse>(_leader, fetch, 11);
+        Assert.Equal(ErrorCode.OffsetOutOfRange, (ErrorCode)response.Responses[0].Partitions[0].ErrorCode);
     }
 
     [Fact]

@@ -67,6 +67,9 @@ internal sealed class SimulatedBroker
     /// <summary>The line of <c>server.properties</c> with the controllers, for the next start.</summary>
     public string Quorum { get; set; }
 
+    /// <summary>Lines of <c>server.properties</c> that only this node has, for the next start.</summary>
+    public string OwnProperties { get; set; } = "";
+
     public IPEndPoint Address => new(Node.Address, Port);
 
     /// <summary>How often its process was started.</summary>
@@ -188,6 +191,7 @@ internal sealed class SimulatedBroker
         string text = $"""
             {identity}
             {Quorum}
+            {OwnProperties}
             listeners={string.Join(',', listeners)}
             {(IsBroker ? $"advertised.listeners={listeners[0]}" : "")}
             log.dirs={string.Join(',', Directories)}

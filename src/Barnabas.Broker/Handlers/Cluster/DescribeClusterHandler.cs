@@ -105,10 +105,17 @@ internal sealed class DescribeClusterHandler(
         }
     }
 
-    private DescribeClusterResponse AnswerPing(Request request, DescribeClusterRequest ping) =>
-        request.AllowsOnCluster(AccessOperation.ClusterAction)
-            ? Witness?.OnPing(new BrokerId(ping.PingBrokerId), ping.PingBrokerEpoch) ?? new()
-            : new() { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed };
+    private DescribeClusterResponse AnswerPing(Request request, DescribeClusterRequest ping)
+    {
+        if (!request.AllowsOnCluster(AccessOperation.ClusterAction))
+        {
+            return new() { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed };
+        }
+
+        // A throttled broker would seem silent.
+        request.IsExemptFromQuotas = true;
+        return Witness?.OnPing(new BrokerId(ping.PingBrokerId), ping.PingBrokerEpoch) ?? new();
+    }
 
     private void ReplyWithQuorum(Request request, DescribeClusterResponse response)
     {

@@ -59,6 +59,9 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     /// <summary>For metrics: a Fetch from a follower, or from a node that replicates the metadata.</summary>
     public bool IsFromFollower { get; set; }
 
+    /// <summary>Set by a handler for an authorized broker, whose principal may share a quota with clients.</summary>
+    public bool IsExemptFromQuotas { get; set; }
+
     /// <summary>
     /// The handler to be notified if the connection is closed before the request is answered; null if none.
     /// </summary>
@@ -129,6 +132,7 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
         ReceivedAt = now;
         HasResponse = false;
         IsFromFollower = false;
+        IsExemptFromQuotas = false;
     }
 
     /// <summary>
@@ -201,6 +205,7 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     {
         if (Connection.Quotas is not { } quotas
             || (quotas.IsEmpty && controllerThrottleMs == 0)
+            || IsExemptFromQuotas
             || Api.Key == ApiKey.WriteTxnMarkers)
         {
             return controllerThrottleMs;
