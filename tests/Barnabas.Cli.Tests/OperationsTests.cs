@@ -163,6 +163,21 @@ public sealed class OperationsTests : IAsyncLifetime
         Assert.DoesNotContain('\e', output.ToString());
     }
 
+    [Theory]
+    [InlineData(Severity.Info, "records-set-aside", "is healthy, but may lack records that were set aside.")]
+    [InlineData(Severity.Critical, "no-controller", "is in a critical state, or too slow for --timeout.")]
+    [InlineData(Severity.Critical, "partition-offline", "is in a critical state.")]
+    public void The_summary_of_health_states_what_is_uncertain(Severity severity, string code, string verdict)
+    {
+        ClusterStatus cluster = new("c", default, [new(1, null, null, BrokerState.Unreachable)], []);
+        HealthReport report =
+            ClusterHealth.Check(cluster) with { Findings = [new(severity, code, "", "", "") { IsInferred = true }] };
+        using StringWriter output = new();
+        HealthCommand.Print(report, CommandTarget.None, output, false, false);
+        Assert.StartsWith($"Cluster c {verdict}", output.ToString());
+        Assert.Contains("0 of 1 up, 1 unknown", output.ToString());
+    }
+
     [Fact]
     public void An_approval_states_what_was_not_checked()
     {

@@ -143,6 +143,19 @@ public sealed class DiagnosisTests
             ]).Select(static happened => happened.Text));
     }
 
+    [Theory]
+    [InlineData(1, "joined", "left joined")]
+    [InlineData(1, "left", "left left")]
+    [InlineData(3, "joined", "left left joined")] // Broker 1 may have missed a second change.
+    public void A_change_that_a_broker_learns_of_late_is_not_shown_twice(int reporter, string text, string expected)
+    {
+        NodeEvent first = new(Now, 1, "isr", 3, "t-0", "left");
+        NodeEvent late = first with { Time = Now.AddMinutes(1), Reporter = 3 };
+        IReadOnlyList<NodeEvent> merged =
+            NodeReports.Merge([first, late, late with { Reporter = reporter, Text = text }]);
+        Assert.Equal(expected, string.Join(' ', merged.Select(static happened => happened.Text)));
+    }
+
     private static GroupDescription Group(string type, string state) =>
         new("g", state, "", "", [new("m", null, "app", "/10.0.0.7", [First]) { Epoch = 4 }]) { Type = type };
 

@@ -21,6 +21,17 @@ public sealed class HealthTests
     }
 
     [Theory]
+    [InlineData(null, "Broker 1 is down")]
+    [InlineData("none", "Broker 1 may be down")]
+    public void Without_a_controller_a_broker_that_is_not_listed_may_run(string? problem, string summary)
+    {
+        ClusterStatus cluster =
+            new("c", default, [new(1, null, null, BrokerState.Down)], []) { ControllerProblem = problem };
+        HealthFinding finding = ClusterHealth.Check(cluster).Findings.Single(static one => one.Code == "broker-down");
+        Assert.StartsWith(summary, finding.Summary, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(1, "cannot lose another voter")]
     [InlineData(2, "no majority")]
     public void Full_voters_are_named_with_what_is_left_of_the_quorum(int full, string consequence)

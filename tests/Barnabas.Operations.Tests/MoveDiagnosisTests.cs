@@ -55,6 +55,23 @@ public sealed class MoveDiagnosisTests
     }
 
     [Fact]
+    public async Task Under_replication_is_uncertain_while_the_broker_lags_behind_the_controller()
+    {
+        await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync(new());
+        await cluster.CreateTopicAsync(new NewTopic("t") { Assignment = [[1]] });
+        AdminOptions options = AdminOptions.From(cluster.ClientProperties);
+        foreach (bool lags in (bool[])[false, true])
+        {
+            await using ClusterClient client = new(
+                options,
+                new MovingLink(new NodeLink(options), [false, false], [true, true], lags ? long.MaxValue : 1));
+            StatusScope scope = new() { Topics = ["t"], ConfirmsReplicas = true, Timeout = TimeSpan.FromMinutes(2) };
+            Assert.All(Reports(await client.ReadStatusAsync(scope)), findings => Assert.Equal(
+                lags, findings.Any(static one => one.Cause.EndsWith("may be outdated", StringComparison.Ordinal))));
+        }
+    }
+
+    [Fact]
     public async Task A_new_replica_counts_towards_a_minimum_above_the_replication_factor()
     {
         await using EmbeddedCluster cluster = await EmbeddedCluster.StartAsync(new() { Nodes = 1 });
@@ -80,7 +97,7 @@ public sealed class MoveDiagnosisTests
     }
 
     /// <summary>Adds a replica on broker 2 to the first responses, to the later ones, or to both.</summary>
-    private sealed class MovingLink(INodeLink link, bool[] listed, bool[] assigned) : INodeLink
+    private sealed class MovingLink(INodeLink link, bool[] listed, bool[] assigned, long? committed = null) : INodeLink
     {
         private int _lists;
         private int _assignments;
@@ -96,6 +113,10 @@ public sealed class MoveDiagnosisTests
             if (response is MetadataResponse metadata && assigned[Math.Min(1, _assignments++)])
             {
                 metadata.Topics.Single(static topic => topic.Name == "t").Partitions[0].ReplicaNodes = [1, 2];
+            }
+            else if (response is DescribeQuorumResponse { Topics: [var log] } && committed is { } mark)
+            {
+                log.Partitions[0].HighWatermark = mark;
             }
             else if (response is ListPartitionReassignmentsResponse moves && listed[Math.Min(1, _lists++)])
             {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Records;
@@ -9,10 +10,18 @@ namespace Barnabas.Broker;
 /// <summary>The partitions of a coordinator's topic as its log.</summary>
 internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppender appender) : ICoordinatorLog
 {
+    /// <summary>The replicas whose last load has met damage.</summary>
+    private readonly ConcurrentDictionary<int, Partition> _damaged = new();
+
     public bool ChecksCrcs { get; init; } = true;
 
     /// <summary>Is told of a partition that this broker leads in an epoch, and cannot load.</summary>
     public Action<Partition, LeaderEpoch>? Damaged { get; init; }
+
+    /// <summary>The damaged replicas that have handed their partition over. From any thread.</summary>
+    public IEnumerable<TopicPartition> DamagedFollowers => _damaged.Values
+        .Where(static replica => replica is { IsRetired: false, Leadership.IsLocal: false })
+        .Select(static replica => replica.Id);
 
     public int MaxBatchBytes(int partition) =>
         Find(partition) is { IsOnline: true } found ? found.Log.Config.Append.MaxMessageBytes : 0;
@@ -52,6 +61,7 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
             return CoordinatorRead.Failed(ErrorCode.KafkaStorageError);
         }
 
+        _damaged.TryRemove(partition, out _);
         PartitionLog log = found.Log;
         Offset start = Offset.Max(from, log.LogStartOffset);
         LogRead read = log.Read(start, destination.Length, log.LogEndOffset, atLeastOneBatch: false);
@@ -76,6 +86,7 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
     {
         if (Find(partition) is { } found)
         {
+            _damaged[partition] = found;
             Damaged?.Invoke(found, epoch);
         }
     }

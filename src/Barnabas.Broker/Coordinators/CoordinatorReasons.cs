@@ -15,4 +15,12 @@ internal static class CoordinatorReasons
             OtherTopic = failure.Partition.Topic,
             Count = failure.Partition.Partition,
         };
+
+    public static IEnumerable<NodeReason> OfFollowers(CoordinatorLog log) =>
+        from partition in log.DamagedFollowers
+        select new NodeReason(ReasonCodes.CoordinatorLogDamaged, "its coordinator could not load it when it last led")
+        {
+            OtherTopic = partition.Topic,
+            Count = partition.Partition,
+        };
 }

@@ -44,6 +44,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         _silence = node.Configuration.Quorum.SilenceTimeout > TimeSpan.Zero
             ? new SilenceDetector(node.Configuration, Quorum, node.Peers, node.Seams, events.ClusterChanged)
             : null;
+        _silence?.Witness.Events = node.RecentEvents;
     }
 
     public MetadataQuorum Quorum { get; }

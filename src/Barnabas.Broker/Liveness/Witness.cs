@@ -35,6 +35,9 @@ internal sealed class Witness(
     /// <summary>Called when the report has changed. Must not block.</summary>
     public Action? Changed { get; set; }
 
+    /// <summary>Gets what is logged, for <c>barnabas why</c>.</summary>
+    public RecentEvents? Events { get; set; }
+
     public DescribeClusterResponse OnPing(BrokerId sender, long epoch)
     {
         lock (_lock)
@@ -57,7 +60,7 @@ internal sealed class Witness(
             subject.Silence.OnHeard(now);
             if (subject.State == ReportState.Reported)
             {
-                log($"Broker {sender} is heard again");
+                Log(subject, "is heard again");
                 Withdraw(subject);
             }
 
@@ -134,9 +137,17 @@ internal sealed class Witness(
         && broker.Epoch == epoch
         && Witnesses.Of(image, id).Any(witness => witness.Id == self);
 
+    /// <summary>The event names this broker, because it may be the one that is cut off.</summary>
+    private void Log(Subject subject, string change)
+    {
+        string text = $"Broker {subject.Id} {change}";
+        log(text);
+        Events?.Add(new RecentEvent(RecentEvent.OfBroker, $"{text} by broker {self}") { Broker = subject.Id });
+    }
+
     private void Report(Subject subject)
     {
-        log($"Broker {subject.Id} has not been heard for {(long)subject.Silence.Timeout.TotalMilliseconds} ms");
+        Log(subject, $"has not been heard for {(long)subject.Silence.Timeout.TotalMilliseconds} ms");
         subject.State = ReportState.Reported;
         _version++;
         Changed?.Invoke();

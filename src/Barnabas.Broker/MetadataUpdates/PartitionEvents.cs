@@ -23,7 +23,7 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
     {
         // With ZooKeeper, brokers do not learn that another one is stopping. But a leader that drops a follower keeps
         // its epoch, and the controller does not.
-        const string Stopping = "is stopping, has failed or cannot write";
+        const string Stopping = "fell silent, is stopping, has failed or cannot use its log";
         BrokerId former = change is PartitionChange.LeaderLost or PartitionChange.LeaderChanged
             ? old.Leader
             : BrokerId.None;
@@ -31,7 +31,7 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
         {
             PartitionChange.LeftIsr => Absence(broker, now) ?? (now.LeaderEpoch != old.LeaderEpoch
                 ? Stopping
-                : "lagged behind the leader, was cut off or could not write"),
+                : "fell silent, lagged behind the leader or could not write"),
             PartitionChange.LeaderLost => Absence(former, now) ?? Stopping,
             PartitionChange.LeaderChanged when former != BrokerId.None => Absence(former, now)
                 ?? (now.HasPreferredLeader && now.Isr.Contains(former) ? "is not the preferred leader" : Stopping),
@@ -74,6 +74,7 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
         : before.TryGetBroker(id, out BrokerRegistration? old) && old.IncarnationId != broker.IncarnationId
             ? "was restarted"
         : broker.Fenced ? "was fenced"
-        : !broker.HasOnline(partition.DirectoryOf(id)) ? "lost the log directory"
-        : null;
+        : broker.HasOnline(partition.DirectoryOf(id)) ? null
+        : partition.DirectoryOf(id) == DirectoryId.Lost ? "has a damaged, missing or unwritable log"
+        : "lost the log directory";
 }

@@ -55,6 +55,7 @@ internal static class PartitionDiagnosis
         findings.AddRange(PartitionChecks.BlockedByMoves([partition]));
         findings.AddRange(Copies(partition, evidence));
         findings.AddRange(NodeChecks.FailedCoordinators(evidence.Cluster, partition.Topic, partition.Partition));
+        findings.AddRange(CoordinatorLogChecks.Of(evidence.Cluster, [partition]));
         findings.AddRange(NodeChecks.CutOffLeaders(evidence.Cluster, [partition]));
         if (evidence.FlushesEachWrite)
         {
@@ -169,11 +170,12 @@ internal static class PartitionDiagnosis
         {
             ReplicaTrouble trouble = TroubleOf(replica, evidence);
             trouble = trouble.IsAvailable ? Behind(partition, replica, evidence) : trouble;
-            yield return trouble.ToFinding(
+            HealthFinding finding = trouble.ToFinding(
                 partition.IsBelowMinimum ? Severity.Critical : Severity.Warning,
                 partition.IsBelowMinimum ? "partition-below-minimum" : "partition-under-replicated",
                 $"The replica on broker {replica.Broker} is not in sync"
                 + (partition.IsBelowMinimum ? ", so writes with acks=all fail" : ""));
+            yield return PartitionChecks.WithDoubt(finding, evidence.Cluster, partition);
         }
     }
 

@@ -36,6 +36,16 @@ internal static class NodeChecks
             if (broker.State != BrokerState.Up)
             {
                 HealthFinding finding = NotUp(broker, load, isEmpty: seesAll && load.Replicas == 0);
+                if (broker.Address is null && cluster.ControllerProblem is not null)
+                {
+                    // It was not asked, and without a controller the list of brokers may be outdated or empty.
+                    finding = finding with
+                    {
+                        Summary = $"Broker {id} may be down, and has {Count(load.Replicas, "replica")}",
+                        IsInferred = true,
+                    };
+                }
+
                 yield return disk?.ToFinding(finding.Severity, finding.Code, finding.Summary) ?? finding;
             }
             else if (CutOff(cluster, broker) is { } cutOff)

@@ -36,7 +36,7 @@ internal static class PartitionChecks
 
         foreach (HealthFinding finding in Impaired(brokers, partitions).Concat(GapChecks.Of(cluster, partitions))
             .Concat(StrayChecks.Of(cluster, partitions)).Concat(StalledMoves(cluster, partitions))
-            .Concat(BlockedByMoves(partitions)))
+            .Concat(BlockedByMoves(partitions)).Concat(CoordinatorLogChecks.Of(cluster, partitions)))
         {
             yield return finding;
         }
@@ -56,7 +56,7 @@ internal static class PartitionChecks
                 Topic = topic,
                 Partition = number,
             };
-            return HealthFinding.Of(
+            HealthFinding result = HealthFinding.Of(
                 severity,
                 code,
                 $"{state}: {Partitions(affected)}",
@@ -70,8 +70,20 @@ internal static class PartitionChecks
                 IsInferred = causes.Any(static cause => cause.Key.IsInferred)
                     || affected.Any(static partition => partition is { Leader: null, Election: null }),
             };
+            return WithDoubt(result, cluster, affected);
         }
     }
+
+    /// <summary>Adds to a finding about replicas that are not in sync that it may rest on outdated metadata.</summary>
+    public static HealthFinding WithDoubt(
+        HealthFinding finding, ClusterStatus cluster, params PartitionStatus[] partitions) =>
+        partitions.Any(partition => cluster.Unconfirmed.Contains(partition.Id))
+            ? finding with
+            {
+                Cause = $"{finding.Cause}; if a move has just ended, this may be outdated",
+                IsInferred = true,
+            }
+            : finding;
 
     /// <summary>Reassignments whose new replica cannot copy until somebody acts.</summary>
     public static IEnumerable<HealthFinding> StalledMoves(

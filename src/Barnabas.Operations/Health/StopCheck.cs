@@ -151,6 +151,7 @@ public static class StopCheck
             && !IsOnFullDisk(broker, replica);
 
         foreach (HealthFinding finding in GapChecks.OfStop(cluster, node, Stays)
+            .Concat(CoordinatorLogChecks.OfStop(cluster, node, Stays))
             .Concat(LinkChecks.OfStop(cluster, node, Stays)))
         {
             yield return finding;

@@ -27,7 +27,7 @@ internal static class StrayChecks
         Steps(first, partitions[0])).About(partitions) with
     {
         Nodes = [first.Reporter],
-        IsInferred = first.Code == ReasonCodes.StrayUnknownId,
+        IsInferred = first.Code is ReasonCodes.StrayUnknownId or ReasonCodes.StrayOtherId,
     };
 
     private static IEnumerable<Remedy> Steps(ReportedReason reason, PartitionStatus partition)

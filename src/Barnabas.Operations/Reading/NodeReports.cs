@@ -69,8 +69,7 @@ internal static class NodeReports
         {
             int same = merged.FindIndex(known => next.Time - known.Event.Time < SameEventWithin
                 && !known.Reporters.Contains(next.Reporter)
-                && known.Event.Subject == next.Subject
-                && known.Event.Text.Split(':')[0] == next.Text.Split(':')[0]);
+                && IsSame(known.Event, next));
             if (same < 0)
             {
                 merged.Add((next, [next.Reporter]));
@@ -82,6 +81,23 @@ internal static class NodeReports
             merged[same] = (next.Text.Length > first.Text.Length ? next with { Time = first.Time } : first, reporters);
         }
 
-        return [.. merged.TakeLast(EventsMax).Select(static item => item.Event)];
+        return
+        [
+            .. merged.Where((item, index) => !IsLate(item.Event, item.Reporters, index))
+                .TakeLast(EventsMax).Select(static item => item.Event),
+        ];
+
+        // A broker that was paused or cut off records changes of the metadata when it learns of them. Had the change
+        // happened again, a broker that saw the first one and has recorded events since would report it again.
+        bool IsLate(NodeEvent report, HashSet<int> reporters, int index) =>
+            report.Kind is "leader" or "isr" or "reassignment" or "broker"
+            && index > 0
+            && merged.FindLastIndex(index - 1, known => IsSame(known.Event, report)) is >= 0 and int earlier
+            && !merged[earlier].Reporters.Overlaps(reporters)
+            && merged.Exists(other => report.Time - other.Event.Time < SameEventWithin
+                && other.Reporters.Overlaps(merged[earlier].Reporters));
     }
+
+    private static bool IsSame(NodeEvent one, NodeEvent other) =>
+        one.Subject == other.Subject && one.Text.Split(':')[0] == other.Text.Split(':')[0];
 }

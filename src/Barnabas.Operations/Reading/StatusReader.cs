@@ -26,8 +26,14 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
     public static async Task<ClusterStatus> ReadAsync(
         NodeCalls nodes, StatusScope scope, TimeProvider time, CancellationToken cancellation)
     {
+        using Deadline bootstrap = new(scope.Timeout, time, cancellation);
+        (BrokerInfo, DescribeClusterResponse) seed =
+            await new StatusReader(nodes, scope, time, bootstrap).BootstrapAsync().ConfigureAwait(false);
+
+        // The brokers need logins of their own, so a slow first one must not use up their time.
         using Deadline deadline = new(scope.Timeout, time, cancellation);
-        ClusterStatus status = await new StatusReader(nodes, scope, time, deadline).ReadAsync().ConfigureAwait(false);
+        ClusterStatus status =
+            await new StatusReader(nodes, scope, time, deadline).ReadAsync(seed).ConfigureAwait(false);
         return scope.ChecksLogs
             ? await new LogCheckReader(nodes, status, scope, time, cancellation).ReadAsync().ConfigureAwait(false)
             : status;
@@ -52,9 +58,8 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
         .Select(
             static broker => new BrokerInfo(broker.BrokerId, new(broker.Host, broker.Port), null) { IsFenced = true });
 
-    private async Task<ClusterStatus> ReadAsync()
+    private async Task<ClusterStatus> ReadAsync((BrokerInfo Node, DescribeClusterResponse State) seed)
     {
-        (BrokerInfo Node, DescribeClusterResponse State) seed = await BootstrapAsync().ConfigureAwait(false);
         using Deadline grace = new(scope.Timeout * Grace, time, deadline.Cancellation);
         Dictionary<BrokerInfo, Task<NodeResult<DescribeClusterResponse>>> probes = BrokersOf(seed.State).ToDictionary(
             static broker => broker, broker => ProbeAsync(broker, broker.IsFenced ? grace : deadline));

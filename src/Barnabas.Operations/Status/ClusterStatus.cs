@@ -1,3 +1,6 @@
+using System.Collections.Frozen;
+using Barnabas.Kernel;
+
 namespace Barnabas.Operations;
 
 /// <summary>What the nodes of a cluster have reported at one moment. Immutable; the input of all checks.</summary>
@@ -29,6 +32,9 @@ public sealed record ClusterStatus(
 
     /// <summary>False if the reassignments could not be listed; then no partition has any.</summary>
     public bool KnowsReassignments { get; init; } = true;
+
+    /// <summary>Partitions that seem under-replicated for no known reason, in metadata that may be outdated.</summary>
+    internal IReadOnlySet<TopicPartition> Unconfirmed { get; init; } = FrozenSet<TopicPartition>.Empty;
 
     /// <summary>What could not be read although a node answered, and why: one sentence each.</summary>
     public IReadOnlyList<string> Gaps { get; init; } = [];

@@ -54,6 +54,9 @@ public static class ReasonCodes
     /// <summary>A coordinator cannot load a partition of the other topic. The count is its number.</summary>
     public const string CoordinatorFailed = "coordinator-failed";
 
+    /// <summary>Like <see cref="CoordinatorFailed"/>, for a damaged log whose broker no longer leads.</summary>
+    public const string CoordinatorLogDamaged = "coordinator-log-damaged";
+
     /// <summary>In ZooKeeper mode: the controller is the given node of a KRaft quorum.</summary>
     public const string Migrating = "migrating";
 }

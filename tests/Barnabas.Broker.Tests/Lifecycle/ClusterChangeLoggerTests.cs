@@ -66,13 +66,13 @@ public sealed class ClusterChangeLoggerTests
         Change(Changed(0, static change => (change.Leader, change.Isr) = (2, [2])));
         Assert.Equal(
             [
-                "Broker 3 left the in-sync replicas: it lagged behind the leader, was cut off or could not write",
+                "Broker 3 left the in-sync replicas: it fell silent, lagged behind the leader or could not write",
                 "Broker 2 became the leader: broker 1 was fenced",
                 "Broker 1 left the in-sync replicas: it was fenced",
                 "Broker 1 joined the in-sync replicas",
                 "Broker 1 became the leader: broker 2 is not the preferred leader",
-                "Broker 2 became the leader: broker 1 is stopping, has failed or cannot write",
-                "Broker 1 left the in-sync replicas: it is stopping, has failed or cannot write",
+                "Broker 2 became the leader: broker 1 fell silent, is stopping, has failed or cannot use its log",
+                "Broker 1 left the in-sync replicas: it fell silent, is stopping, has failed or cannot use its log",
             ],
             _recent.All().Where(static one => one.Partitions.Length == 1).Select(static one => one.Text));
     }

@@ -61,7 +61,7 @@ internal sealed class StrayReasons(
             ReasonCodes.StraySameId, "they belong to this topic, and were kept after a repair or a move"),
         StrayOrigin.OtherTopic => new(
             ReasonCodes.StrayOtherId,
-            "they have another topic id, which is normal if the topic was deleted and created again"),
+            "they have another topic id: either the topic was deleted and created again, or that id is damaged"),
         _ => new(
             ReasonCodes.StrayUnknownId,
             "their topic id cannot be read, so they may belong to this topic or to an earlier one of its name"),

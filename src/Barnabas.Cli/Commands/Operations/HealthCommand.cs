@@ -58,8 +58,12 @@ internal static class HealthCommand
         }
 
         PartitionCounts counts = report.Partitions;
+        int up = report.Brokers.Count(static broker => broker.State == BrokerState.Up);
+        int unreachable = report.Brokers.Count(static broker => broker.State == BrokerState.Unreachable);
         string verdict = report.Severity switch
         {
+            Severity.Critical when report.Findings.Where(static finding => finding.Severity == Severity.Critical)
+                .All(IsTimeout) => "is in a critical state, or too slow for --timeout",
             Severity.Critical => "is in a critical state",
             Severity.Warning => "needs attention",
             _ when report.IsComplete => "is healthy",
@@ -68,10 +72,16 @@ internal static class HealthCommand
                 "is healthy as far as this user may see",
             _ => "is healthy as far as it was checked",
         };
+        if (report.IsHealthy && report.Findings.Any(static finding => finding.Code == "records-set-aside"))
+        {
+            verdict += ", but may lack records that were set aside";
+        }
+
         output.WriteEscapedLine($"Cluster {report.ClusterId} {verdict}.");
         output.WriteLine($"Controller: {target.AddTo(ControllerOf(report))}");
-        int up = report.Brokers.Count(static broker => broker.State == BrokerState.Up);
-        output.WriteLine($"Brokers:    {up} of {report.Brokers.Count} up");
+        output.WriteLine(
+            $"Brokers:    {up} of {report.Brokers.Count} up"
+            + (unreachable > 0 ? $", {unreachable} unknown (listed as alive, but no answer)" : ""));
         output.WriteLine(
             $"Partitions: {counts.Total:N0} in {Count(counts.Topics, "topic")}; {counts.Offline:N0} offline, "
             + $"{counts.BelowMinimum:N0} below minimum, {counts.UnderReplicated:N0} under-replicated");
@@ -113,6 +123,10 @@ internal static class HealthCommand
 
         return ReportText.ExitCodeOf(verdict.Findings);
     }
+
+    private static bool IsTimeout(HealthFinding finding) => finding
+        is { Code: "no-controller", IsInferred: true }
+        or { Code: "broker-unreachable", Remedies: [{ Kind: RemedyKind.CheckNode }, ..] };
 
     private static string ControllerOf(HealthReport report) => report switch
     {

@@ -30,11 +30,13 @@ export function UnknownHealth() {
 export function Health({ cluster: { status, complete, findings, reassignments } }: { cluster: Cluster }) {
   const [all, setAll] = useState(false);
   const tone = status === "ok" && !complete ? "info" : status;
+  const setAside = findings.some((finding) => finding.remedies?.some((remedy) => remedy.kind === "BackUpFiles"));
+  const doubt = status === "ok" && setAside ? ", but may lack records that were set aside" : "";
   return (
     <section class={`card health ${tone}`}>
       <header>
         <Icon name={tone} />
-        <h2 aria-live="polite">{headlines[tone]}</h2>
+        <h2 aria-live="polite">{headlines[tone] + doubt}</h2>
         <div class="aside">
           {status === "ok" && <span>As the nodes report; files and connections are not tested</span>}
           {reassignments > 0 && <a href={href(["reassignments"])}>{plural(reassignments, "partition")} moving</a>}
