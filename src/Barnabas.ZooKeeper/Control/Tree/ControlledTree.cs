@@ -352,9 +352,14 @@ public sealed class ControlledTree
         }
 
         Write(before, _observer.Repair(RestartOf, isFirst: !_isLoaded, _now));
+        UpdateOfflineReplicas();
+        _needsRepair = false;
+    }
+
+    private void UpdateOfflineReplicas()
+    {
         ImmutableSortedSet<(TopicIdPartition, BrokerId)> offline = _observer.OfflineReplicas();
         _offline = offline.SetEquals(_offline) ? _offline : offline;
-        _needsRepair = false;
     }
 
     private void Write(MetadataImage before, ControllerStep step)
@@ -381,6 +386,12 @@ public sealed class ControlledTree
         if (records.Count > 0)
         {
             _writes.AddRecords(before, records, _memory.ControllerEpoch);
+        }
+
+        // An unclean election can bring an offline replica online.
+        if (!_offline.IsEmpty && records.Exists(static record => record is PartitionChangeRecord { Leader: >= 0 }))
+        {
+            UpdateOfflineReplicas();
         }
     }
 
