@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A rented buffer. It has one owner, which returns it exactly once with <see cref="Return"/>; copying the struct
 /// passes the ownership on. A second return, or use after the return, breaks an <see cref="Invariant"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct BufferLease
 {
     private readonly BufferSlab? _slab;

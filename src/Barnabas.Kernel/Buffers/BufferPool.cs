@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Barnabas.Kernel;
@@ -10,6 +11,7 @@ namespace Barnabas.Kernel;
 /// <remarks>
 /// Invariants: <c>IdleBytes &lt;= IdleBytesMax</c>; <c>RentedBytes + IdleBytes &lt;= LimitBytes</c>.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BufferPool
 {
     /// <summary>The smallest buffer.</summary>

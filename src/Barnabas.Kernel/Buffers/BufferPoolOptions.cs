@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The limits of a <see cref="BufferPool"/>, in bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BufferPoolOptions
 {
     /// <summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A reference-counted file, used by its segment and by responses that are being sent from it. It is closed when the
 /// last user releases it, so that deletion and truncation never affect a reader. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SharedDiskFile(IDiskFile file)
 {
     private int _users = 1;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -12,6 +13,7 @@ namespace Barnabas.Kernel;
 /// processor supports: folding with 512-bit carry-less multiplication, three interleaved chains of the CRC instruction
 /// (a single chain waits three cycles for each word; three chains fill the gaps), and one plain chain.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Crc32C
 {
     // The polynomial in reflected form (the lowest power in the highest bit), like all values in this file.

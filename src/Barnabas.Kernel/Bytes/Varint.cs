@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
@@ -8,6 +9,7 @@ namespace Barnabas.Kernel;
 /// zigzag-encoded, so that small negative ones stay short. As Kafka reads them: at most 5 bytes for 32 bits and 10 for
 /// 64, overlong forms accepted, bits beyond the width dropped.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Varint
 {
     /// <summary>Bytes of the longest 32-bit value.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Formats.Asn1;
 
 namespace Barnabas.Kernel;
@@ -6,6 +7,7 @@ namespace Barnabas.Kernel;
 /// What Java demands of a chain of certificates, where OpenSSL and .NET demand something else. The libraries check
 /// signatures, dates, and the constraints of authorities before.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificateRules
 {
     /// <summary>How many certificates a peer may send, as in Java. It bounds the search for issuers.</summary>

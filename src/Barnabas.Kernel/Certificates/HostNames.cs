@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Globalization;
 using System.Net;
@@ -9,6 +10,7 @@ namespace Barnabas.Kernel;
 /// Checks that a certificate is issued for a host, as Java does (RFC 2818). An address must be among the alternative
 /// names. The last common name counts only for a host name, and only if no alternative name is one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HostNames
 {
     private const int DnsTag = 2;

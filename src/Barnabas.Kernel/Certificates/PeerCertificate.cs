@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -5,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Barnabas.Kernel;
 
 /// <summary>The verdict of Java on a peer's certificate, for the validation callback of <c>SslStream</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerCertificate
 {
     /// <summary>How many paths to a trusted certificate are tried. Several exist if authorities share a name.</summary>

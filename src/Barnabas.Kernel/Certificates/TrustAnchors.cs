@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Barnabas.Kernel;
@@ -6,6 +7,7 @@ namespace Barnabas.Kernel;
 /// As in Java, a chain may end at any certificate of the trust store, such as that of the issuing authority. By itself,
 /// .NET accepts only a chain that ends at a trusted root.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrustAnchors
 {
     // What the chain lacks above a certificate that is trusted anyway.

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 
 namespace Barnabas.Kernel;
 
@@ -6,6 +7,7 @@ namespace Barnabas.Kernel;
 /// The output of a decoder: counts the bytes produced and enforces the limit. Requests memory in the size that a
 /// decoder can fill at once, never in a size that the input claims.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct CodecOutput(IBufferWriter<byte> destination, int limit)
 {
     /// <summary>The size of the spans given to a stream decoder: one LZ4 block as Kafka's clients write it.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>What a topic requires of the schemas of its records.</summary>
 /// <param name="Key">Null if keys are not checked.</param>
 /// <param name="Value">Null if values are not checked.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SchemaRules(SchemaRules.Part? Key, SchemaRules.Part? Value)
 {
     /// <summary>Under which subject a schema must be registered.</summary>

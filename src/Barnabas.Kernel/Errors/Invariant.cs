@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
@@ -7,6 +8,7 @@ namespace Barnabas.Kernel;
 /// Assertions that stay on in release builds: a broken invariant takes the partition, or the process, out of service
 /// instead of continuing with corrupt state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Invariant
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The <c>node.id</c> of a broker or controller, at least 0. -1 on the wire means "no broker".</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BrokerId(int Value) : IComparable<BrokerId>
 {
     public static BrokerId None => new(-1);

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A partition, identified by the id of its topic (KIP-516): unlike a name, an id is never reused. Sorted by topic.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TopicIdPartition(Uuid TopicId, int Partition) : IComparable<TopicIdPartition>
 {
     public int CompareTo(TopicIdPartition other)

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Barnabas.Kernel;
 
 /// <summary>The members of a character class. Java matches code points, where .NET matches UTF-16 units.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CodePointSet
 {
     public const int Last = 0x10FFFF;

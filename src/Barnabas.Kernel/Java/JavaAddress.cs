@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using System.Net;
 
@@ -8,6 +9,7 @@ namespace Barnabas.Kernel;
 /// Reads an IP address as Java does. <see cref="IPAddress"/> also takes octal and hexadecimal parts, and tells an IPv4
 /// address from its mapped form in IPv6.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JavaAddress
 {
     private const int V4LengthMax = 15;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -8,6 +9,7 @@ namespace Barnabas.Kernel;
 /// A regular expression of Java, translated to one of .NET that matches the same. It is parsed completely and written
 /// anew, so nothing reaches .NET that it could read differently. What has no exact translation is refused. Immutable.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JavaPattern
 {
     private const int DepthMax = 100;

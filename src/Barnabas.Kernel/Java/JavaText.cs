@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Barnabas.Kernel;
@@ -6,6 +7,7 @@ namespace Barnabas.Kernel;
 /// String operations with the results of Java. Those of .NET differ outside ASCII, and could turn the name of one user
 /// into that of another.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JavaText
 {
     /// <summary>Removes spaces and ASCII control characters from both ends, but no other Unicode spaces.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A counter that only increases: messages, bytes, connections. Counting does not allocate, and threads rarely share a
 /// cache line because they add to different cells. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Counter
 {
     private readonly ShardedCells _cells = new(width: 1);

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Several counters, by index; takes less memory than as many <see cref="Counter"/>s. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CounterGroup(int width)
 {
     private readonly ShardedCells _cells = new(width);

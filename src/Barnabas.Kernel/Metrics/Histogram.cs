@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Barnabas.Kernel;
@@ -6,6 +7,7 @@ namespace Barnabas.Kernel;
 /// A histogram of durations in microseconds or sizes in bytes. The width of its buckets grows with the value, so that a
 /// quantile is at most 1/16 too large. Recording does not allocate. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Histogram
 {
     // Values below 16 have a bucket each; above, every power of two is divided into 16 buckets. Values above 2^40 (12

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The state of a <see cref="Histogram"/> at a moment.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HistogramSnapshot
 {
     private readonly long[] _counts;

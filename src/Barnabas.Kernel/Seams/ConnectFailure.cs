@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Why an outgoing connection could not be made.</summary>
@@ -6,6 +8,7 @@ namespace Barnabas.Kernel;
 /// that was cut.
 /// </param>
 /// <param name="Reason">For the log.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ConnectFailure(bool IsRefused, string Reason)
 {
     /// <summary>The peer closed the connection during the TLS handshake, as a process that is ending does.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The kinds of file system errors that callers handle differently.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DiskError
 {
     /// <summary>EIO and all errors not listed here: the log directory can no longer be trusted.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>A file system call failed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DiskException(DiskError error, string path, string message, Exception? inner = null)
     : Exception($"{message} ({path})", inner)
 {

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>How a file is opened.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FileOpening
 {
     /// <summary>Reading only; the file must exist.</summary>

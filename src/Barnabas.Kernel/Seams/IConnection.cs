@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Barnabas.Kernel;
@@ -7,6 +8,7 @@ namespace Barnabas.Kernel;
 /// the addresses. Initially readable notifications are on and writable ones off. A call that returns
 /// <see cref="IoStatus.Closed"/> has closed the connection, so the handler may simply return.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IConnection
 {
     /// <summary>

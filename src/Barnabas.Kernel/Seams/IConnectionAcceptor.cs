@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Accepts or refuses new connections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IConnectionAcceptor
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Handles the events of a connection. Called on the connection's reactor.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IConnectionHandler
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>A held directory lock. Released by disposing it or by the end of the process.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDirectoryLock : IDisposable
 {
     /// <summary>

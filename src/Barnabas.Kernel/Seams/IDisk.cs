@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// Files and directories. All calls block and throw <see cref="DiskException"/> on failure. A new or renamed name is
 /// durable only after <see cref="SyncDirectory"/> of the directory that holds it. Paths are absolute. From any thread.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDisk
 {
     /// <summary>

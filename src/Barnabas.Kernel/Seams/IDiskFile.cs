@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// An open file. Calls block and throw <see cref="DiskException"/>. Reads are thread-safe; writes,
 /// <see cref="SetLength"/> and <see cref="Reserve"/> need a single writer at a time.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDiskFile : IDisposable
 {
     /// <summary>What <see cref="ReadNow"/> returns instead of a count.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// Runs work items one at a time, in the order in which they were posted. State that belongs to a mailbox (a
 /// connection, a coordinator, the controller) is accessed only from it and needs no lock.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMailbox
 {
     /// <summary>For logs and traces: <c>reactor-0</c>, <c>controller</c>.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Barnabas.Kernel;
 
 /// <summary>The network of a node: its reactors and its listeners.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetwork
 {
     IReadOnlyList<IReactor> Reactors { get; }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Barnabas.Kernel;
@@ -5,6 +6,7 @@ namespace Barnabas.Kernel;
 /// <summary>
 /// A mailbox that also serves connections. Requests run to completion here, on the thread that received them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IReactor : IMailbox
 {
     /// <summary>Opens a connection that this reactor will serve. Thread-safe.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Creates the mailboxes of a node: with threads, or in simulations as turns of a single thread.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IScheduler
 {
     /// <summary>A mailbox for work that does not block on disk or network.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>How a non-blocking call on a connection ended.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum IoStatus
 {
     /// <summary>Bytes were moved, perhaps fewer than asked.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A time of the monotonic clock, in ticks of 100 ns from an arbitrary start. Used for deadlines, sessions and timers,
 /// because the wall clock may jump.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MonotonicTime(long Ticks) : IComparable<MonotonicTime>
 {
     public static MonotonicTime Never => new(long.MaxValue);

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// Everything through which a node reaches the outside world. With the real implementations it is a process; with the
 /// simulated ones it runs in a single thread and can be repeated exactly by its seed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeSeams(
     TimeProvider Time,
     IEntropy Entropy,

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// The queue of a mailbox with several threads. Threads take the oldest item first and run concurrently, so items may
 /// finish in any order. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SharedWorkQueue
 {
     private readonly Lock _gate = new();

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// Time comes from <see cref="TimeProvider"/>: <c>TimeProvider.System</c>, or virtual time in simulations. These
 /// members convert it to the two units used here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TimeSeam
 {
     extension(TimeProvider time)

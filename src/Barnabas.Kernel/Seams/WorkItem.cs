@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Barnabas.Kernel;
 /// bounded by the number of items that exist. An item is in at most one queue: posting it again before it has run does
 /// nothing, which merges repeated wake-ups into one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class WorkItem
 {
     private int _posted;

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// The queue of a mailbox with one thread: any thread posts, one thread drains. First in, first out.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkQueue
 {
     // A stack of posted items, newest first. Pushing is one compare-and-swap; draining takes the whole stack with one

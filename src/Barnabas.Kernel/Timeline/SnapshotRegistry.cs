@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
@@ -10,6 +12,7 @@ namespace Barnabas.Kernel;
 /// A version carries the epoch of the newest snapshot at the time it was written, its stamp. Snapshot <c>e</c> sees a
 /// version if and only if <c>stamp &lt; e</c>, and of those the newest.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SnapshotRegistry
 {
     // Ascending by epoch. A coordinator holds as many snapshots as it has uncommitted batches: a handful.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -14,6 +15,7 @@ namespace Barnabas.Kernel;
 /// decrease strictly from version to version: there is at most one per snapshot, and a second write between two
 /// snapshots replaces the first. The absence of a value is stored only while there are older versions.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimelineDictionary<TKey, TValue>
     where TKey : notnull
 {

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// A timer that is embedded in its owner or pooled; arming it does not allocate. Belongs to one mailbox at a time. The
 /// links are those of <see cref="TimerWheel"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class TimerItem
 {
     internal TimerItem? Next { get; set; }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Barnabas.Kernel;
 /// Invariants: an armed timer is in slot <c>(deadline / tick) mod slots</c>; no armed timer has a deadline below
 /// <c>_swept * tick</c> (a timer whose deadline has passed is put into the next slot to be processed).
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TimerWheel
 {
     // 512 slots of 4 ms make a rotation of 2 s. The usual waits (fetches 500 ms, heartbeats 3 s) take at most two

@@ -30,6 +30,8 @@ internal sealed class MessageEmitter
         _code.Line("namespace Barnabas.Protocol;");
         _code.Line();
         _code.Summary(Describe(), _message.Comment);
+        // Every user of the client references this assembly, and none needs its messages in completion lists.
+        _code.Line("[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]");
         _code.Open($"public sealed class {_message.Name} : {Interfaces()}");
         EmitFacts();
         EmitProperties(_message.Body);

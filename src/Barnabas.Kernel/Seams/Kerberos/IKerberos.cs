@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// The Kerberos library of the system. Thread-safe. Its methods block on files and on the KDC, and throw
 /// <see cref="KerberosException"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IKerberos
 {
     /// <summary>Has the library read this file instead of <c>/etc/krb5.conf</c>. Before any other call.</summary>

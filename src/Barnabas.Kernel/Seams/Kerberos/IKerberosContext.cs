@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>One side of a GSS-API security context (RFC 2743). For one thread at a time; its methods block.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IKerberosContext : IDisposable
 {
     bool IsEstablished { get; }

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Adds TLS to outgoing connections. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITlsConnector
 {
     /// <summary>

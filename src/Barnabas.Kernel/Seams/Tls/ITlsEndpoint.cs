@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>
 /// TLS for the connections of one listener, or for outgoing connections of one kind. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITlsEndpoint : ITlsConnector
 {
     /// <summary>

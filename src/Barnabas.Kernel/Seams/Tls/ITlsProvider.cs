@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The TLS library of the platform, as a layer above <see cref="INetwork"/>. Calls block.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITlsProvider
 {
     /// <exception cref="TlsException">The library is missing, or cannot use the parameters.</exception>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary><c>ssl.client.auth</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TlsClientAuth
 {
     None,

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Net;
 
 namespace Barnabas.Kernel;
 
 /// <summary>What stays the same for the life of an <see cref="ITlsEndpoint"/>.</summary>
 /// <param name="Name">For the names of its threads.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsEndpointOptions(string Name)
 {
     /// <summary>A connection is closed if its handshake takes longer.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>Why TLS has ended a connection.</summary>
 /// <param name="Detail">
 /// The library's reason, the certificate concerned, or the client id. May be empty, and may contain text of the peer.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsFailure(TlsFailureKind Kind, string Detail = "")
 {
     /// <summary>The cause, as a clause for the log.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The causes of <see cref="TlsFailure"/>, as far as they have different remedies.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TlsFailureKind
 {
     Protocol,

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -5,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Barnabas.Kernel;
 
 /// <summary>The certificates and settings of one side of TLS connections.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsParameters
 {
     public required bool IsServer { get; init; }

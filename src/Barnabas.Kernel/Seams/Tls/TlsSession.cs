@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Kernel;
 
 /// <summary>The result of a TLS handshake.</summary>
@@ -7,4 +9,5 @@ namespace Barnabas.Kernel;
 /// The user that the client's verified certificate stands for (<see cref="TlsParameters.MapUser"/>); null if the client
 /// has sent none, or if certificates do not name users on this listener.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsSession(string Protocol, string CipherSuite, string? User);
