@@ -3,7 +3,6 @@ using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
-using Barnabas.Replication;
 
 namespace Barnabas.Broker;
 

@@ -2,7 +2,6 @@ using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
-using Barnabas.Replication;
 
 namespace Barnabas.Broker;
 
