@@ -27,7 +27,9 @@ export function NodeTable({ cluster }: { cluster: Cluster }) {
 }
 
 export function NodeState({ node }: { node: ClusterNode }) {
-  return <Badge tone={node.state === "up" ? "ok" : "critical"}>{words(node.state)}</Badge>;
+  // It may be running, and only be cut off from the console.
+  const label = node.state === "down" ? "down or unreachable" : node.state;
+  return <Badge tone={node.state === "up" ? "ok" : "critical"}>{words(label)}</Badge>;
 }
 
 export function roles(node: ClusterNode, cluster: Cluster): string {
