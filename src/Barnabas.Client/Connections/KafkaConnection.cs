@@ -37,11 +37,9 @@ internal sealed class KafkaConnection : IAsyncDisposable
     private readonly SemaphoreSlim _slots = new(InFlightMax, InFlightMax);
     private readonly RequestWriter _writer;
     private readonly RequestMetrics _metrics;
+    private readonly IdleRetirement _idle;
 
-    private MonotonicTime _retiresAt = MonotonicTime.Never;
-    private MonotonicTime _lastUse;
     private long _receivedAt;
-    private int _usesBefore;
     private int _nextCorrelation;
     private KafkaException? _closedBy;
     private BrokerVersions? _versions;
@@ -57,6 +55,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
         _name = address.ToString();
         _host = address.Host;
         _metrics = new RequestMetrics(address);
+        _idle = new IdleRetirement(options);
         _writer = new RequestWriter(stream, CompleteOneWay, error => Close(ConnectionLost(error)))
         {
             UsesThreadPool = !options.HasOwnThread,
@@ -70,7 +69,7 @@ internal sealed class KafkaConnection : IAsyncDisposable
     public bool IsOpen => Volatile.Read(ref _closedBy) is null && !IsRetired;
 
     /// <summary>True after <see cref="ClientOptions.ConnectionIdleMax"/> without a request.</summary>
-    public bool IsRetired => _options.Time.Monotonic >= _retiresAt;
+    public bool IsRetired => _idle.IsRetired;
 
     /// <summary>
     /// The end of the time in which the broker reads no requests, because the client has exceeded a quota (KIP-219).
@@ -224,7 +223,6 @@ internal sealed class KafkaConnection : IAsyncDisposable
 
     private void Start()
     {
-        _lastUse = _options.Time.Monotonic;
         TimeSpan period = TimeSpan.FromTicks(Math.Clamp(
             _options.RequestTimeout.Ticks / 10, TimeSpan.TicksPerMillisecond, CheckIntervalMax.Ticks));
         _timeoutTimer = _options.Time.CreateTimer(
@@ -530,8 +528,8 @@ internal sealed class KafkaConnection : IAsyncDisposable
         bool isRetired;
         lock (_gate)
         {
-            isRetired = _pending.Count + _paused.Count == 0 && now >= _retiresAt;
-            RetireIfIdle(now);
+            isRetired = _pending.Count + _paused.Count == 0 && IsRetired;
+            _idle.Check(_pending.Count + _paused.Count > 0 || now < _paused.ThrottledUntil, _nextCorrelation, now);
             foreach (PendingRequest pending in _pending)
             {
                 if (pending.Deadline <= now)
@@ -550,20 +548,6 @@ internal sealed class KafkaConnection : IAsyncDisposable
         else if (overdue is not null)
         {
             Close(new KafkaException(ErrorCode.RequestTimedOut, $"{_name} did not answer {overdue.Api.Name} in time"));
-        }
-    }
-
-    // The connection closes with the next check, so that no request is lost that is just being sent.
-    private void RetireIfIdle(MonotonicTime now)
-    {
-        if (_pending.Count > 0 || _paused.Count > 0 || now < _paused.ThrottledUntil || _nextCorrelation != _usesBefore)
-        {
-            _usesBefore = _nextCorrelation;
-            _lastUse = now;
-        }
-        else if (now - _lastUse >= _options.ConnectionIdleMax && now < _retiresAt)
-        {
-            _retiresAt = now;
         }
     }
 
