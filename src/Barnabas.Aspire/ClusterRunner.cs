@@ -15,7 +15,7 @@ internal sealed partial class ClusterRunner(BarnabasResource resource) : IDispos
     {
         try
         {
-            // Waits for the resources that this one was told to wait for.
+            // Waits for the resources that this one is configured to wait for.
             await context.Eventing.PublishAsync(
                 new BeforeResourceStartedEvent(resource, context.Services), cancellation).ConfigureAwait(false);
             await PublishAsync(context, KnownResourceStates.Starting).ConfigureAwait(false);

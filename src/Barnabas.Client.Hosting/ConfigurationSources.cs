@@ -4,14 +4,14 @@ using Microsoft.Extensions.Configuration;
 namespace Barnabas.Client.Hosting;
 
 /// <summary>
-/// Tells from which source a value of a configuration section comes. The configuration itself lets the later source
-/// win only among equal keys, and a Kafka property has several spellings.
+/// Determines from which source a value of a configuration section comes. The configuration itself lets the later
+/// source win only among equal keys, and a Kafka property has several spellings.
 /// </summary>
 internal sealed class ConfigurationSources(IConfigurationSection section)
 {
     private readonly List<IConfigurationProvider> _providers = [.. ProvidersOf(RootOf(section))];
 
-    /// <summary>The position of the last source that has this key; -1 if that cannot be told.</summary>
+    /// <summary>The position of the last source that has this key; -1 if unknown.</summary>
     public int PositionOf(string path) => _providers.FindLastIndex(provider => provider.TryGet(path, out _));
 
     private static IEnumerable<IConfigurationProvider> ProvidersOf(IConfigurationRoot? root) =>

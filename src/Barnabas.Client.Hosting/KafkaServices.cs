@@ -305,7 +305,7 @@ public static class KafkaServices
     {
         ArgumentNullException.ThrowIfNull(checks);
         ArgumentNullException.ThrowIfNull(options);
-        // One client for the process: connecting anew for every check would burden the brokers.
+        // One client for the process: reconnecting for every check would burden the brokers.
         checks.Services.AddKeyedSingleton(name, (provider, _) => new ClusterHealth(options(provider)));
         return checks.Add(new HealthCheckRegistration(
             name, provider => provider.GetRequiredKeyedService<ClusterHealth>(name), failureStatus: null, tags));

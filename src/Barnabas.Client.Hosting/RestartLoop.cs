@@ -26,8 +26,8 @@ internal sealed class RestartLoop(ClientLog log, TimeProvider time)
     /// <param name="work">The work.</param>
     /// <param name="stop">Ends the work.</param>
     /// <param name="hasAdvanced">
-    /// Returns whether the last failure is one that did not occur before, so that the delay starts anew; null if only
-    /// the time tells.
+    /// Returns whether the last failure is one that did not occur before, so that the delay is reset; null if only
+    /// elapsed time resets it.
     /// </param>
     /// <param name="idle">
     /// Called instead of the work during a delay, with what is left of it; null if nothing has to go on.

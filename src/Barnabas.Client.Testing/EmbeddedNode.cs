@@ -171,7 +171,7 @@ public sealed class EmbeddedNode
 
     internal bool Reaches(EmbeddedNode other) => !_cuts.IsCut(Id, other.Id);
 
-    /// <summary>Ends the node for good.</summary>
+    /// <summary>Stops the node permanently.</summary>
     internal Task DisposeAsync()
     {
         _isDisposed = true;

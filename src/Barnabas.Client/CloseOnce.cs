@@ -1,8 +1,8 @@
 namespace Barnabas.Client;
 
 /// <summary>
-/// Closes a client once, however often that is asked for. The token of any caller cuts it short, so that a deadline
-/// also holds when the client is already being closed without one. Thread-safe.
+/// Closes a client once, however often it is called. The token of any caller cuts it short, so that a deadline also
+/// holds when the client is already being closed without one. Thread-safe.
 /// </summary>
 /// <param name="close">Closes the client. When its token is cancelled, it stops waiting for the cluster.</param>
 internal sealed class CloseOnce(Func<CancellationToken, Task> close)

@@ -14,7 +14,7 @@ public interface ICoordinatorPartitions
     /// <summary>Another node has become the leader in this epoch, or the partition cannot be served here.</summary>
     void OnLeadershipLost(int partition, LeaderEpoch epoch);
 
-    /// <summary>The topic was deleted. The leader epochs and offsets of its successor begin anew.</summary>
+    /// <summary>The topic was deleted. The leader epochs and offsets of its successor start over.</summary>
     void OnDeleted();
 
     /// <summary>Topics were deleted, and the metadata without them are published.</summary>

@@ -36,7 +36,7 @@ internal sealed partial class StreamsLog(ILoggerFactory factory, string applicat
 
     private void Write(ClientEvent raised)
     {
-        // Those of the application are logged above; its clients have others.
+        // The application's ignored properties are logged above; its clients have others.
         if (raised.Kind != ClientEventKind.PropertiesIgnored)
         {
             LogEvent(application, (LogLevel)raised.Level, raised.Message);

@@ -21,7 +21,7 @@ internal sealed class RocksDbTables(Database database, string folder, Action clo
     private readonly WriteOptions _withoutLog = new WriteOptions().DisableWal(1);
     private bool _isClosed;
 
-    /// <summary>RocksDB tells the kind of an error only in its text.</summary>
+    /// <summary>RocksDB reports the kind of an error only in its text.</summary>
     public static bool IsCorruption(RocksDbException failure) =>
         failure.Message.Contains("Corruption", StringComparison.Ordinal);
 

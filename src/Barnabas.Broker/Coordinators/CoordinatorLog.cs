@@ -15,7 +15,7 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
 
     public bool ChecksCrcs { get; init; } = true;
 
-    /// <summary>Is told of a partition that this broker leads in an epoch, and cannot load.</summary>
+    /// <summary>Called for a partition that this broker leads in the given epoch but cannot load.</summary>
     public Action<Partition, LeaderEpoch>? Damaged { get; init; }
 
     /// <summary>The damaged replicas that have handed their partition over. From any thread.</summary>

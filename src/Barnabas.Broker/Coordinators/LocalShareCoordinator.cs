@@ -22,7 +22,9 @@ internal sealed class LocalShareCoordinator(ClusterView cluster, Func<int, Share
 
     public bool IsStopped => _isStopped;
 
-    /// <summary>That of the topic when it was first seen, because it determines where state is; 0 before.</summary>
+    /// <summary>
+    /// The topic's partition count when it was first seen, because it determines where state is stored; 0 until then.
+    /// </summary>
     public int PartitionCount
     {
         get

@@ -5,11 +5,12 @@ using Barnabas.Replication;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// The replicas that have to give way by themselves, because they cannot write and the controller does not take reports
-/// of that: it is one of Apache Kafka or of an earlier release. They stop fetching, so that no leader takes them back
-/// into the ISR. How they leave it depends on the kind of controller. On the metadata mailbox.
+/// The replicas that have to give up leadership and leave the ISR on their own, because they cannot write and the
+/// controller does not accept reports of that: it is Apache Kafka's, or from an earlier release. They stop fetching, so
+/// that no leader takes them back into the ISR. How they leave it depends on the kind of controller. On the metadata
+/// mailbox.
 /// </summary>
-/// <remarks>A leader whose coordinator cannot load its log gives way like this under any controller.</remarks>
+/// <remarks>A leader whose coordinator cannot load its log steps down like this under any controller.</remarks>
 internal sealed class YieldingReplicas(
     UnwritableDirectories unwritable,
     LocalTopics topics,

@@ -6,7 +6,7 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Drives this node's part in the detection of silent machines, and passes its own lease to its partitions. It runs on
-/// a reactor, where pings are received too, so a stalled node knows that it could hear nobody.
+/// a reactor, where pings are received too, so a stalled node knows that it could not have received any.
 /// </summary>
 internal sealed class SilenceDetector : TimerItem
 {

@@ -22,7 +22,7 @@ public sealed class GatewayLogins
     public bool IsBanned(IPAddress address) => _quota.IsBanned(address);
 
     /// <summary>For a listener without SASL.</summary>
-    /// <param name="user">That of a verified certificate; null for an anonymous client.</param>
+    /// <param name="user">The user of a verified certificate; null for an anonymous client.</param>
     public GatewayUser Identify(string? user, IPAddress address) =>
         new(user is null ? KafkaPrincipal.Anonymous : KafkaPrincipal.User(user), address, _authorizer);
 

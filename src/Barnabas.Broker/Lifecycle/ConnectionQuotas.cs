@@ -9,7 +9,7 @@ namespace Barnabas.Broker;
 /// The connection quotas of a node: one for clients and brokers, and one for controllers, whom clients thus cannot shut
 /// out. Their limits can change at run time.
 /// </summary>
-/// <param name="settings">Those of the configuration file.</param>
+/// <param name="settings">The settings from the configuration file.</param>
 /// <param name="limits">The limits that follow from them.</param>
 internal sealed class ConnectionQuotas(
     NetworkSettings settings, ConnectionLimits limits, HostResolver names, IBrokerEvents events)

@@ -87,7 +87,7 @@ internal sealed class NodeListeners
                 Refusals = _refusals,
                 Sasl = _sasl.ListenerOf(endpoint.Name),
                 LoginPartials = _loginRequests,
-                // On a listener that is also for clients, brokers cannot be told from them.
+                // On a listener that is also for clients, brokers cannot be distinguished from clients.
                 IsProtected = endpoints.Count > 1 && endpoint.Name == _configuration.InterBrokerListenerName,
             };
             Limit(acceptor);

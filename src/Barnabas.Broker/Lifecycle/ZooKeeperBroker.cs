@@ -10,8 +10,8 @@ namespace Barnabas.Broker;
 
 /// <summary>Starts a broker in ZooKeeper mode that knows its cluster and its id. On the metadata mailbox.</summary>
 /// <remarks>
-/// Configurations and ACLs, the topics, the logs, the listeners, the registration, the candidacy for controller. The
-/// broker is ready when a controller has named it as alive. A later session repeats the first step and the last two.
+/// The steps: read configurations and ACLs, read the topics, open the logs, listen, register, run for controller. The
+/// broker is ready when a controller has listed it as alive. A later session repeats the first step and the last two.
 /// </remarks>
 internal sealed class ZooKeeperBroker
 {
@@ -103,7 +103,7 @@ internal sealed class ZooKeeperBroker
     /// <summary>A session has begun.</summary>
     public void OnSession()
     {
-        // First, so that a pause is in force before a configuration of this tree is.
+        // First, so that a retention pause takes effect before any configuration from this session.
         _pause.Watch();
         _source.Start(OnEntities);
     }
@@ -116,7 +116,7 @@ internal sealed class ZooKeeperBroker
 
     private void OnEntities()
     {
-        // That of a session that ended while it was reading is called in the next one, too.
+        // If a session ended during the read, its callback also runs in the next session.
         if (Runtime.IsClosing || _usedSession == _source.Session.Key!.Id)
         {
             return;
@@ -207,9 +207,10 @@ internal sealed class ZooKeeperBroker
     }
 
     /// <summary>
-    /// After KRaft mode the stamp does not cover all that the broker has seen. Only the quorum can tell that the tree
-    /// has it: by a complete rollback since the stamp, or by ending the pause. A quorum of Apache Kafka may leave no
-    /// trace in the tree, so a start in KRaft mode counts even if it was refused.
+    /// After KRaft mode the broker's <c>TreeStamp</c> does not cover all metadata that the broker has seen. Only the
+    /// quorum can confirm that ZooKeeper has it: by a complete rollback since the stamp, or by ending the retention
+    /// pause. A quorum of Apache Kafka may leave no trace in the tree, so a start in KRaft mode counts even if it was
+    /// refused.
     /// </summary>
     private bool MayLackChangesOfQuorum(ZnodeTree tree)
     {
@@ -236,7 +237,7 @@ internal sealed class ZooKeeperBroker
         }
     }
 
-    /// <summary>No notice was read while the logs were recovered, so nothing is deleted until that is done.</summary>
+    /// <summary>Pauses retention until the change notifications that arrived during log recovery are read.</summary>
     private void CatchUp()
     {
         _isCatchingUp = true;
@@ -341,7 +342,7 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperRegistration CreateRegistration(
         IReadOnlyList<(string Name, IPEndPoint Local)> open, IRegistrationListener listener)
     {
-        // The tree may lack changes of the ISR, so no kill counts as harmless.
+        // The tree may lack changes of the ISR, so only a clean shutdown keeps the previous broker epoch.
         long previousEpoch = _directories.All.All(static directory => directory.WasCleanShutdown)
             ? MigratingEpoch.InQuorum(_directories, _replicas.Previous.IntactEpoch)
             : -1;
@@ -374,7 +375,7 @@ internal sealed class ZooKeeperBroker
             EpochsChanged = _requests.Continue,
             Failed = _failure.Fail,
             WaitTimeout = _node.Configuration.Quorum.RegistrationTimeout,
-            // The quorum would copy a wrong topic id, ISR or retention, and take it for the truth.
+            // The quorum would copy a wrong topic id, ISR or retention, and treat it as authoritative.
             MayJoinQuorum = () => _startedUnderQuorum || !(_replicas.Ordered.HasIdConflicts
                 || _replicas.Supervision.HasDoubts
                 || _pause.IsPaused),

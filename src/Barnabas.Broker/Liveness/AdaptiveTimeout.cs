@@ -3,11 +3,12 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Decides when a node that is heard at short intervals has fallen silent. The timeout is twice the second longest gap
-/// of the last minute: one outage changes nothing, but a lossy link, an overloaded machine or repeated alarms raise it.
+/// Decides when a node that sends messages at short intervals has fallen silent. The timeout is twice the second
+/// longest gap of the last minute: one outage changes nothing, but a lossy link, an overloaded machine or repeated
+/// alarms raise it.
 /// </summary>
 /// <param name="minimum"><c>barnabas.silence.timeout.ms</c>.</param>
-/// <param name="start">When the node was first heard.</param>
+/// <param name="start">When the node's first message arrived.</param>
 internal sealed class AdaptiveTimeout(TimeSpan minimum, MonotonicTime start)
 {
     private const int FactorMax = 8;
@@ -37,7 +38,7 @@ internal sealed class AdaptiveTimeout(TimeSpan minimum, MonotonicTime start)
     }
 
     /// <summary>To be called at short intervals.</summary>
-    /// <param name="delay">How late this call is. In that time this node could hear nobody.</param>
+    /// <param name="delay">How late this call is. In that time this node could not receive messages.</param>
     public bool HasExpired(MonotonicTime now, TimeSpan delay)
     {
         if (delay >= minimum)

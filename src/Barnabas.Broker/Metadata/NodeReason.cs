@@ -6,7 +6,7 @@ namespace Barnabas.Broker;
 /// <remarks>
 /// A user sees it with Describe on its topic and its group, or on the cluster if it has neither.
 /// </remarks>
-/// <param name="Code">Tells programs which kind of reason it is, such as one of <c>ReasonCodes</c>.</param>
+/// <param name="Code">The machine-readable kind of reason, such as one of <c>ReasonCodes</c>.</param>
 /// <param name="Text">It names no topic, group, transactional id or path, because ACLs may hide them.</param>
 internal sealed record NodeReason(string Code, string Text)
 {

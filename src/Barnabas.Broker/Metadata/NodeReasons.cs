@@ -4,7 +4,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// The parts of this node that can tell why they wait or refuse. They are asked when a tool asks, so a reason is never
+/// The parts of this node that can report why they wait or refuse. They are queried on demand, so a reason is never
 /// outdated and costs nothing until then. From any thread.
 /// </summary>
 internal sealed class NodeReasons

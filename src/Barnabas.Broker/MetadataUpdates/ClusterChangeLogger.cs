@@ -7,7 +7,7 @@ namespace Barnabas.Broker;
 /// Reports to the operator which brokers came and went, and what that did to the partitions. A node that is alone has
 /// nothing to report.
 /// </summary>
-/// <param name="reasons">Those of this node's controller; other nodes only know that a broker was fenced.</param>
+/// <param name="reasons">Known to this node's controller; other nodes only know that a broker was fenced.</param>
 /// <param name="uncleanElections">Counts them.</param>
 internal sealed class ClusterChangeLogger(
     IBrokerEvents events, RecentEvents recent, FencingReasons reasons, Counter uncleanElections)

@@ -4,8 +4,7 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Tells the operator what partitions without a leader are waiting for, and how to end the wait. On the metadata
-/// mailbox.
+/// Logs what partitions without a leader are waiting for, and how to end the wait. On the metadata mailbox.
 /// </summary>
 internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbox) : TimerItem, IMetadataSubscriber
 {

@@ -6,7 +6,7 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// The quorum as ZooKeeper's controller, for one of its controller epochs: writes committed images to the tree, and
-/// then tells the brokers that are in ZooKeeper mode. They read configurations from the tree, so the order matters.
+/// then updates the brokers that are in ZooKeeper mode. They read configurations from the tree, so the order matters.
 /// </summary>
 internal sealed class DualWriter : IDisposable
 {

@@ -5,8 +5,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// The way of a controller's requests to its quorum. Takes out those of <c>barnabas migration</c>, and remembers why
-/// brokers were refused, so that the status can tell.
+/// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, and remembers why
+/// brokers were refused, so that the status can report it.
 /// </summary>
 /// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
 internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel

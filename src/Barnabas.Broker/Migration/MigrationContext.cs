@@ -5,8 +5,8 @@ using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
 
-/// <summary>What the migration needs of its node.</summary>
-/// <param name="Mailbox">Everything of the migration runs here.</param>
+/// <summary>The node's services that the migration uses.</summary>
+/// <param name="Mailbox">All migration code runs here.</param>
 /// <param name="ListenerName">The listener of the brokers for control requests.</param>
 internal sealed record MigrationContext(
     BrokerId Self,

@@ -64,8 +64,8 @@ internal sealed class PeerConnection : IConnectionHandler
     }
 
     /// <summary>
-    /// True if requests can be sent. Otherwise the channel is told when they can; if the session is about to expire,
-    /// this begins another login.
+    /// True if requests can be sent. Otherwise the channel is notified when they can; if the session is about to
+    /// expire, this begins another login.
     /// </summary>
     public bool EnsureReady()
     {

@@ -29,7 +29,7 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan timeout)
     /// </summary>
     public string? UnavailableReason => Volatile.Read(ref _reason);
 
-    /// <summary>This node has caught up with a leader that it has heard recently. From any thread.</summary>
+    /// <summary>This node has caught up with a leader that it has heard from recently. From any thread.</summary>
     public bool IsInContact => _isInContact;
 
     public MonotonicTime Deadline => _missedSince is null ? MonotonicTime.Never : _lookedAt + timeout;
@@ -60,7 +60,7 @@ internal sealed class QuorumReach(BrokerId self, TimeSpan timeout)
         {
             _lookedAt = now;
             bool mayWait = core is { IsVoter: true, HearsLeader: false };
-            // A voter whose address leads elsewhere is probably running, so nothing may suggest to go on without it.
+            // A voter whose address leads elsewhere is probably running, so nothing may suggest continuing without it.
             Report(_misplaced.Count > 0
                 ? DescribeMisplaced(core.Voters)
                 : (mayWait ? DescribeWait(core, log, now) : null) ?? Describe(core, since));

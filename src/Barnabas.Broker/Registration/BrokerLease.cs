@@ -136,16 +136,16 @@ internal sealed class BrokerLease : IMetadataSubscriber
         }
     });
 
-    /// <summary>The log directories that take no new replicas (KIP-1066); asked for each heartbeat.</summary>
+    /// <summary>The log directories that take no new replicas (KIP-1066); evaluated for each heartbeat.</summary>
     public Func<IEnumerable<Uuid>> Cordoned { get; init; } = static () => [];
 
     /// <summary>The directories that are neither offline nor cordoned.</summary>
     public Func<IEnumerable<Uuid>> Usable { get; init; } = static () => [];
 
-    /// <summary>The log directories that are full or hang; asked for each heartbeat.</summary>
+    /// <summary>The log directories that are full or hang; evaluated for each heartbeat.</summary>
     public Func<IEnumerable<Uuid>> Unwritable { get; init; } = static () => [];
 
-    /// <summary>True if the broker cannot follow the metadata; asked for each heartbeat.</summary>
+    /// <summary>True if the broker cannot follow the metadata; evaluated for each heartbeat.</summary>
     public Func<bool> IsStalled { get; init; } = static () => false;
 
     /// <summary>False if a stalled broker serves nothing, so that it may as well be fenced.</summary>

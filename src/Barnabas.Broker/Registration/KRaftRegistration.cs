@@ -65,7 +65,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
 
     public required IBrokerEvents Events { get; init; }
 
-    /// <summary>Called with the reason if the controller refuses the broker for good.</summary>
+    /// <summary>Called with the reason if the controller rejects the broker permanently.</summary>
     public required Action<string> Failed { get; init; }
 
     public long Epoch => _lease.Epoch;

@@ -74,8 +74,8 @@ internal static class PreviousBroker
     {
         if (directories.Find(id) is not { } log)
         {
-            // A log that was closed in order, and cannot be opened now, concerns only its own partition, of which the
-            // controller is told.
+            // A log that was closed cleanly but cannot be opened now affects only its own partition, which is reported
+            // to the controller.
             return directories.All.Any(directory => directory.WasCleanShutdown && directory.Contains(id));
         }
 

@@ -184,6 +184,6 @@ internal sealed class CompletenessMarks(
         return marks;
     }
 
-    /// <param name="Epoch">That of the last record before <paramref name="End"/>.</param>
+    /// <param name="Epoch">The leader epoch of the last record before <paramref name="End"/>.</param>
     private readonly record struct Mark(long MetadataOffset, Offset End, LeaderEpoch Epoch);
 }

@@ -4,7 +4,8 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// What <see cref="LocalReplicas"/> needs to know besides its orders, from whoever gives them. On the metadata mailbox.
+/// The metadata that <see cref="LocalReplicas"/> needs besides the partition states that it applies, from the same
+/// source. On the metadata mailbox.
 /// </summary>
 internal interface IReplicaMetadata
 {

@@ -5,8 +5,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>One of the <see cref="LostReplicas"/>.</summary>
-/// <param name="State">What the controller is told.</param>
-/// <param name="Reason">What the operator is told.</param>
+/// <param name="State">The state reported to the controller.</param>
+/// <param name="Reason">The explanation for the operator.</param>
 internal sealed record LostReplica(TopicPartition Partition, ReplicaLogState State, string Reason)
 {
     /// <summary>The replica's directory, if the only sign of the loss is that it was never used.</summary>

@@ -87,7 +87,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     /// <summary>All replicas that the broker had before its start were checked. Blocks.</summary>
     public void FinishChecks()
     {
-        // The directories will not count as unused again, and this process may end before the controller is told.
+        // The directories will not count as unused again, and this process may end before the controller knows.
         foreach (IGrouping<LogDirectory?, LostReplica> lost in _lost.Values
             .GroupBy(static replica => replica.UnusedDirectory))
         {
@@ -160,7 +160,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         && assigned != DirectoryId.Migrating
         && !directories.All.Any(directory => directory.Id == assigned);
 
-    /// <summary>A move to the directory counts, too: the controller is told of it shortly before it ends.</summary>
+    /// <summary>A move to the directory counts, too: the controller is notified of it shortly before it ends.</summary>
     private static bool Had(LogDirectory directory, TopicPartition partition) =>
         directory.Remembers(partition) || directory.HasUnopenedFuture(partition);
 

@@ -147,7 +147,7 @@ internal sealed class ReplicaLogs(
         }
     }
 
-    /// <summary>Tells the controller what it needs to know of a replica to elect a leader.</summary>
+    /// <summary>Reports the replica state that the controller needs to elect a leader.</summary>
     public void Report(Partition partition, PartitionImage state)
     {
         TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);

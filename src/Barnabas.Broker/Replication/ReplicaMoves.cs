@@ -9,9 +9,9 @@ namespace Barnabas.Broker;
 /// Only from the mailbox that applies metadata; the copying has mailboxes of its own.
 /// </summary>
 /// <remarks>
-/// The controller is told of the new directory before the log is put there (KIP-858): if the directory fails later it
-/// must know that this replica is gone. A crash at any moment leaves the log, or the log and a copy that the next start
-/// goes on with, or the log in both directories, of which the one that the controller knows counts.
+/// The controller is notified of the new directory before the log is put there (KIP-858): if the directory fails later
+/// it must know that this replica is gone. A crash at any moment leaves the log, or the log and a copy that the next
+/// start resumes, or the log in both directories, of which the one that the controller knows counts.
 /// </remarks>
 internal sealed class ReplicaMoves(
     LogDirectories directories,

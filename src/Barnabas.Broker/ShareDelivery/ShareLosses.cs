@@ -12,7 +12,7 @@ internal sealed class ShareLosses(TimeProvider time)
     /// <summary>A new entry beyond this number replaces the older half.</summary>
     private const int EntriesMax = 10_000;
 
-    /// <summary>An entry ends when nothing was added for so long.</summary>
+    /// <summary>An entry expires this long after the last addition.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromHours(1);
 
     private readonly Lock _lock = new();

@@ -136,7 +136,7 @@ internal sealed class ControllerElection
 
     /// <summary>
     /// If <c>/controller</c> was taken from a quorum by hand, the requests below <c>/admin</c> are those that it would
-    /// have removed. This is done before the election, after which they could not be told from new ones.
+    /// have removed. This is done before the election, after which they could not be distinguished from new ones.
     /// </summary>
     private void RunForVacancy(Znode epoch, ControllerEpochZnode last) =>
         Get(ZnodePaths.Migration, migration => Get(ZnodePaths.MigrationCopy, copy =>

@@ -7,14 +7,14 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// The active controller, for one controller epoch. It runs a round whenever commands wait or something has changed,
-/// and then tells the brokers and answers the commands (I-83). After a conflict, or a write with an unknown outcome,
-/// it loads the tree again and repeats the commands. Only from the controller's mailbox.
+/// and then sends control requests to the brokers and completes the commands (I-83). After a conflict, or a write with
+/// an unknown outcome, it loads the tree again and repeats the commands. Only from the controller's mailbox.
 /// </summary>
 internal sealed class ControllerTerm
 {
     private const int CommandsPerRoundMax = 500;
 
-    /// <summary>The commands of a round fail when this many rounds in a row have.</summary>
+    /// <summary>The commands of a round fail after this many consecutive failed rounds.</summary>
     private const int AttemptsMax = 3;
 
     private const string Subject = "rounds";
@@ -168,7 +168,7 @@ internal sealed class ControllerTerm
         }
         else if (_failures > 0)
         {
-            // What brokers had answered was lost with the last load.
+            // Reloading the tree discarded the brokers' responses.
             state.Image.Brokers.Keys.ToList().ForEach(_channels.Repeat);
         }
 

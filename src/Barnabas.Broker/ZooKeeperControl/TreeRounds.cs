@@ -20,7 +20,7 @@ internal sealed class TreeRounds
     private readonly ControlledTree _tree;
     private MonotonicTime _nextReread = MonotonicTime.Never;
 
-    /// <param name="changed">Called when the tree calls for a round.</param>
+    /// <param name="changed">Called when a change in ZooKeeper requires a round.</param>
     public TreeRounds(ControllerContext context, long session, ZnodeOperation fence, TermMemory memory, Action changed)
     {
         _mailbox = context.Mailbox;
@@ -149,7 +149,7 @@ internal sealed class TreeRounds
         });
     }
 
-    /// <summary>One multi after the other: a later one would also run if an earlier one had failed.</summary>
+    /// <summary>Sends one multi at a time: if pipelined, a later one would run even after a failure.</summary>
     private void Write(List<List<ZnodeOperation>> multis, int next, ControlState state, Action<RoundResult> done)
     {
         if (next == multis.Count)

@@ -17,7 +17,7 @@ internal interface IZooKeeperController
     /// </summary>
     void Start(long sessionId);
 
-    /// <summary>Resigns for good, before the session is closed.</summary>
+    /// <summary>Resigns permanently, before the session is closed.</summary>
     void Stop();
 
     /// <summary>As <see cref="IControllerChannel.Submit"/>; fails with NOT_CONTROLLER unless it is active.</summary>

@@ -2,7 +2,7 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Cli;
 
-/// <summary>Tells which errors go away by themselves. The client has already retried where it could.</summary>
+/// <summary>Identifies transient errors. The client has already retried where it could.</summary>
 internal static class RetryAdvice
 {
     /// <summary>When to repeat the command; null if that alone would not help.</summary>

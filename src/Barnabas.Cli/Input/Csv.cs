@@ -90,7 +90,7 @@ internal static class Csv
         return rows;
     }
 
-    /// <summary>An empty row, a comment, or the line with which Excel is told the separator.</summary>
+    /// <summary>An empty row, a comment, or the line that declares the separator for Excel.</summary>
     private static bool IsWithoutData(string written, string[] cells) =>
         written.AsSpan().Trim(",;\t| ").IsEmpty || cells is [] || written is ['s', 'e', 'p', '=', _]
         // A name may start with '#', but then its row has numbers.

@@ -1,6 +1,6 @@
 namespace Barnabas.Cli;
 
-/// <summary>What the chart tells a node's init container. It contains no secrets.</summary>
+/// <summary>The settings that the chart passes to a node's init container. It contains no secrets.</summary>
 /// <param name="Config">The keys that all nodes of the pool share. In listeners, <c>{pod}</c> is the pod.</param>
 /// <param name="RackLabel">The label of the Kubernetes node whose value is the rack.</param>
 /// <param name="SecretConfig">A file with further keys.</param>

@@ -1,6 +1,6 @@
 namespace Barnabas.Cli;
 
-/// <summary>What the chart tells the operator. It contains no secrets.</summary>
+/// <summary>The settings that the chart passes to the operator. It contains no secrets.</summary>
 /// <param name="Revision">The operator acts only on StatefulSets that were rendered from the same values.</param>
 /// <param name="Throttle">For drain and balance, as in <c>--throttle</c>.</param>
 internal sealed record OperatorSpec(

@@ -5,7 +5,7 @@ using Barnabas.Platform;
 
 namespace Barnabas.Cli;
 
-/// <summary>Tells a developer how to begin again, after a cleaner of temporary files has visited a node.</summary>
+/// <summary>Tells a developer how to start over after a temp-file cleaner has deleted files of a node.</summary>
 internal static class FreshStart
 {
     private const string MetadataFolder = "__cluster_metadata-0";

@@ -28,7 +28,7 @@ internal sealed class LocalCluster
     private readonly TextWriter _output;
     private readonly Lock _lines = new();
 
-    /// <summary>A node listens before it has joined the cluster, so only its log tells.</summary>
+    /// <summary>A node listens before it has joined the cluster, so only its log shows that it is ready.</summary>
     private readonly ConcurrentDictionary<int, bool> _ready = new();
 
     private LocalCluster(IReadOnlyList<LocalClusterNode> nodes, TextWriter output)

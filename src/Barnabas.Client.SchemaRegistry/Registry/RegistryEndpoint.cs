@@ -3,7 +3,7 @@ namespace Barnabas.Client.SchemaRegistry;
 /// <summary>The URL of a registry, split from the credentials in it, so that no message can contain them.</summary>
 internal sealed class RegistryEndpoint
 {
-    /// <exception cref="ArgumentException">The credentials cannot be told from the rest.</exception>
+    /// <exception cref="ArgumentException">The credentials cannot be separated from the rest of the URL.</exception>
     public RegistryEndpoint(Uri url)
     {
         ArgumentNullException.ThrowIfNull(url);

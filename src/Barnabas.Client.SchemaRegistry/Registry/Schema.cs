@@ -8,7 +8,7 @@ public sealed record Schema(SchemaType Type, string Text)
     /// <summary>The schemas that this one references; empty if there are none.</summary>
     public IReadOnlyList<SchemaReference> References { get; init; } = [];
 
-    /// <summary>That of the subject under which it was read; empty if it has no references.</summary>
+    /// <summary>The context prefix of the subject under which it was read; empty if it has no references.</summary>
     internal string ContextPrefix { get; init; } = "";
 
     /// <summary>The references with the subjects under which they are fetched.</summary>

@@ -194,7 +194,7 @@ public sealed class SchemaRegistryClient : IDisposable
     private static SchemaRegistryException MissingField(string field) => TransientFailure.Mark(
         new SchemaRegistryException(HttpStatusCode.OK, 0, $"The response of the registry has no {field}."));
 
-    /// <param name="subject">That of the request, for a response that names none.</param>
+    /// <param name="subject">The request's subject, for a response that names none.</param>
     private static Schema SchemaOf(RegistryMessage message, string? subject = null) => new(
         message.SchemaType switch
         {

@@ -58,7 +58,7 @@ internal sealed class ClusterLayout
     public IReadOnlyDictionary<int, int> NodeOfPort =>
         Ids.SelectMany(id => new[] { (_clientPorts[id - 1], id), (_controllerPorts[id - 1], id) }).ToDictionary();
 
-    /// <summary>The ports that the user has not asked for.</summary>
+    /// <summary>The ports that were chosen automatically.</summary>
     public List<int> ChosenPorts { get; } = [];
 
     /// <summary>In the order of the nodes; empty without a schema registry.</summary>

@@ -6,7 +6,7 @@ namespace Barnabas.Client.Testing;
 /// <param name="nodeOfPort">The node that listens on each port.</param>
 internal sealed class NetworkCuts(IReadOnlyDictionary<int, int> nodeOfPort)
 {
-    /// <summary>In place of a node's id: whoever else, including clients.</summary>
+    /// <summary>A wildcard node id: any other peer, including clients.</summary>
     public const int Anybody = 0;
 
     private readonly Lock _gate = new();

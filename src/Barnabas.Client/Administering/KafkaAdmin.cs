@@ -98,11 +98,11 @@ public sealed partial class KafkaAdmin : IKafkaAdmin
     public Task<QuorumDescription> DescribeMetadataQuorumAsync(CancellationToken cancellation = default) =>
         _cluster.DescribeQuorumAsync(cancellation);
 
-    /// <summary>Removes the registration of a broker that has been shut down for good.</summary>
+    /// <summary>Removes the registration of a broker that has been shut down permanently.</summary>
     public Task UnregisterBrokerAsync(int broker, CancellationToken cancellation = default) =>
         _cluster.UnregisterBrokerAsync(broker, cancellation);
 
-    /// <summary>Removes the registration of a controller that has been shut down for good (Kafka 4.4).</summary>
+    /// <summary>Removes the registration of a controller that has been shut down permanently (Kafka 4.4).</summary>
     public Task UnregisterControllerAsync(int controller, CancellationToken cancellation = default) =>
         _cluster.UnregisterControllerAsync(controller, cancellation);
 

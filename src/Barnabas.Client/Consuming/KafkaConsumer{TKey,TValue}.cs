@@ -147,7 +147,7 @@ public sealed class KafkaConsumer<TKey, TValue> : KafkaConsumerBase, IKafkaConsu
         await handling.RunAsync(cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Like the other overload, but goes on after a record that cannot be deserialized.</summary>
+    /// <summary>Like the other overload, but continues after a record that cannot be deserialized.</summary>
     /// <param name="handle">Handles one record; see the other overload.</param>
     /// <param name="unreadable">
     /// Handles a record that cannot be deserialized, in the same order. When it returns, the record counts as handled.

@@ -129,7 +129,7 @@ internal sealed class ClusterMetadata : IAsyncDisposable
     /// <summary>
     /// For polls: the reason why the cluster refuses this client or a topic that it reads, once after each refresh;
     /// otherwise null. Metadata is then requested again, because the refusal may end. If other topics can be read, the
-    /// same refusal is told only once, so that it does not interrupt reading for ever.
+    /// same refusal is reported only once, so that it does not interrupt reading for ever.
     /// </summary>
     public KafkaException? TakeRefusal()
     {

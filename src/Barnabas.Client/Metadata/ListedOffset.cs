@@ -4,7 +4,7 @@ namespace Barnabas.Client;
 
 /// <summary>The result of ListOffsets for one partition.</summary>
 /// <param name="Offset">
-/// The offset; null if no record matches, for example if all are older than the timestamp that was asked for.
+/// The offset; null if no record matches, for example if all are older than the requested timestamp.
 /// </param>
 /// <param name="TimestampMs">
 /// The timestamp of the record in milliseconds since 1970; -1 for the start and end of the log.

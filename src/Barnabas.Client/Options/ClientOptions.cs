@@ -166,7 +166,7 @@ public record ClientOptions
     /// <summary>True if brokers of another cluster are refused.</summary>
     internal bool ChecksCluster => CheckCluster && Rebootstrap;
 
-    /// <summary>Tells the application of an event. May be called under a lock.</summary>
+    /// <summary>Notifies the application of an event. May be called under a lock.</summary>
     internal void Raise(ClientEvent raised) => _events?.Raise(raised, Time.Monotonic);
 
     /// <summary>Call when a client is closed: waits for the callbacks of its events, but not long.</summary>

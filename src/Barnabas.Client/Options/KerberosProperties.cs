@@ -12,7 +12,7 @@ internal static class KerberosProperties
 
     /// <summary>
     /// For .NET's binding of the Kerberos library, which takes the identity only from the environment. What the
-    /// properties name instead is refused if it differs, and reported as ignored if that cannot be told.
+    /// properties name instead is refused if it differs, and reported as ignored if that cannot be determined.
     /// </summary>
     public static SaslCredentials Read(OptionReader reader)
     {

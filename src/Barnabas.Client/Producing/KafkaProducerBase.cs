@@ -136,7 +136,7 @@ public abstract class KafkaProducerBase : IAsyncDisposable, IDisposable
     /// </param>
     /// <exception cref="KafkaException">
     /// A request failed. <see cref="ErrorCode.RequestTimedOut"/> after a cancellation: it is not known whether the
-    /// transaction was committed; <see cref="CommitTransactionAsync"/> tells it.
+    /// transaction was committed; <see cref="CommitTransactionAsync"/> reports the outcome.
     /// </exception>
     public async Task RunTransactionAsync(
         Func<CancellationToken, Task> body, CancellationToken cancellation = default)

@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Client;
 
 /// <summary>
-/// The topics in which a record has waited in vain for a partition. Further records for partitions that such a topic
+/// The topics in which a record has timed out waiting for a partition. Further records for partitions that such a topic
 /// does not have need not wait again: with a wrong number, each would hold up the records behind it. Thread-safe.
 /// </summary>
 internal sealed class MissingPartitions(TimeProvider time)
@@ -14,7 +14,7 @@ internal sealed class MissingPartitions(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (int Partitions, MonotonicTime Since)> _topics = new(StringComparer.Ordinal);
 
-    /// <summary>Called when a record has waited in vain for a partition that is not in this metadata.</summary>
+    /// <summary>Called when a record has timed out waiting for a partition that is not in this metadata.</summary>
     public void Add(TopicInfo topic)
     {
         MonotonicTime now = time.Monotonic;
@@ -32,7 +32,9 @@ internal sealed class MissingPartitions(TimeProvider time)
         }
     }
 
-    /// <summary>True if a record has waited in vain lately, and the topic has not got partitions since.</summary>
+    /// <summary>
+    /// True if a record has recently timed out waiting, and the topic has gained no partitions since.
+    /// </summary>
     public bool Contains(TopicInfo topic)
     {
         lock (_gate)

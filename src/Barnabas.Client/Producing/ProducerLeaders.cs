@@ -11,7 +11,7 @@ internal sealed class ProducerLeaders(
 {
     private HashSet<string>? _unknown;
 
-    /// <summary>The topics of partitions whose leader was asked for but that are not in the metadata.</summary>
+    /// <summary>The topics of partitions whose leader was looked up but that are not in the metadata.</summary>
     public IReadOnlyCollection<string> UnknownTopics => _unknown ?? [];
 
     /// <summary>When the first of the brokers that were not ready because of a quota accepts requests again.</summary>

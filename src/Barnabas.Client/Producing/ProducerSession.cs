@@ -155,8 +155,8 @@ internal sealed class ProducerSession : IAsyncDisposable
             token => Coordinator.SendOffsetsAsync(offsets, group, current, token), "committing offsets", cancellation);
 
     /// <summary>
-    /// Commits or aborts the transaction. Cancellation and the time limit stop only the wait: a repeated call tells the
-    /// outcome of the same operation.
+    /// Commits or aborts the transaction. Cancellation and the time limit stop only the wait: a repeated call reports
+    /// the outcome of the same operation.
     /// </summary>
     public async Task EndTransactionAsync(bool commit, CancellationToken cancellation)
     {

@@ -192,9 +192,9 @@ internal sealed class SequenceTracker(bool transactional = false)
     }
 
     /// <summary>
-    /// Called when a batch has failed for good. <paramref name="notWritten"/>: the broker rejected it, so its sequences
-    /// are a gap that only a new epoch closes. Otherwise it may have been written, and the partition waits until that
-    /// is known.
+    /// Called when a batch has failed permanently. <paramref name="notWritten"/>: the broker rejected it, so its
+    /// sequences are a gap that only a new epoch closes. Otherwise it may have been written, and the partition waits
+    /// until that is known.
     /// </summary>
     public void Failed(ProducerBatch batch, bool notWritten)
     {

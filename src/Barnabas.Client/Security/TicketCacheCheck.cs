@@ -7,7 +7,7 @@ namespace Barnabas.Client;
 
 /// <summary>
 /// Checks that a file of Kerberos tickets is that of the principal that the properties name. .NET can neither choose
-/// the principal nor tell it, so it is read from the header of the file.
+/// the principal nor report it, so it is read from the header of the file.
 /// </summary>
 /// <param name="path">The cache that the Kerberos library uses.</param>
 /// <param name="principal">Without a realm, it matches in any.</param>

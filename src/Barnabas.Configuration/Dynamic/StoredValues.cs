@@ -40,7 +40,7 @@ public static class StoredValues
     }
 
     /// <summary>
-    /// Like <see cref="BrokerConfigs.Follow"/>, but a value that is invalid or refused gives way to a safe one. The
+    /// Like <see cref="BrokerConfigs.Follow"/>, but a value that is invalid or refused is replaced by a safe one. The
     /// last value would be gone after a restart.
     /// </summary>
     public static BrokerConfigs Follow(

@@ -65,7 +65,7 @@ internal static class AuthorizerRules
         }
     }
 
-    /// <summary>Whoever sets these keys believes that there is an authorizer.</summary>
+    /// <summary>An operator who sets these keys assumes that there is an authorizer.</summary>
     private static void NoteUnusedKeys(NodeSource source)
     {
         ConfigKey[] keys =

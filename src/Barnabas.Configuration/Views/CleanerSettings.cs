@@ -1,8 +1,8 @@
 namespace Barnabas.Configuration;
 
 /// <summary>
-/// What compaction may take of a node. All but <see cref="IsEnabled"/> can change while it runs. What can differ
-/// between topics is in <see cref="TopicSettings"/>.
+/// The log cleaner's resource limits. All but <see cref="IsEnabled"/> can change at run time. Per-topic settings are in
+/// <see cref="TopicSettings"/>.
 /// </summary>
 public sealed record CleanerSettings
 {

@@ -3,7 +3,7 @@ namespace Barnabas.Configuration;
 /// <summary>How the quotas of clients are measured.</summary>
 public sealed record QuotaSettings
 {
-    /// <summary>Whoever was silent for so long may use the quota of so long at once.</summary>
+    /// <summary>A client that was idle for this window may use the whole window's quota in one burst.</summary>
     public required TimeSpan Window { get; init; }
 
     /// <summary>The same for partitions that the controller creates and deletes.</summary>

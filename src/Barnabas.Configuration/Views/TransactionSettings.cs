@@ -3,17 +3,17 @@ namespace Barnabas.Configuration;
 /// <summary>Transactions and the topic of their state.</summary>
 public sealed record TransactionSettings
 {
-    /// <summary>The longest that a producer may ask for.</summary>
+    /// <summary>The longest transaction timeout that a producer may request.</summary>
     public required TimeSpan TimeoutMax { get; init; }
 
-    /// <summary>A producer may ask for no timeout at all.</summary>
+    /// <summary>Producers may use two-phase commit, whose transactions never time out.</summary>
     public required bool AllowsTwoPhaseCommit { get; init; }
 
     public required TimeSpan IdExpiration { get; init; }
 
     public required TimeSpan IdExpirationCheckInterval { get; init; }
 
-    /// <summary>How long a request waits for the end of the last transaction.</summary>
+    /// <summary>How long a request waits for the producer's previous transaction to complete.</summary>
     public required TimeSpan CompletionTimeout { get; init; }
 
     /// <summary>In bytes per read while state is loaded.</summary>

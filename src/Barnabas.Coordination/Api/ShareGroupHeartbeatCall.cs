@@ -11,7 +11,7 @@ internal sealed class ShareGroupHeartbeatCall(
     IReplyTo<ShareGroupHeartbeatResponse> receiver)
     : EpochHeartbeatCall<ShareGroupHeartbeatResponse>(partition, context, receiver)
 {
-    /// <summary>That of a UUID. The leaders of partitions refuse longer ids too.</summary>
+    /// <summary>The length of a UUID. The leaders of partitions refuse longer ids too.</summary>
     private const int MemberIdLengthMax = 36;
 
     private ShareStateChange? _change;

@@ -55,7 +55,7 @@ internal sealed class ConsumerGroupQueries(
         return described;
     }
 
-    // Topics that were deleted since are left out: they have no name to tell.
+    // Topics that were deleted since are left out: their names are unknown.
     private ConsumerGroupDescribeResponse.Assignment Named(AssignedPartitions partitions)
     {
         var assignment = new ConsumerGroupDescribeResponse.Assignment();

@@ -111,8 +111,8 @@ internal sealed class GroupSyncs(
             return ErrorCode.IllegalGeneration;
         }
 
-        // The protocol does not matter for a member that must join again. After a downgrade it may have been told
-        // another one than that of the group.
+        // The protocol does not matter for a member that must join again. After a downgrade it may have been given a
+        // different one from the group's.
         return !group.Is(ClassicGroupState.PreparingRebalance)
             && (Differs(request.ProtocolType, group.ProtocolType) || Differs(request.ProtocolName, group.ProtocolName))
             ? ErrorCode.InconsistentGroupProtocol

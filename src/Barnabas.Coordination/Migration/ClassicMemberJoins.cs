@@ -53,7 +53,7 @@ internal sealed class ClassicMemberJoins(
 
         if (error != ErrorCode.None || subscription is null)
         {
-            // As in Apache Kafka, only a member that is to come back with its id is told one.
+            // As in Apache Kafka, only a member that must rejoin with its id receives one.
             return Refuse(reply, error == ErrorCode.MemberIdRequired ? memberId : "", error);
         }
 

@@ -12,7 +12,7 @@ namespace Barnabas.Coordination;
 /// </param>
 internal sealed record OffsetTerms(Uuid TopicId, long? ExpireTimestampMs)
 {
-    /// <param name="known">Those of another offset of the topic, which are used again if they are the same.</param>
+    /// <param name="known">The terms of another offset of the topic, which are reused if they are the same.</param>
     public static OffsetTerms Of(Uuid topicId, long? expireTimestampMs, OffsetTerms? known) =>
         known is not null && known.TopicId == topicId && known.ExpireTimestampMs == expireTimestampMs
             ? known

@@ -88,7 +88,7 @@ internal sealed class CoordinatorLoader<TShard>(CoordinatorSettings<TShard> sett
             left -= batch.Size;
             if (settings.Log.ChecksCrcs && left == 0 && batch.Size < read.Count && batch.BaseOffset > load.Position)
             {
-                // Only the next batch tells a gap from a raised base offset, so this one is read again with that.
+                // Only the next batch distinguishes a gap from a raised base offset, so this one is read again with it.
                 return;
             }
 

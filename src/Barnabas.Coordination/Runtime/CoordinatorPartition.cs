@@ -111,7 +111,7 @@ internal sealed class CoordinatorPartition<TShard>
         BeginLoading($"leader of epoch {epoch}");
     }
 
-    /// <summary>The partition was deleted. If it is created again, its epochs begin anew.</summary>
+    /// <summary>The partition was deleted. If it is created again, its epochs start over.</summary>
     public void Delete()
     {
         LoseLeadership(Epoch);
@@ -165,7 +165,7 @@ internal sealed class CoordinatorPartition<TShard>
 
         if (!_settings.Log.Leads(Index, Epoch))
         {
-            // The next leader may have changed what this shard would tell (I-40).
+            // The next leader may have changed the state that this shard would return (I-40).
             call.Refuse(ErrorCode.NotCoordinator);
             return;
         }

@@ -13,7 +13,7 @@ public interface ICoordinatorLog
     int MaxBatchBytes(int partition);
 
     /// <summary>
-    /// False from the moment at which the partition itself has another leader or epoch, of which the coordinator hears
+    /// False from the moment at which the partition itself has another leader or epoch. The coordinator is notified
     /// later.
     /// </summary>
     bool Leads(int partition, LeaderEpoch epoch);

@@ -10,7 +10,7 @@ internal sealed class ShareStateChange(ShareStateChanges owner, string groupId, 
 
     public int? StateEpoch { get; } = stateEpoch;
 
-    /// <summary>True if an administrator has asked for it. Then the group stays empty until it has ended.</summary>
+    /// <summary>True if an administrator has requested it. Then the group stays empty until it has ended.</summary>
     public bool IsRequested { get; init; }
 
     public SortedDictionary<Uuid, Topic> Topics { get; } = [];

@@ -46,7 +46,7 @@ internal sealed class ShareStateChanges(GroupShardContext context)
         return Begin(group, change, records);
     }
 
-    /// <summary>Begins to delete all state of these topics, which must be in the group's.</summary>
+    /// <summary>Begins to delete all state of these topics, which must be in the group's <c>Topics</c>.</summary>
     public ShareStateChange Delete(ShareGroup group, IEnumerable<Uuid> topicIds, List<CoordinatorRecord> records)
     {
         var change = new ShareStateChange(this, group.Id, stateEpoch: null) { IsRequested = true };
@@ -66,7 +66,7 @@ internal sealed class ShareStateChanges(GroupShardContext context)
         return Begin(group, change, records);
     }
 
-    /// <summary>Adds the record that announces a change, which may be sent when that is committed.</summary>
+    /// <summary>Adds the record that announces a change. The change may be sent once it is committed.</summary>
     public ShareStateChange Begin(ShareGroup group, ShareStateChange change, List<CoordinatorRecord> records)
     {
         ShareTopics topics = group.Topics;
@@ -89,7 +89,7 @@ internal sealed class ShareStateChanges(GroupShardContext context)
         ShareTopics topics = group.Topics;
         foreach ((Uuid topicId, ShareStateChange.Topic topic) in change.Topics)
         {
-            // A topic that was deleted meanwhile has been removed from the group's.
+            // A topic that was deleted meanwhile has been removed from the group's topics.
             if (topic.Failure is null && topics.NameOf(topicId) is not null)
             {
                 topics = change.StateEpoch is null

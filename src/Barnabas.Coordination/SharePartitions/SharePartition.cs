@@ -4,7 +4,7 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// The delivery state of one partition for one share group (KIP-932), on the leader of the partition. A pure core: it
-/// is told the time and what the log contains, and says what is to be stored. Not thread-safe.
+/// takes the time and the log's contents as input, and returns the state to persist. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// An offset is held by at most one member (I-105). An acknowledgement takes effect when it is stored, and not at all
@@ -57,7 +57,7 @@ public sealed class SharePartition
     /// <summary>Delivery is complete for all offsets below.</summary>
     public long StartOffset => Ranges.Start;
 
-    /// <summary>That of the last write that has succeeded; -1 before the first.</summary>
+    /// <summary>The start offset of the last successful write; -1 before the first.</summary>
     public long StoredStartOffset => _storedStart;
 
     /// <summary>Exclusive: nothing from here on has been delivered.</summary>
@@ -225,8 +225,8 @@ public sealed class SharePartition
     }
 
     /// <summary>
-    /// Applies the acknowledgements of the write in flight, or takes them back. A failed write may have been stored
-    /// all the same, so the next one contains the whole state.
+    /// Applies the acknowledgements of the write in flight, or rolls them back. A failed write may have been stored
+    /// anyway, so the next one contains the whole state.
     /// </summary>
     public void EndWrite(bool hasSucceeded)
     {

@@ -20,7 +20,7 @@ internal sealed class EndpointTable
     public void Count(StreamsMember member, int change) => _sum = unchecked(_sum + ((ulong)change * Hash(member)));
 
     /// <summary>The version when the member has this state; 0 if no member has an endpoint.</summary>
-    /// <param name="metadataHash">That of the group's topics.</param>
+    /// <param name="metadataHash">The hash of the group's topics.</param>
     public int VersionAfter(StreamsMemberChange change, StreamsMember next, long metadataHash)
     {
         StreamsMember before = change.Before;

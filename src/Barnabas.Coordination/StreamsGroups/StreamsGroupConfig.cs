@@ -14,7 +14,7 @@ public sealed record StreamsGroupConfig : EpochGroupConfig
     /// <summary><c>num.warmup.replicas</c>: the most warm-up tasks at a time; with 0, tasks move at once.</summary>
     public int WarmupReplicas { get; init; }
 
-    /// <summary><c>rack.aware.assignment.tags</c>: members that lack one of these client tags are told so.</summary>
+    /// <summary><c>rack.aware.assignment.tags</c>: members that lack one of these client tags are notified.</summary>
     public IReadOnlyList<string> RackAwareTags { get; init; } = [];
 
     /// <summary><c>task.offset.interval.ms</c>: how often members report the offsets of their state.</summary>

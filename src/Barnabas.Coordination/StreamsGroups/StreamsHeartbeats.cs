@@ -155,7 +155,7 @@ internal sealed class StreamsHeartbeats(
 
         foreach (TaskId task in (change.Owned ?? AssignedTasks.None).Items.Select(static task => task.Id))
         {
-            // A member may still have a task of a topic that was created anew with fewer partitions.
+            // A member may still have a task of a topic that was recreated with fewer partitions.
             int count = plan.TaskCountOf(task.Subtopology);
             if ((task.Partition < 0 || task.Partition >= count) && !change.Before.Holds(task))
             {

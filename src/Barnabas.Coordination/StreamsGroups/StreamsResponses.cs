@@ -4,7 +4,7 @@ using static Barnabas.Coordination.StreamsStatusCode;
 namespace Barnabas.Coordination;
 
 /// <summary>Fills the response to a heartbeat of a member that joins or stays.</summary>
-/// <param name="Hash">That of the topics of the plan.</param>
+/// <param name="Hash">The hash of the plan's topics.</param>
 internal sealed record StreamsResponses(
     StreamsMemberChange Change, StreamsProgress Progress, TopologyPlan Plan, long Hash, StreamsGroupConfig Config)
 {

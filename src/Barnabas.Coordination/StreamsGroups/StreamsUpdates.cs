@@ -12,7 +12,7 @@ internal sealed class StreamsUpdates(GroupShardContext context, MemberSessions<S
     private readonly TargetAssignments<StreamsMember, AssignedTasks> _targets =
         new(context, context.Options.StreamsConfig);
 
-    /// <param name="hash">That of the topics of the plan.</param>
+    /// <param name="hash">The hash of the plan's topics.</param>
     public StreamsProgress Update(
         StreamsMemberChange change,
         TopologyPlan plan,

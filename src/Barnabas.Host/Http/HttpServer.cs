@@ -33,7 +33,7 @@ public sealed class HttpServer : IDisposable
         _web = web;
     }
 
-    /// <summary>Where the server listens, with the port that was chosen if 0 was asked for.</summary>
+    /// <summary>Where the server listens, with the port that was chosen if 0 was requested.</summary>
     public Uri Address => new(_web.Urls.First());
 
     /// <summary>

@@ -44,7 +44,7 @@ public sealed class StreamLoggerFactory : ILoggerFactory, IBrokerLoggers
         _writer.Start();
     }
 
-    /// <summary>Those of the libraries that the node uses are left out: their lines are of no use here.</summary>
+    /// <summary>The loggers of the libraries that the node uses are left out: their lines are of no use here.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Levels =>
     [
         .. _loggers.Values

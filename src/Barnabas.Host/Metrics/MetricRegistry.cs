@@ -64,7 +64,7 @@ public sealed class MetricRegistry(TimeProvider? time = null) : IDisposable
     }
 
     /// <summary>
-    /// For listeners within the process. Of a distribution it publishes the count and the 99th percentile.
+    /// For listeners within the process. For a distribution it publishes the count and the 99th percentile.
     /// </summary>
     private void Publish(Metric metric)
     {

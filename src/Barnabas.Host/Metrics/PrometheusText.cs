@@ -13,7 +13,7 @@ public static class PrometheusText
     public static string Write(IReadOnlyList<Metric> metrics)
     {
         StringBuilder text = new();
-        // All samples of a family must stand together, under one heading.
+        // All samples of a family must be adjacent, under one heading.
         foreach (IGrouping<string, Metric> family in metrics
             .GroupBy(metric => metric.Name.Family, StringComparer.Ordinal)
             .OrderBy(group => group.Key, StringComparer.Ordinal))

@@ -37,7 +37,7 @@ internal sealed class OtlpForwarder : ITelemetryReceiver, IDisposable
     private long _dropped;
 
     /// <param name="receiver">The address of the collector.</param>
-    /// <param name="log">Is told when messages begin to be dropped.</param>
+    /// <param name="log">Gets an entry when messages begin to be dropped.</param>
     /// <param name="delay">Waits between attempts; null for the real clock.</param>
     public OtlpForwarder(Uri receiver, ILogger log, Func<TimeSpan, CancellationToken, Task>? delay = null)
     {

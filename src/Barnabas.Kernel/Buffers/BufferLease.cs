@@ -21,7 +21,7 @@ public readonly struct BufferLease
     /// <summary>The default value leases nothing; returning it does nothing.</summary>
     public bool IsEmpty => _slab is null;
 
-    /// <summary>Bytes in the buffer: at least what was asked for.</summary>
+    /// <summary>Bytes in the buffer: at least the requested size.</summary>
     public int Length => _slab?.Bytes.Length ?? 0;
 
     /// <summary>

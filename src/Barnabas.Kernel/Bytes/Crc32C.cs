@@ -150,7 +150,7 @@ public static class Crc32C
 #endif
 
     /// <summary>
-    /// In each 128-bit lane the low half stands 64 powers above the high half, and a product of two values in this bit
+    /// In each 128-bit lane the low half is 64 powers above the high half, and a product of two values in this bit
     /// order comes out one power too high: hence x^(distance + 63) for the low half and x^(distance - 1) for the high
     /// one.
     /// </summary>

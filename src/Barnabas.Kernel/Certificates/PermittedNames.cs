@@ -37,7 +37,7 @@ internal static class PermittedNames
             _ => Begins(NameAttribute.PartsOf(name), NameAttribute.PartsOf(subtree)),
         });
 
-    /// <summary>OpenSSL can take the user for the host.</summary>
+    /// <summary>OpenSSL can mistake a URL's user part for the host.</summary>
     private static bool HasUser(byte[] url) => Encoding.Latin1.GetString(url).Split('/', 4) is [_, "", var server, ..]
         && server.Contains('@', StringComparison.Ordinal);
 

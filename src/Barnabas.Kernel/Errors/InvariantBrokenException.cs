@@ -7,6 +7,6 @@ namespace Barnabas.Kernel;
 public sealed class InvariantBrokenException(string expression)
     : Exception($"An invariant does not hold: {expression}")
 {
-    /// <summary>The condition as it stands in the source.</summary>
+    /// <summary>The condition as written in the source.</summary>
     public string Expression { get; } = expression;
 }

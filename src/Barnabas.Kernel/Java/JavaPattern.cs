@@ -6,8 +6,9 @@ using System.Text.RegularExpressions;
 namespace Barnabas.Kernel;
 
 /// <summary>
-/// A regular expression of Java, translated to one of .NET that matches the same. It is parsed completely and written
-/// anew, so nothing reaches .NET that it could read differently. What has no exact translation is refused. Immutable.
+/// A regular expression of Java, translated to one of .NET that matches the same. It is parsed completely and
+/// regenerated, so nothing reaches .NET that it could read differently. What has no exact translation is refused.
+/// Immutable.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JavaPattern

@@ -7,6 +7,6 @@ namespace Barnabas.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IListener : IDisposable
 {
-    /// <summary>The address with the port the system chose if 0 was asked for.</summary>
+    /// <summary>The address with the port the system chose if 0 was requested.</summary>
     IPEndPoint Local { get; }
 }

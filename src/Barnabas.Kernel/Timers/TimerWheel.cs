@@ -123,7 +123,7 @@ public sealed class TimerWheel
 
     /// <summary>
     /// When <see cref="Advance"/> is next worth calling: <see cref="MonotonicTime.Never"/> without timers, else the end
-    /// of the first tick that holds a due timer. A mailbox that sleeps until then does not wake up in vain.
+    /// of the first tick that holds a due timer. A mailbox that sleeps until then does not wake up needlessly.
     /// </summary>
     public MonotonicTime NextDeadline()
     {

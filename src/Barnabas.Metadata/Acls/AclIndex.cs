@@ -25,7 +25,7 @@ public sealed class AclIndex
     public static AclIndex Of(IEnumerable<AccessControlEntry> entries) =>
         Empty.With([], entries.Select(static entry => entry.ToRecord(Uuid.Zero)));
 
-    /// <summary>Those of one resource pattern are adjacent.</summary>
+    /// <summary>Entries with the same resource pattern are adjacent.</summary>
     public IEnumerable<AccessControlEntry> Matching(AccessControlFilter filter) =>
         Candidates(filter).Select(static rule => rule.Entry).Where(filter.Matches);
 

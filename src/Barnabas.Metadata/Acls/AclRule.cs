@@ -30,7 +30,9 @@ internal sealed class AclRule
     public bool Covers(AccessOperation operation, Requester requester) =>
         (_operations & Bit(operation)) != 0 && _hosts.Contains(requester.AddressNumber, requester.IsV4);
 
-    /// <summary>Who may change or read a resource may also describe it. A denial implies nothing.</summary>
+    /// <summary>
+    /// Permission to change or read a resource implies permission to describe it. A denial implies nothing.
+    /// </summary>
     private static int OperationsOf(AccessOperation operation, bool isDeny) => operation switch
     {
         AccessOperation.All => -1,

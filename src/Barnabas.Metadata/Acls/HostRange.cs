@@ -4,7 +4,7 @@ using System.Net;
 
 namespace Barnabas.Metadata;
 
-/// <summary>The addresses that the host of an ACL stands for. The default value contains none.</summary>
+/// <summary>The addresses that the host of an ACL matches. The default value contains none.</summary>
 internal readonly struct HostRange
 {
     private const int BitsV4 = 32;

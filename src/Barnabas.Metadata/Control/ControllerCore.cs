@@ -61,7 +61,7 @@ public sealed class ControllerCore
     /// open transaction, needs first.
     /// </summary>
     /// <param name="predecessor">
-    /// The controller before this one, and when its node was last heard; null if unknown.
+    /// The controller before this one, and when its node was last heard from; null if unknown.
     /// </param>
     public ControllerStep Activate(
         MetadataReplay replay,
@@ -265,8 +265,9 @@ public sealed class ControllerCore
     }
 
     /// <summary>
-    /// The predecessor is the node that has probably stopped. Without a session that starts anew, its partitions get
-    /// their next leaders as early as those of any other broker; if it is alive, half a session is left to hear it.
+    /// The predecessor is the node that has probably stopped. Since its session is not restarted, its partitions get
+    /// their next leaders as early as those of any other broker; if it is alive, half a session is left for its
+    /// heartbeat.
     /// </summary>
     private bool IsRecent(MonotonicTime heard, MonotonicTime now) => now - heard < _options.BrokerSessionTimeout / 2;
 

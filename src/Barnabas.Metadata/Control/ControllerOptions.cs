@@ -59,7 +59,9 @@ public sealed record ControllerOptions
     /// </summary>
     public bool DelaysUnstableBrokers { get; init; }
 
-    /// <summary>Whether a broker gives way when its <see cref="Witnesses"/> report it as silent.</summary>
+    /// <summary>
+    /// Whether a broker hands its partitions over when its <see cref="Witnesses"/> report it as silent.
+    /// </summary>
     public bool DetectsSilence { get; init; }
 
     /// <summary>

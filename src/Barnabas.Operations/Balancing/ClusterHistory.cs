@@ -14,7 +14,7 @@ internal sealed class ClusterHistory
     /// <summary>The latest sign of a restart or a failure. It does not delay the replacement of a broker.</summary>
     public (DateTimeOffset Time, string Reason) Instability { get; private set; }
 
-    /// <summary>Those of the latest status.</summary>
+    /// <summary>The partitions in the latest status.</summary>
     public Dictionary<TopicPartition, PartitionStatus> Partitions { get; private set; } = [];
 
     public bool IsCoolingDown(TopicPartition partition) => _movedAt.ContainsKey(partition);

@@ -10,8 +10,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Operations;
 
 /// <summary>
-/// The files of an archive for whoever investigates a problem. It contains no records, users, tokens or secret
-/// settings. What cannot be collected is noted, and does not stop the rest. Not thread-safe.
+/// The files of a troubleshooting archive. It contains no records, users, tokens or secret settings. What cannot be
+/// collected is noted, and does not stop the rest. Not thread-safe.
 /// </summary>
 public sealed class DebugBundle
 {

@@ -111,7 +111,7 @@ internal static class GroupDiagnosis
         Partition = partition.Partition,
     };
 
-    /// <summary>Then the offsets of the group tell nothing about its members.</summary>
+    /// <summary>Then the offsets of the group say nothing about its members.</summary>
     private static HealthFinding? CommitsRefused(GroupSample sample) =>
         OffsetsPartition(sample.Group.GroupId, sample.Cluster) is { } partition
         && PartitionChecks.Replication(sample.Cluster, [partition])

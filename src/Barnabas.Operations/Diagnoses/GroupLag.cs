@@ -162,7 +162,7 @@ internal sealed class GroupLag
         lagging = [.. lagging.Where(change => !blocked.Contains(change.Partition.Id))];
         Change[] uncommitted = [.. _uncommitted.Where(change => !blocked.Contains(change.Partition.Id))];
 
-        // A member that works off a backlog takes its partitions in turns, so some of them stand still.
+        // A member that works off a backlog takes its partitions in turns, so some of them do not advance.
         HashSet<string?> busy =
         [
             .. _changes.Where(static change => change.HasMoved
@@ -318,7 +318,7 @@ internal sealed class GroupLag
         }
     }
 
-    /// <param name="isComplete">False if other partitions stand still, so that waiting would not help.</param>
+    /// <param name="isComplete">False if other partitions are stalled, so that waiting would not help.</param>
     private IEnumerable<HealthFinding> Trend(Change[] changes, bool isComplete)
     {
         // Between two commits, even a consumer that keeps up seems to lag by what arrives meanwhile.

@@ -18,20 +18,20 @@ internal sealed record GroupSample(
     /// <summary>Why none of its positions are known; null if its coordinator has answered.</summary>
     public string? OffsetsProblem { get; init; }
 
-    /// <summary>Of a share group: the records that it is not done with, where its coordinator knows them.</summary>
+    /// <summary>For a share group: the records that it is not done with, where its coordinator knows them.</summary>
     public IReadOnlyDictionary<TopicPartition, long> ShareLags { get; init; } = new Dictionary<TopicPartition, long>();
 
-    /// <summary>Of a share group: why its coordinator does not tell the start offsets of some partitions.</summary>
+    /// <summary>For a share group: why its coordinator does not report the start offsets of some partitions.</summary>
     public IReadOnlyDictionary<TopicPartition, ErrorCode> ShareErrors { get; init; } =
         new Dictionary<TopicPartition, ErrorCode>();
 
-    /// <summary>Of a share group: the partitions that its coordinator lists without a start offset.</summary>
+    /// <summary>For a share group: the partitions that its coordinator lists without a start offset.</summary>
     public IReadOnlyCollection<TopicPartition> WithoutStart { get; init; } = [];
 
     /// <summary>Of its <see cref="Partitions"/>, where the leaders have answered.</summary>
     public IReadOnlyDictionary<TopicPartition, long> LogStarts { get; init; } = new Dictionary<TopicPartition, long>();
 
-    /// <summary>Of the partitions in which it stands still, or which have transactions.</summary>
+    /// <summary>For the partitions on which the group is stalled, or which have transactions.</summary>
     public IReadOnlyDictionary<TopicPartition, Backlog> Backlogs { get; init; } =
         new Dictionary<TopicPartition, Backlog>();
 
@@ -40,7 +40,7 @@ internal sealed record GroupSample(
     /// <summary>What the brokers report about the group.</summary>
     public IReadOnlyList<ReportedReason> Reasons { get; init; } = [];
 
-    /// <summary>False if a broker tells no reasons, as those of Apache Kafka.</summary>
+    /// <summary>False if a broker reports no reasons, like those of Apache Kafka.</summary>
     public bool HasAllReasons { get; init; } = true;
 
     /// <summary>Those that are assigned to a member, or have a position.</summary>

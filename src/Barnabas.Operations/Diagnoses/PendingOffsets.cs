@@ -5,7 +5,7 @@ using Described = Barnabas.Protocol.DescribeTransactionsResponse.TransactionStat
 namespace Barnabas.Operations;
 
 /// <summary>The offsets of a group in one open transaction. A member that gets such a partition waits. Pure.</summary>
-/// <param name="ProducerId">Null if the group's coordinator does not tell, as that of Apache Kafka.</param>
+/// <param name="ProducerId">Null if the group's coordinator does not report it, as in Apache Kafka.</param>
 /// <param name="Transaction">Null if no coordinator describes it for this user.</param>
 internal sealed record PendingOffsets(IReadOnlySet<TopicPartition> Ids, long? ProducerId, Described? Transaction)
 {

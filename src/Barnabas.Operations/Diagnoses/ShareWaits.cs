@@ -20,7 +20,7 @@ internal sealed class ShareWaits(GroupSample sample)
 
     private readonly ReportedReason[] _stalls = [.. sample.Reasons.Where(reason => IsCurrentStall(sample, reason))];
 
-    /// <summary>The partitions whose progress cannot be stored or told.</summary>
+    /// <summary>The partitions whose progress cannot be stored or reported.</summary>
     public IEnumerable<TopicPartition> WithoutState => _states.Select(IdOf).Concat(sample.ShareErrors.Keys);
 
     public IEnumerable<TopicPartition> WithFailedFetch => _stalls.Select(IdOf);

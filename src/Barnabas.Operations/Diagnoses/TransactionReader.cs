@@ -67,7 +67,7 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
             .SelectMany(static all => all ?? []),
     ];
 
-    /// <param name="known">Null if no coordinator lists the producer; ACLs may hide it, so only its age tells.</param>
+    /// <param name="known">Null if no coordinator lists the producer; ACLs may hide it, so only its age counts.</param>
     internal static TransactionStatus Complete(
         TransactionStatus open, Described? known, bool areAllHeard, DateTimeOffset now)
     {
@@ -141,7 +141,7 @@ internal sealed class TransactionReader(NodeCalls nodes, ClusterStatus cluster, 
         };
     }
 
-    /// <returns>Null if the broker did not tell.</returns>
+    /// <returns>Null if the broker did not report them.</returns>
     private async Task<List<Described>?> DescribeAsync(BrokerInfo coordinator, List<long> producers)
     {
         NodeResult<ListTransactionsResponse> listed = await nodes.SendAsync<ListTransactionsResponse>(

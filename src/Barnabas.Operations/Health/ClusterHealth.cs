@@ -60,7 +60,9 @@ public static class ClusterHealth
         new Remedy(RemedyKind.Wait, "Repeat it"),
         new Remedy(RemedyKind.GrantPermission, "If this lasts, it needs Describe and DescribeConfigs on all topics"));
 
-    /// <summary>A missing permission is no fault of the cluster; a node that fails to tell something may be.</summary>
+    /// <summary>
+    /// A missing permission is no fault of the cluster; a node that fails to report something may be.
+    /// </summary>
     private static IEnumerable<HealthFinding> Unchecked(ClusterStatus cluster)
     {
         foreach (string gap in cluster.Gaps.Except(cluster.Denied))

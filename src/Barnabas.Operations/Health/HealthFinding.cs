@@ -3,7 +3,7 @@ namespace Barnabas.Operations;
 /// <summary>One problem, with all partitions that share its cause.</summary>
 /// <param name="Code">Identifies the kind of problem for programs, such as <c>broker-down</c>.</param>
 /// <param name="Summary">What is wrong, and with which broker, voter, partition or disk.</param>
-/// <param name="Cause">Why, as far as the cluster tells.</param>
+/// <param name="Cause">Why, as far as the cluster reports it.</param>
 /// <param name="NextStep">What to do.</param>
 public sealed record HealthFinding(Severity Severity, string Code, string Summary, string Cause, string NextStep)
 {

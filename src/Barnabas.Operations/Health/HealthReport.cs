@@ -12,7 +12,7 @@ public sealed record HealthReport(
     PartitionCounts Partitions,
     IReadOnlyList<HealthFinding> Findings)
 {
-    /// <summary>That of the most urgent finding; <see cref="Severity.Info"/> if there is none.</summary>
+    /// <summary>The severity of the most urgent finding; <see cref="Severity.Info"/> if there is none.</summary>
     public Severity Severity => Findings.Count == 0 ? Severity.Info : Findings[0].Severity;
 
     public bool IsHealthy => Severity == Severity.Info;

@@ -138,7 +138,7 @@ internal static class PartitionChecks
             + $": {Partitions(partitions)}")
         .About(partitions);
 
-    /// <summary>Of a partition with a leader, why replicas are out of sync; else why replicas cannot lead.</summary>
+    /// <summary>For a partition with a leader, why replicas are out of sync; else why replicas cannot lead.</summary>
     public static IEnumerable<ReplicaTrouble> Troubles(
         IReadOnlyDictionary<int, BrokerStatus> brokers, PartitionStatus partition) => partition.Election is { } pending
         ? partition.Replicas.Where(replica => pending.Awaited.ContainsKey(replica.Broker))

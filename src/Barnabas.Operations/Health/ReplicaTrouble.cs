@@ -15,7 +15,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
 
     public bool EndsByItself => Remedies is [{ Kind: RemedyKind.Wait }];
 
-    /// <summary>Of a new replica. It is normal that its log does not exist yet, or is behind.</summary>
+    /// <summary>For a new replica. It is normal that its log does not exist yet, or is behind.</summary>
     public bool StallsMove => !EndsByItself && !(IsInferred && Remedies is [{ Kind: RemedyKind.ReadLog }]);
 
     public static ReplicaTrouble Of(BrokerStatus broker, ReplicaStatus replica)
@@ -32,7 +32,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
                 });
     }
 
-    /// <summary>Of a replica that the controller waits for.</summary>
+    /// <summary>Diagnoses a replica that the controller waits for.</summary>
     public static ReplicaTrouble Awaited(BrokerStatus broker, ReplicaStatus replica, CandidateState state)
     {
         int id = broker.Id;
@@ -91,7 +91,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
                 : null;
         }
 
-        // Apache Kafka and earlier releases do not tell where the replicas are whose logs are not open.
+        // Apache Kafka and earlier releases do not report where the replicas are whose logs are not open.
         return broker.ReportsReasons ? OfDisks(broker)
             : broker.Disks.FirstOrDefault(static disk => !disk.IsOnline) is { } failed
                 ? new(
@@ -134,7 +134,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
         };
     }
 
-    /// <summary>Of a broker that cannot fetch from another one, or connect to it.</summary>
+    /// <summary>Diagnoses a broker that cannot fetch from another one, or connect to it.</summary>
     public static ReplicaTrouble OfLink(ReportedReason reason)
     {
         (int id, int peer) = (reason.Reporter, reason.Nodes[0]);

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Barnabas.Operations;
 
 /// <summary>
-/// Tells the throttles of drain and balance from those of the operator. The marks are in the values themselves, so any
-/// later run, on any machine and also against Apache Kafka, can remove what a killed one has left (I-122).
+/// Distinguishes the throttles of drain and balance from those of the operator. The marks are in the values themselves,
+/// so any later run, on any machine and also against Apache Kafka, can remove what a killed one has left (I-122).
 /// </summary>
 /// <remarks>
 /// A rate ends in the digits 9973. An entry <c>partition:broker</c> in the list of a topic is accompanied by the same

@@ -1,6 +1,6 @@
 namespace Barnabas.Operations;
 
-/// <summary>How far a running reassignment is, whoever has started it.</summary>
+/// <summary>The progress of a running reassignment, no matter who started it.</summary>
 /// <param name="Bytes">What has to be copied in all.</param>
 public sealed record ReassignmentProgress(
     string Topic, int Partition, IReadOnlyList<int> Adding, IReadOnlyList<int> Removing, long Bytes, long BytesDone)

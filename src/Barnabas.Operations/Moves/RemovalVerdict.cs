@@ -1,13 +1,13 @@
 namespace Barnabas.Operations;
 
-/// <summary>What the sizes of the replicas tell about the removal of one.</summary>
+/// <summary>Whether a replica can be removed, judging by the sizes of the replicas.</summary>
 internal abstract record RemovalVerdict
 {
     public sealed record Allow : RemovalVerdict;
 
     public sealed record Refuse(string Reason) : RemovalVerdict;
 
-    /// <summary>Only the records can tell, in a <see cref="ReplicaComparison"/>.</summary>
+    /// <summary>The records must be compared, in a <see cref="ReplicaComparison"/>.</summary>
     /// <param name="To">The records from this offset on are known to be on a replica that stays.</param>
     /// <param name="CompactedTo">Compaction may have removed offsets below this one.</param>
     public sealed record Read(int[] Kept, long To, long CompactedTo) : RemovalVerdict

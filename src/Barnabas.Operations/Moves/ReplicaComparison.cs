@@ -3,7 +3,7 @@ using Barnabas.Records;
 namespace Barnabas.Operations;
 
 /// <summary>
-/// Looks for a record that only the replica which a move removes has, where sizes cannot tell. Used once.
+/// Looks for a record that only the replica which a move removes has, where sizes are inconclusive. Used once.
 /// </summary>
 /// <remarks>
 /// The replicas that stay are searched for holes: offsets that none of them has. Then the other one is read there.

@@ -6,8 +6,8 @@ using Changes = System.Collections.Generic.Dictionary<
 namespace Barnabas.Operations;
 
 /// <summary>
-/// The changes of configurations that set and remove the throttles of one run (I-122). It remembers what it has asked
-/// for, because the status may not show that yet. Pure.
+/// The changes of configurations that set and remove the throttles of one run (I-122). It remembers what it has
+/// requested, because the status may not show that yet. Pure.
 /// </summary>
 internal sealed class ThrottleChanges
 {

@@ -16,7 +16,7 @@ internal sealed class Deadline : IDisposable
 
     public TimeSpan Timeout { get; }
 
-    /// <summary>That of the caller.</summary>
+    /// <summary>The caller's token.</summary>
     public CancellationToken Cancellation { get; }
 
     /// <summary>Cancelled by the timeout, by the caller, and by disposal.</summary>

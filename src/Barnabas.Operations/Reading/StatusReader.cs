@@ -114,8 +114,8 @@ internal sealed class StatusReader(NodeCalls nodes, StatusScope scope, TimeProvi
     }
 
     /// <summary>
-    /// Topics are listed before their logs, and without those that the user may not see. Asked by name, a broker
-    /// tells these from the ones that were created or deleted in between.
+    /// Topics are listed before their logs, and without those that the user may not see. A request by name
+    /// distinguishes these from the ones that were created or deleted in between.
     /// </summary>
     private async Task<string[]> FindChangingTopicsAsync(
         BrokerInfo source, MetadataResponse metadata, BrokerResponses[] responses)

@@ -3,9 +3,9 @@ using Barnabas.Protocol;
 namespace Barnabas.Operations;
 
 /// <summary>
-/// Finds the voters that run now. The leader's record of their last fetches cannot tell, because a voter that has
-/// ended looks well for some seconds. So each must be seen to fetch again, and to have stored what was
-/// committed: one with a full disk still fetches.
+/// Finds the voters that run now. The leader's record of their last fetches is not enough, because a voter that has
+/// stopped looks healthy for some seconds. So each must be seen to fetch again, and to have stored what was committed:
+/// one with a full disk still fetches.
 /// </summary>
 internal static class VoterConfirmation
 {
@@ -43,7 +43,7 @@ internal static class VoterConfirmation
             foreach (DescribeQuorumResponse.ReplicaState voter in quorum.CurrentVoters)
             {
                 HashSet<long> seen = fetches[voter.ReplicaId] = fetches.GetValueOrDefault(voter.ReplicaId) ?? [];
-                // Each response converts the time anew, so it may differ by a few milliseconds.
+                // Each response converts the time again, so it may differ by a few milliseconds.
                 if (!seen.Any(ms => Math.Abs(ms - voter.LastFetchTimestamp) < 10))
                 {
                     seen.Add(voter.LastFetchTimestamp);

@@ -27,7 +27,9 @@ public sealed record BrokerStatus(int Id, string? Address, string? Rack, BrokerS
     /// <summary>When its process started; null for Apache Kafka.</summary>
     public DateTimeOffset? Started { get; init; }
 
-    /// <summary>Why this broker has no contact with an active controller; null if it has, or does not tell.</summary>
+    /// <summary>
+    /// Why this broker has no contact with an active controller; null if it has, or does not report it.
+    /// </summary>
     public string? ControllerProblem { get; init; }
 
     /// <summary>Other problems that the broker reports, such as those with ZooKeeper.</summary>
@@ -36,7 +38,7 @@ public sealed record BrokerStatus(int Id, string? Address, string? Rack, BrokerS
     /// <summary>Empty if the broker has not reported them.</summary>
     public IReadOnlyList<DiskStatus> Disks { get; init; } = [];
 
-    /// <summary>Empty if all can be written, or if the broker does not tell.</summary>
+    /// <summary>Empty if all can be written, or if the broker does not report them.</summary>
     public IReadOnlyList<UnwritableDirectory> UnwritableDirectories { get; init; } = [];
 
     /// <summary>The number of its logs that are being recovered in the background.</summary>

@@ -39,7 +39,7 @@ public sealed record ClusterStatus(
     /// <summary>What could not be read although a node answered, and why: one sentence each.</summary>
     public IReadOnlyList<string> Gaps { get; init; } = [];
 
-    /// <summary>Those of the <see cref="Gaps"/> that are due to a missing permission.</summary>
+    /// <summary>The <see cref="Gaps"/> that are due to a missing permission.</summary>
     public IReadOnlyList<string> Denied { get; init; } = [];
 
     public IEnumerable<PartitionStatus> Partitions() => Topics.SelectMany(static topic => topic.Partitions);

@@ -12,7 +12,7 @@ public sealed record DiskStatus(
     /// <summary>It gets no new replicas (KIP-1066).</summary>
     public bool IsCordoned { get; init; }
 
-    /// <summary>Why it is offline, if the broker tells.</summary>
+    /// <summary>Why it is offline, if the broker reports it.</summary>
     public string? OfflineReason { get; init; }
 
     /// <summary>The next write may fail. A broker reports a full disk only after one has.</summary>

@@ -11,13 +11,13 @@ public sealed record PartitionStatus(
     /// <summary><c>min.insync.replicas</c>, at most the number of replicas; null if the user may not see it.</summary>
     public int? MinInSync { get; init; }
 
-    /// <summary>Null unless offsets were asked for and the leader has answered.</summary>
+    /// <summary>Null unless offsets were requested and the leader has answered.</summary>
     public long? HighWatermark { get; init; }
 
-    /// <summary>Null if there is a leader, or if the controller does not tell.</summary>
+    /// <summary>Null if there is a leader, or if the controller does not report it.</summary>
     internal PendingElection? Election { get; init; }
 
-    /// <summary>The error with which the leader has refused to tell the high watermark.</summary>
+    /// <summary>The leader's error in response to the request for the high watermark.</summary>
     internal ErrorCode LeaderError { get; init; }
 
     [JsonIgnore]

@@ -18,7 +18,7 @@ public sealed record ReplicaStatus(int Broker, bool IsInSync)
     /// <summary>The copy that is being made in another log directory of its broker; null if there is none.</summary>
     internal (string Directory, long Bytes)? Future { get; init; }
 
-    /// <summary>Null unless offsets were asked for and the broker has answered.</summary>
+    /// <summary>Null unless offsets were requested and the broker has answered.</summary>
     public long? LogEndOffset { get; init; }
 
     /// <summary>It lacks older records, as its broker reports or a comparison with the other replicas shows.</summary>

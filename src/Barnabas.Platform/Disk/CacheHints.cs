@@ -1,8 +1,9 @@
 namespace Barnabas.Platform;
 
 /// <summary>
-/// What the writes to a file tell about its pages, so that a fetch need not ask the kernel. Used by several threads
-/// without a lock: a wrong hint costs a system call or a wait for the device, and never changes a result.
+/// Infers from the writes to a file which of its pages are cached, so that a fetch need not ask the kernel. Used by
+/// several threads without a lock: a wrong hint costs a system call or a wait for the device, and never changes a
+/// result.
 /// </summary>
 internal struct CacheHints
 {

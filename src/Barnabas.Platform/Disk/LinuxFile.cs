@@ -181,7 +181,7 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
                 return;
             }
 
-            // As final as a failed sync: the kernel tells of a lost page once.
+            // As final as a failed sync: the kernel reports a lost page only once.
             throw DiskFailure.FromErrno(Errno.Last, "sync_file_range", Path);
         }
     }

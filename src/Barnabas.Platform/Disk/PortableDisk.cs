@@ -5,7 +5,7 @@ namespace Barnabas.Platform;
 
 /// <summary>
 /// The disk for systems other than Linux. It is weaker in three points: no blocks are reserved, all data counts as
-/// resident, and a killed process cannot be told from a power failure.
+/// resident, and a killed process cannot be distinguished from a power failure.
 /// </summary>
 public sealed class PortableDisk : IDisk
 {

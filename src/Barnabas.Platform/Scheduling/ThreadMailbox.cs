@@ -13,7 +13,7 @@ internal sealed class ThreadMailbox : IMailbox, IDisposable
     private readonly object _gate = new();
     private Thread? _thread;
 
-    // Held by whoever runs the mailbox: its thread, or for a moment a visitor.
+    // Held by the thread that runs the mailbox: its own, or briefly a caller of <c>TryEnter</c>.
     private readonly Lock _turn = new();
     private MonotonicTime _sleepsUntil = MonotonicTime.Never;
     private bool _hasEnded;

@@ -1,8 +1,8 @@
 namespace Barnabas.Platform;
 
 /// <summary>
-/// Starts the threads of mailboxes. If the system refuses one, as at its limit of threads, the mailbox is told to try
-/// again a little later, because nobody else may ever wake it. That needs a thread that exists beforehand.
+/// Starts the threads of mailboxes. If the system refuses one, as at its limit of threads, the mailbox's retry callback
+/// runs a little later, because nothing else may ever wake it. The retry thread is therefore started in advance.
 /// </summary>
 internal sealed class ThreadStarter : IDisposable
 {
@@ -76,7 +76,7 @@ internal sealed class ThreadStarter : IDisposable
         }
     }
 
-    /// <summary>Waits until a thread was refused; null at the end.</summary>
+    /// <summary>Waits until a thread has failed to start; null after disposal.</summary>
     private Dictionary<Action, (string Name, Exception Failure)>? TakeRefused()
     {
         lock (_gate)

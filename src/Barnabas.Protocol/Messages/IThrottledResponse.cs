@@ -1,6 +1,6 @@
 namespace Barnabas.Protocol;
 
-/// <summary>A response that tells the client how long it is not listened to because of its quotas.</summary>
+/// <summary>A response that tells the client how long it is throttled because of its quotas.</summary>
 public interface IThrottledResponse : IApiMessage
 {
     /// <summary>0 if it has used no more than its quotas.</summary>

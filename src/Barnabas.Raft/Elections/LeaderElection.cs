@@ -36,7 +36,9 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
     /// </summary>
     public bool HearsLeader { get; private set; }
 
-    /// <summary>The other replica that this one has followed last, and when it heard it; null if none.</summary>
+    /// <summary>
+    /// The other replica that this one has followed last, and when it last heard from it; null if none.
+    /// </summary>
     public (BrokerId Id, MonotonicTime At)? LastHeardLeader { get; private set; }
 
     /// <summary>The voters to which vote requests must be sent.</summary>
@@ -261,7 +263,9 @@ internal sealed class LeaderElection(QuorumOptions options, VoterHistory voters,
         }
     }
 
-    /// <summary>The leader, or the last one, does not answer pings. Only for a replica that may stand.</summary>
+    /// <summary>
+    /// The leader, or the last one, does not answer pings. Only for a replica that may be a candidate.
+    /// </summary>
     public void OnLeaderSilent(BrokerId leader, MonotonicTime now)
     {
         switch (Role)

@@ -3,14 +3,14 @@ using Barnabas.Kernel;
 namespace Barnabas.Raft;
 
 /// <summary>
-/// Takes the place of a disk that a voter cannot rely on (<see cref="VoterDoubts"/>): the voter first hears how far
-/// the other voters are, and then supports only a candidate that is behind none of them.
+/// Compensates for a disk that a voter cannot rely on (<see cref="VoterDoubts"/>): the voter first learns the epochs
+/// and log ends of the other voters, and then supports only a candidate that is behind none of them.
 /// </summary>
 /// <remarks>
 /// A committed record was on a majority of the disks. If this disk has lost it, a single other voter may have it now,
-/// so all of them must be heard. Any candidate that got a forgotten vote is among them too, and reports at least the
-/// epoch of that vote. No messages are needed for this: a replica without a leader keeps sending fetches and pre-votes,
-/// which contain its epoch and the end of its log.
+/// so all of them must be heard from. Any candidate that got a forgotten vote is among them too, and reports at least
+/// the epoch of that vote. No messages are needed for this: a replica without a leader keeps sending fetches and
+/// pre-votes, which contain its epoch and the end of its log.
 /// </remarks>
 internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQuorumLog log)
 {
@@ -74,7 +74,7 @@ internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQ
         && (!IsBinding(now)
             || (epoch > _epoch && !Unheard(now).Any() && !AheadOf(candidate, now).Any()));
 
-    /// <summary>The voters that must be heard before this replica votes.</summary>
+    /// <summary>The voters that must be heard from before this replica votes.</summary>
     public IEnumerable<BrokerId> Unheard(MonotonicTime now)
     {
         return voters.Current.Voters
@@ -84,7 +84,7 @@ internal sealed class VoterSurvey(QuorumOptions options, VoterHistory voters, IQ
             .Where(id => id != options.Self.Id && !_ends.ContainsKey(id) && !options.AbsentVoters.Contains(id));
     }
 
-    /// <summary>The voters that keep a log from being elected, because theirs were longer when last heard.</summary>
+    /// <summary>The voters that keep a log from being elected, because theirs were longer when last reported.</summary>
     public IEnumerable<BrokerId> AheadOf(LogPosition end, MonotonicTime now) =>
         _ends.Keys.Where(id => _ends[id].CompareTo(end) > 0 && (HasReason || IsInGrace(id, now)));
 

@@ -120,7 +120,7 @@ public sealed class QuorumCore
     /// <summary>The doubts of the start that still hold.</summary>
     public VoterDoubts Doubts => _election.Survey.Doubts;
 
-    /// <summary>The voters that this one must hear before it votes, because of its <see cref="Doubts"/>.</summary>
+    /// <summary>The voters that this one must hear from before it votes, because of its <see cref="Doubts"/>.</summary>
     public IEnumerable<BrokerId> Unheard(MonotonicTime now) => _election.Survey.Unheard(now);
 
     /// <summary>The voters whose records this one lacks, and whose equal it requires as the leader.</summary>

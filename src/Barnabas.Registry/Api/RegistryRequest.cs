@@ -28,14 +28,14 @@ public sealed class RegistryRequest
     /// <inheritdoc cref="Broker.GatewayUser.IsAllowed"/>
     public delegate bool AccessCheck(Permission permission, string resource, ApiKey? loggedAs);
 
-    /// <summary>Who has sent it, for the log.</summary>
+    /// <summary>The sender, for the log.</summary>
     public string Client { get; init; } = "";
 
     internal string Method { get; }
 
     internal string[] Path { get; }
 
-    /// <summary>That of the prefix <c>/contexts/NAME</c>; null if there is none.</summary>
+    /// <summary>The context from the prefix <c>/contexts/NAME</c>; null if there is none.</summary>
     internal string? Context { get; }
 
     internal byte[] Body { get; }

@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Barnabas.Registry;
 
-/// <summary>What an id stands for, as requests, responses and records spell it.</summary>
+/// <summary>The schema behind an id, as it appears in requests, responses and records.</summary>
 internal sealed record SchemaContent(
     string Type, string Text, SchemaReference[] References, JsonObject? Metadata, JsonObject? RuleSet)
 {

@@ -20,7 +20,7 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
 
     public long NextOffset { get; private set; } = startOffset;
 
-    /// <summary>That of the last batch.</summary>
+    /// <summary>The leader epoch of the last batch.</summary>
     public LeaderEpoch LastEpoch { get; private set; } = LeaderEpoch.None;
 
     /// <summary>The epoch of the latest leader that is known to have this prefix.</summary>

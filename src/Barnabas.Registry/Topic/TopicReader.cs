@@ -16,7 +16,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     private List<Action<TopicProblem?>>? _round;
     private volatile TopicCopy _published = new(default, 0);
 
-    /// <summary>Becomes the published one when it has caught up. Null if the topic is to be read anew.</summary>
+    /// <summary>Becomes the published one when it has caught up. Null if the topic is to be reread.</summary>
     private TopicCopy? _reading;
     private MonotonicTime _readAt;
     private long _roundBeganAt;

@@ -1,7 +1,7 @@
 namespace Barnabas.Registry;
 
 /// <summary>What the check of a record needs of its schema. It does not change.</summary>
-/// <param name="Subjects">Those of the default context that have it, and their aliases.</param>
+/// <param name="Subjects">The subjects in the default context that have it, and their aliases.</param>
 internal sealed record KnownSchema(HashSet<string> Subjects)
 {
     /// <summary>Null if no topic has needed it yet, or if there is a <see cref="Problem"/>.</summary>

@@ -78,7 +78,7 @@ internal struct RecordCheck(
         string? name = isByTopic ? Part : schema?.Codec?.NameOf(data);
         if (schema is null || !ReferenceEquals(schema, _lastSchema) || name != _lastName)
         {
-            // The producer may not be allowed to see other schemas, so the message does not tell which ids exist.
+            // The producer may not be allowed to see other schemas, so the message does not reveal which ids exist.
             if (name is null || schema?.Subjects.Contains(
                 rule.Subject == SchemaRules.Strategy.RecordName ? name : $"{topic}-{name}") != true)
             {

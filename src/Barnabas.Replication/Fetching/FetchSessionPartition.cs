@@ -55,7 +55,7 @@ public sealed class FetchSessionPartition
     /// <summary>The high watermark in the last response; negative if there was none.</summary>
     public Offset SentHighWatermark => new(_sentHighWatermark);
 
-    /// <summary>The log start offset that the fetcher knows; below zero if it was told none.</summary>
+    /// <summary>The log start offset that the fetcher knows; below zero if none was sent.</summary>
     public Offset SentLogStartOffset => new(_sentLogStartOffset);
 
     internal FetchSessionPartition? Next { get; set; }

@@ -7,7 +7,7 @@ namespace Barnabas.Replication;
 /// partitions are read again.
 /// </summary>
 /// <param name="Follower">Null for a consumer.</param>
-/// <param name="Sender">Stands for the principal; only compared.</param>
-/// <param name="Rules">Stands for the ACLs; only compared.</param>
+/// <param name="Sender">Identifies the principal; only compared.</param>
+/// <param name="Rules">Identifies the ACLs; only compared.</param>
 public readonly record struct SessionReader(
     FetchIsolation Isolation, BrokerId? Follower, long BrokerEpoch, object? Sender, object? Rules);

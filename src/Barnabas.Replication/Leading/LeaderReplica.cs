@@ -28,8 +28,8 @@ public sealed class LeaderReplica
     }
 
     /// <summary>
-    /// Where the log starts, here and at every follower whose broker is alive: what lies before is deleted for good.
-    /// None while such a follower has not said where its log starts.
+    /// Where the log starts, here and at every follower whose broker is alive: earlier records are permanently deleted.
+    /// None while such a follower has not reported where its log starts.
     /// </summary>
     public Offset LowWatermark
     {

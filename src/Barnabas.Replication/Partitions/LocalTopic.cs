@@ -17,7 +17,7 @@ public sealed class LocalTopic(string name, Uuid id)
 
     public Uuid Id { get; } = id;
 
-    /// <summary>The highest known partition number plus one; partitions may be missing.</summary>
+    /// <summary>An exclusive upper bound of the local partition numbers. It can exceed the topic's count.</summary>
     public int PartitionCount => _partitions.Length;
 
     /// <summary>Created with the first traffic, because most topics have none.</summary>

@@ -113,7 +113,7 @@ public sealed class JavaSettings
             byte[] bytes = SmallFile.ReadBytes(path, FileBytesMax);
             IReadOnlyDictionary<string, IReadOnlyList<JaasEntry>> sections =
                 JaasParser.ParseFile(SmallFile.Decode(bytes), name => this[name] ?? JvmProperties.Find(name));
-            // Java takes the mark for a part of the first name, so that a listener can get other users.
+            // Java reads a byte order mark as part of the first name, so that a listener can get other users.
             return bytes.AsSpan().StartsWith(Encoding.UTF8.Preamble)
                 && sections.Keys.Any(static name => name.EndsWith(".KafkaServer", StringComparison.Ordinal))
                     ? throw new JaasException("remove its byte order mark, which hides the first section from Java")

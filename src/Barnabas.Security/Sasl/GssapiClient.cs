@@ -6,7 +6,7 @@ namespace Barnabas.Security;
 /// GSSAPI (RFC 4752) with Kerberos: both sides prove themselves with tickets and then agree not to encrypt what
 /// follows, which is the task of TLS.
 /// </summary>
-/// <param name="context">Of an initiator; disposed with this object. Its exceptions are passed on.</param>
+/// <param name="context">An initiator's context; disposed with this object. Its exceptions are passed on.</param>
 public sealed class GssapiClient(IKerberosContext context) : ISaslClient, IDisposable
 {
     private bool _hasChosen;

@@ -58,7 +58,7 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
         (string, string)? encryption = null;
         if (EncryptionHeader().Match(body) is { Success: true } header)
         {
-            // Without line ends, only the cipher tells where the vector ends.
+            // Without line ends, only the cipher determines where the initialization vector ends.
             string cipher = header.Groups[1].Value;
             int digits = cipher.StartsWith("AES", StringComparison.Ordinal) ? 32 : 16;
             int end = Math.Min(body.Length, header.Index + header.Length + digits);

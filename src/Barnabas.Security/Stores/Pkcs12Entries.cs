@@ -43,7 +43,7 @@ internal static class Pkcs12Entries
         Pkcs12Info store = Pkcs12Info.Decode(bytes, out _);
         if (string.IsNullOrEmpty(password) && store.IntegrityMode == Pkcs12IntegrityMode.Password)
         {
-            // The format tells an empty password from none, and tools write either.
+            // The format distinguishes an empty password from none, and tools write either.
             password = store.VerifyMac("") ? "" : null;
         }
 

@@ -59,7 +59,7 @@ public static class TrustStore
 
     private static X509Certificate2Collection FromPkcs12(byte[] bytes, string? password)
     {
-        // This checks the password and the limits, but does not tell trusted certificates from others.
+        // This checks the password and the limits, but does not distinguish trusted certificates from others.
         foreach (X509Certificate2 certificate in StoreFile.Pkcs12(bytes, password, withKeys: false))
         {
             certificate.Dispose();

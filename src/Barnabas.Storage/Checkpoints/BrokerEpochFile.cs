@@ -6,8 +6,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The broker epoch of the running process. It tells a kill, after which the page cache has everything that was
-/// written, from a reboot. It cannot tell that a volume was rolled back, so it stands in for the clean-shutdown marker
+/// The broker epoch of the running process. It distinguishes a kill, after which the page cache has everything that was
+/// written, from a reboot. It cannot detect that a volume was rolled back, so it replaces the clean-shutdown marker
 /// (KIP-966) only where no other replica could have more. Apache Kafka ignores this file; after it has used the
 /// directory, the epoch is outdated, and the controller does not accept it.
 /// </summary>

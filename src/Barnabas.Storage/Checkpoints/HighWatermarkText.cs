@@ -54,6 +54,6 @@ internal sealed class HighWatermarkText
         return new Line(log, log.Marks, offset, _text.WrittenCount - start);
     }
 
-    /// <param name="Marks">Those of the log, which saves two cache misses for each line.</param>
+    /// <param name="Marks">The log's marks, kept here to save two cache misses for each line.</param>
     private readonly record struct Line(PartitionLog Log, LogMarks Marks, Offset Offset, int Length);
 }

@@ -201,7 +201,7 @@ internal sealed class BatchFilter(OffsetMap map, CompressionCodecs codecs, Compa
 
         Begin(batch, batch.BaseOffset, isStamped, deleteHorizonMs: null);
         Span<byte> empty = _builder.Build(batch.LastOffsetDelta).Span;
-        // Kept, because it tells when the producer was last active.
+        // Kept, because it records when the producer was last active.
         new MutableRecordBatch(empty).SetMaxTimestamp(batch.TimestampType, batch.MaxTimestamp);
         return empty;
     }

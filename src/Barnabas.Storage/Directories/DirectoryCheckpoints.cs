@@ -262,8 +262,8 @@ internal sealed class DirectoryCheckpoints(
     }
 
     /// <summary>
-    /// The log begins anew below its start offset, which recovery would take for a sign of lost records. On the disk
-    /// the start goes before the high watermark is lowered: a start above it would be such a sign, too.
+    /// The log restarts below its start offset, which recovery would take for a sign of lost records. On the disk the
+    /// start offset is removed before the high watermark is lowered: a start above it would be such a sign, too.
     /// </summary>
     public void ForgetLogStart(TopicPartition partition, Action setBounds)
     {
@@ -366,7 +366,7 @@ internal sealed class DirectoryCheckpoints(
 
     /// <summary>
     /// Records are missing, or may be. That must hold after the next start, too, which may not find out: this process
-    /// may end before it has told the controller.
+    /// may end before it has notified the controller.
     /// </summary>
     public void ForgetBrokerEpoch()
     {

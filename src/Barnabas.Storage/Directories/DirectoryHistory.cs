@@ -5,8 +5,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The log directories that a node has used, with their last paths. Each directory has a copy. It tells a new disk from
-/// one that is not mounted, and a disk that was replaced from one that was only taken out of <c>log.dirs</c>.
+/// The log directories that a node has used, with their last paths. Each directory has a copy. It distinguishes a new
+/// disk from one that is not mounted, and a disk that was replaced from one that was only taken out of <c>log.dirs</c>.
 /// </summary>
 /// <remarks>Text: one line <c>directoryId path</c> for each. Apache Kafka ignores the file.</remarks>
 internal sealed class DirectoryHistory

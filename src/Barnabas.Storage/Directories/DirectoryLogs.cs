@@ -43,7 +43,7 @@ internal sealed class DirectoryLogs
     /// <summary>Every log begins in this list.</summary>
     public ChangedLogs Changed { get; } = new();
 
-    /// <summary>Those of <see cref="Served"/> whose <c>cleanup.policy</c> contains <c>compact</c>.</summary>
+    /// <summary>The logs in <see cref="Served"/> whose <c>cleanup.policy</c> contains <c>compact</c>.</summary>
     public IReadOnlyList<PartitionLog> Compacted
     {
         get

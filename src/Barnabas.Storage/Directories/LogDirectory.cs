@@ -333,7 +333,7 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>
     /// Applies the retention settings of all logs, except those that are being compacted: a compaction would fail, and
-    /// begin anew, if segments were deleted under it. The cleaner does it afterwards. Blocks.
+    /// start over, if segments were deleted under it. The cleaner does it afterwards. Blocks.
     /// </summary>
     public void DeleteOldSegments(long nowMs)
     {

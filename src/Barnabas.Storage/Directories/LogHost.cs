@@ -31,7 +31,7 @@ internal sealed class LogHost(
     public void LowerRecoveryPoint(TopicPartition partition, Offset recoveryPoint) =>
         checkpoints.LowerRecoveryPoint(partition, recoveryPoint);
 
-    /// <summary>To be called before a log begins anew below its start offset, for the same reason.</summary>
+    /// <summary>To be called before a log restarts below its start offset, for the same reason.</summary>
     /// <param name="setBounds">Sets the new bounds of the log; no checkpoint sees the old ones afterwards.</param>
     public void ForgetLogStart(TopicPartition partition, Action setBounds) =>
         checkpoints.ForgetLogStart(partition, setBounds);

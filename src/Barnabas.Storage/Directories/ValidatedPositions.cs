@@ -134,7 +134,7 @@ internal sealed record ValidatedPositions(
         return piece;
     }
 
-    /// <param name="topic">That of the previous line, then that of this one.</param>
+    /// <param name="topic">On entry the previous line's topic, on return this line's.</param>
     private static (TopicPartition, ValidatedPosition)? TryParse(ReadOnlySpan<byte> text, ref string topic)
     {
         CheckpointLine line = new(text);

@@ -8,7 +8,7 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class ValidatedPositionsFile(IDisk disk, string directory, Uuid session)
 {
-    /// <summary>The file is written anew when it has doubled, and has grown by at least this much.</summary>
+    /// <summary>The file is rewritten when it has doubled, and has grown by at least this much.</summary>
     private const int GrowthMin = 64 * 1024;
 
     private readonly string _path = $"{directory}/{ValidatedPositions.Name}";

@@ -13,7 +13,7 @@ internal sealed class EpochInspection(Offset start)
     private readonly LeaderEpochCache _seen = new();
 
     // What a repair writes. Where batches are missing, an epoch may have begun before its first one. Here it begins
-    // where the epoch before it ends: a replica that is told so copies some records again, but keeps no wrong ones.
+    // where the epoch before it ends: a replica given this offset refetches some records, but keeps no wrong ones.
     private readonly LeaderEpochCache _safe = new();
     private Offset _end = start;
 

@@ -7,7 +7,7 @@ public enum FindingKind
     Note,
 
     /// <summary>
-    /// A file that follows from the records is wrong. <see cref="LogDirectoryInspection.Repair"/> writes it anew.
+    /// A file derived from the records is wrong. <see cref="LogDirectoryInspection.Repair"/> rebuilds it.
     /// </summary>
     Derived,
 

@@ -3,8 +3,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// The files of a partition. If a compaction was interrupted while it replaced segments, its output stands in their
-/// place, as after the next start: some of them may be deleted already.
+/// The files of a partition. If a compaction was interrupted while it replaced segments, its output takes their place,
+/// as after the next start: some of them may be deleted already.
 /// </summary>
 internal sealed class InspectedFiles
 {

@@ -86,7 +86,7 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
         }
     }
 
-    /// <summary>Writes the files anew that follow from the records and are wrong. Returns their paths.</summary>
+    /// <summary>Rebuilds the incorrect files that can be derived from the records. Returns their paths.</summary>
     public IReadOnlyList<string> Repair(PartitionReport report) => Rewrite(report.Findings, report.Path);
 
     private List<string> Rewrite(IReadOnlyList<Finding> findings, string directory)

@@ -9,7 +9,7 @@ namespace Barnabas.Storage;
 /// </summary>
 /// <param name="start">Where the log begins. Batches before it are ignored, as at a start of the node.</param>
 /// <param name="cleanedTo">The log may be compacted up to here.</param>
-/// <param name="judgedBelow">The next start examines later batches and makes the files anew.</param>
+/// <param name="judgedBelow">The next start examines later batches and rebuilds the files.</param>
 internal sealed class ProducerInspection(
     IDisk disk,
     InspectedFiles files,
@@ -80,7 +80,7 @@ internal sealed class ProducerInspection(
     }
 
     /// <summary>Compares the index of the segment whose last batch was applied.</summary>
-    /// <param name="baseOffset">That of the segment.</param>
+    /// <param name="baseOffset">The segment's base offset.</param>
     /// <param name="end">The offset after its last batch.</param>
     public void CompareAborted(Offset baseOffset, Offset end)
     {
@@ -174,7 +174,7 @@ internal sealed class ProducerInspection(
 
     /// <summary>
     /// Retention may have removed the last batches of a producer that has not expired. Then only snapshots know its
-    /// state, and one that is written anew must have it too. From a wrong one, only what no batch contradicts is taken.
+    /// state, and one that is rewritten must have it too. From a wrong one, only what no batch contradicts is taken.
     /// </summary>
     private void Learn(ProducerState saved, bool isSound)
     {

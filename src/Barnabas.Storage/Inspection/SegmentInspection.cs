@@ -190,7 +190,7 @@ internal sealed class SegmentInspection(
         var scan = new SegmentScan(
             file, baseOffset, indexes, new LeaderEpochCache(), LogConfig.Default.IndexIntervalBytes);
         scan.Run(0, baseOffset, new Offset(long.MaxValue), RecordBatch.NoTimestamp, baseOffset);
-        // As when a segment is closed: Apache Kafka takes the last entry for the latest time.
+        // As when a segment is closed: Apache Kafka reads the largest timestamp from the last entry.
         indexes.Times.AppendIfLater(scan.MaxTimestamp, (int)(scan.OffsetOfMaxTimestamp - baseOffset));
         return indexes;
     }

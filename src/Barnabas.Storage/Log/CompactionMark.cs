@@ -9,7 +9,7 @@ namespace Barnabas.Storage;
 /// </summary>
 internal static class CompactionMark
 {
-    /// <summary>Tells a log that was just opened how far it was compacted, and updates its files.</summary>
+    /// <summary>Loads the compacted offset into a newly opened log, and updates its files.</summary>
     /// <param name="names">The files in its folder.</param>
     /// <param name="cleanedTo">Its entry in the cleaner's checkpoint.</param>
     public static void Load(IDisk disk, PartitionLog log, IEnumerable<string> names, Offset? cleanedTo)

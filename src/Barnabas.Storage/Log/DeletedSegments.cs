@@ -3,8 +3,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// Tells files of sealed segments that somebody has deleted under a running log from a failure of the disk. Reads of
-/// those records fail; retention, searches and flushes skip them, and the directory stays online.
+/// Distinguishes the external deletion of an open log's sealed segments from a disk failure. Reads of those records
+/// fail; retention, searches and flushes skip them, and the directory stays online.
 /// </summary>
 internal static class DeletedSegments
 {

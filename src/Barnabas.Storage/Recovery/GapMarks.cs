@@ -8,7 +8,7 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class GapMarks(IDisk disk, SegmentGaps gaps)
 {
-    /// <summary>Tells a log that was just opened of its gaps, and updates its files. Blocks.</summary>
+    /// <summary>Sets the gaps of a newly opened log, and updates its files. Blocks.</summary>
     public void Update(PartitionLog log, LogOpening opening)
     {
         foreach (string name in opening.Names)

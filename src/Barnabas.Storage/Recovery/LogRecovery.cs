@@ -325,7 +325,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             return false;
         }
 
-        // Loaded before the segment gets shorter: with later entries the files would be made anew from all records.
+        // Loaded before the segment gets shorter: with later entries the files would be rebuilt from all records.
         SegmentIndexes indexes = segment.Indexes;
         segment.Publish(validated.Position);
         indexes.Offsets.Truncate(validated.Position, long.MaxValue);

@@ -106,7 +106,7 @@ internal sealed class ProducerRecovery(Segment[] segments, Offset logStart, Offs
             var index = new TransactionIndex(segment.Files, segment.BaseOffset);
             if (index.TryLoad(i + 1 < segments.Length ? segments[i + 1].BaseOffset : end))
             {
-                // Those of scanned markers are added again. Earlier ones must stay, because the next start would not
+                // Entries for scanned markers are added again. Earlier ones must stay, because the next start would not
                 // notice that they are missing if this one were interrupted.
                 index.TruncateTo(ScannedFrom);
             }

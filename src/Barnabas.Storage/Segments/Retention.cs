@@ -19,7 +19,7 @@ internal static class Retention
     /// <param name="segments">All segments, the oldest first.</param>
     /// <param name="largestTimestamp">
     /// The largest timestamp of the records in a segment; if they have none, the modification time of its file. Must be
-    /// looked up on the disk after a restart, so it is asked for only as far as it decides.
+    /// looked up on the disk after a restart, so it is called only where it affects the result.
     /// </param>
     public static RetentionResult Decide(
         ReadOnlySpan<SegmentSummary> segments,

@@ -159,9 +159,8 @@ internal sealed class SegmentIndexes(SegmentFiles files)
     }
 
     /// <summary>
-    /// Writes the files anew. If the disk is full, they are deleted, and written later: a log must open all the same,
-    /// because its replica may be the only one with all records. Incomplete files would be believed; missing ones are
-    /// rebuilt.
+    /// Rewrites the files. If the disk is full, they are deleted, and written later: a log must still open, because its
+    /// replica may be the only one with all records. Incomplete files would be trusted; missing ones are rebuilt.
     /// </summary>
     public void Replace(bool sync)
     {
@@ -218,7 +217,7 @@ internal sealed class SegmentIndexes(SegmentFiles files)
         }
     }
 
-    // The files are about to be written anew, with all entries.
+    // The files are about to be rewritten, with all entries.
     private void Restore()
     {
         if (Offsets.IsThin)

@@ -327,7 +327,7 @@ public sealed class KafkaStreams
         }
     }
 
-    /// <summary>Runs the workers, and starts anew if the global stores, which all of them use, are damaged.</summary>
+    /// <summary>Runs the workers, and restarts if the global stores, which all of them use, are damaged.</summary>
     private async Task RunRestoringAsync(CancellationToken stop, CancellationToken deadline)
     {
         TopicSetup topics = new(_topology, _options);

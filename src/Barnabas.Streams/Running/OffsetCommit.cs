@@ -80,7 +80,7 @@ internal sealed class OffsetCommit(StreamsOptions options)
                 if (missing.Count > 0)
                 {
                     // The metadata of a broker can be old. Only the controller knows whether a topic exists: then it
-                    // rejects the request to create it. If it does not tell, the topic must be missing for long.
+                    // rejects the request to create it. If that is inconclusive, the topic must be missing for long.
                     missing = [.. (await admin.CreateTopicsAsync(
                         [.. missing.Select(static name => new NewTopic(name))], validateOnly: true, cancellation)
                         .ConfigureAwait(false))

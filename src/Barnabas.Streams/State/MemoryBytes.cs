@@ -242,7 +242,7 @@ internal sealed class MemoryBytes : IOrderedBytes
     }
 
     /// <summary>
-    /// Shortens the common start of all keys to what a new key begins with, and takes their prefixes anew. This happens
+    /// Shortens the common start of all keys to what a new key begins with, and recomputes their prefixes. This happens
     /// at most once per byte of a key, and mostly while there are few.
     /// </summary>
     private void AdaptStart(byte[] key)

@@ -35,7 +35,7 @@ internal sealed class TimedBytes(IOrderedBytes byKey, IOrderedBytes byTime, long
 
     /// <summary>
     /// The latest timestamp seen. Looked up at the first use: the content may be cleared before, because the changelog
-    /// was made anew.
+    /// was recreated.
     /// </summary>
     private long NewestMs
     {

@@ -104,7 +104,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
 
     private async Task<object?> HistoryAsync(ApiCall call)
     {
-        // It covers all topics. A broker tells its start only to users who may describe the cluster.
+        // It covers all topics. A broker reports its start only to users who may describe the cluster.
         ClusterView view = await call.Session.Cluster.ViewAsync(call.Cancellation);
         return new SampleList(options is { History: { } history, NodeId: { } node }
             && view.Status.Brokers.Any(static broker => broker.Started is not null) ? history.Samples(node) : []);

@@ -17,7 +17,7 @@ internal sealed class GroupCatalog(ClusterReader cluster, BrokerCalls calls, Cac
     private const int GroupsPerRequest = 1000;
     private const int TimestampsMax = 5000;
 
-    /// <summary>A topic can be created anew, and ACLs can change.</summary>
+    /// <summary>A topic can be recreated, and ACLs can change.</summary>
     private static readonly TimeSpan TimestampAgeMax = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(TopicPartition, long), Stamp> _timestamps = new();

@@ -8,7 +8,7 @@ internal sealed class GroupTrends
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
-    /// <summary>Consumers commit every 5 seconds by default; over a shorter time they seem to stand still.</summary>
+    /// <summary>Consumers commit every 5 seconds by default; over a shorter time they seem stalled.</summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromSeconds(12);
 
     private readonly Lock _lock = new();

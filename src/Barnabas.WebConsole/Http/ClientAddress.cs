@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole;
 
 /// <summary>Where a request comes from.</summary>
-/// <param name="Address">That of the browser, as far as trusted proxies report it.</param>
+/// <param name="Address">The browser's address, as far as trusted proxies report it.</param>
 /// <param name="Proxy">The peer of the connection, if it has reported <paramref name="Address"/>.</param>
 internal sealed record ClientAddress(IPAddress Address, IPAddress? Proxy)
 {

@@ -69,7 +69,7 @@ internal sealed class LogGaps(BrokerCalls calls, string topic, Func<int, BrokerI
         return [.. partitions.Select(number => Explain(number, logs[number].FirstOrDefault())).OfType<string>()];
     }
 
-    /// <param name="log">Null if the leader does not tell what it has compacted.</param>
+    /// <param name="log">Null if the leader does not report what it has compacted.</param>
     private string? Explain(int partition, MeasuredLog? log)
     {
         MissingOffsets missing = _missing[partition];

@@ -1,7 +1,7 @@
 namespace Barnabas.WebConsole;
 
 /// <summary>
-/// The offsets of one partition that a reader has asked for and not got. A compacted log can have millions of such
+/// The offsets of one partition that a reader requested but did not receive. A compacted log can have millions of such
 /// ranges, so only the highest few are kept. Pure; not thread-safe.
 /// </summary>
 internal sealed class MissingOffsets

@@ -16,7 +16,7 @@ internal sealed record OffsetQuestion(OffsetSpec Spec, bool IsCommitted = false,
 
     /// <summary>Asks all brokers at once.</summary>
     /// <param name="brokerOf">Whom to ask about a partition; null for nobody.</param>
-    /// <returns>The answers that came. -1: no record is as late as the time that was asked for.</returns>
+    /// <returns>The answers that came. -1: no record is as late as the requested time.</returns>
     public async Task<Dictionary<TopicPartition, long>> SendAsync(
         BrokerCalls calls,
         IEnumerable<TopicPartition> partitions,

@@ -32,10 +32,10 @@ internal sealed class PartitionScanner(BrokerCalls calls, bool isCommitted)
     /// <summary>Sets <see cref="Outcome"/>, which takes a second fetch behind an open transaction.</summary>
     public bool FindsOutcomes { get; init; }
 
-    /// <summary>Gets the partition and the offsets that were asked for and lie in no batch.</summary>
+    /// <summary>Gets the partition and the requested offsets that are in no batch.</summary>
     public Action<int, OffsetRange>? Skipped { get; init; }
 
-    /// <summary>That of the record that is being visited.</summary>
+    /// <summary>The transaction outcome of the record that is being visited.</summary>
     public TransactionOutcome Outcome { get; private set; }
 
     /// <summary>The latest timestamp in the batches of the last step; null if it had only markers.</summary>

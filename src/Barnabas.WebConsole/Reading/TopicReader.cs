@@ -76,7 +76,7 @@ internal sealed class TopicReader
         }
     }
 
-    /// <summary>The error for a record that was asked for and not found.</summary>
+    /// <summary>The error for a requested record that was not found.</summary>
     public ApiException Missing(int partition, long offset)
     {
         lock (_lock)

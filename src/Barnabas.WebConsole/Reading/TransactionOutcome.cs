@@ -8,6 +8,6 @@ internal enum TransactionOutcome
     Committed,
     Aborted,
 
-    /// <summary>Brokers do not tell yet, because this transaction or an earlier one of the partition is open.</summary>
+    /// <summary>Not known yet, because this transaction or an earlier one of the partition is open.</summary>
     Pending,
 }

@@ -57,7 +57,7 @@ internal sealed class RecordFollower(TopicReader reader, RecordMatcher matcher, 
         List<(int Partition, OffsetRange Range)> news = [];
         foreach ((int partition, long end) in ends)
         {
-            // The first end is the start. A lower one means that the topic was created anew.
+            // The first end is the start. A lower one means that the topic was recreated.
             _positions[partition] = Math.Min(end, _positions.GetValueOrDefault(partition, end));
             news.Add((partition, new OffsetRange(_positions[partition], end)));
         }

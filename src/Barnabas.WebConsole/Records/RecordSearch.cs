@@ -49,7 +49,7 @@ internal sealed class RecordSearch(TopicReader reader, RecordMatcher matcher, Cu
 
     private bool IsOverdue => Stopwatch.GetElapsedTime(_began) > TimeMax;
 
-    /// <param name="ranges">Those of <see cref="TopicReader.RangesAsync"/>.</param>
+    /// <param name="ranges">The result of <see cref="TopicReader.RangesAsync"/>.</param>
     public async Task<SearchOutcome> RunAsync(SortedDictionary<int, OffsetRange> ranges, CancellationToken cancellation)
     {
         SearchOutcome outcome = await SearchAsync(ranges);

@@ -6,7 +6,7 @@ internal enum SearchOutcome
     /// <summary>All records were checked.</summary>
     Complete,
 
-    /// <summary>It has as many matches as were asked for, and there may be more.</summary>
+    /// <summary>It has as many matches as requested, and there may be more.</summary>
     LimitReached,
 
     TimedOut,

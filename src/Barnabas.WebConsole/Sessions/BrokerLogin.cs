@@ -13,7 +13,7 @@ internal sealed record BrokerLogin(CredentialStatus Status)
     /// <summary>Whether the broker would know of a change of a SCRAM password.</summary>
     public MetadataFreshness Freshness { get; init; }
 
-    /// <summary>The name of the principal; null if the broker does not tell it.</summary>
+    /// <summary>The name of the principal; null if the broker does not report it.</summary>
     public string? User { get; init; }
 
     /// <summary>True if the exception says that a broker does not accept the credentials.</summary>

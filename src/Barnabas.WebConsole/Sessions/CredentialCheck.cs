@@ -40,7 +40,7 @@ internal sealed class CredentialCheck(
     /// <summary>The end of a token, which brokers overlook for their clock skew; null for none.</summary>
     public DateTimeOffset? Expiry { get; init; }
 
-    /// <summary>The name of the principal; null until a broker has told it.</summary>
+    /// <summary>The name of the principal; null until a broker has reported it.</summary>
     public string? User => _user;
 
     /// <summary>The result of a check that began less than <paramref name="ageMax"/> ago, or begins now.</summary>

@@ -71,7 +71,7 @@ internal sealed class LoginLimiter(TimeProvider time)
         }
     }
 
-    /// <summary>For an attempt that has told nothing about a password.</summary>
+    /// <summary>For an attempt that has revealed nothing about a password.</summary>
     public void Withdraw(Attempt attempt)
     {
         lock (_lock)

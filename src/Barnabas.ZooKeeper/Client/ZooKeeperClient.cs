@@ -24,7 +24,7 @@ public sealed class ZooKeeperClient
 
     public ZooKeeperOptions Options { get; }
 
-    /// <summary>The latest state, which subscribers may not have been told yet.</summary>
+    /// <summary>The latest state, which subscribers may not have received yet.</summary>
     public ZooKeeperState State => _session.Published.State;
 
     /// <summary>The session does not expire before this time (I-70). The default value if there is none.</summary>

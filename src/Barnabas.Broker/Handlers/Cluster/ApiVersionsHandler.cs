@@ -13,7 +13,7 @@ namespace Barnabas.Broker;
 /// choose another one. Other nodes state whom they expect in tagged fields, in every version from 3 on.
 /// </summary>
 /// <param name="kraftVersion">
-/// The level of <c>kraft.version</c>: it stands in the control records of the metadata log, not in the image.
+/// The level of <c>kraft.version</c>: it is stored in the control records of the metadata log, not in the image.
 /// </param>
 internal sealed class ApiVersionsHandler(ClusterView cluster, RequestDispatcher dispatcher, Func<short> kraftVersion)
     : RequestHandler

@@ -3,14 +3,14 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
-/// <summary>What DescribeCluster can be asked for (KIP-919). Each listener answers for its own kind.</summary>
+/// <summary>The endpoint types of DescribeCluster (KIP-919). Each listener answers for its own kind.</summary>
 internal static class EndpointTypes
 {
     public const sbyte Brokers = 1;
     public const sbyte Controllers = 2;
 
     /// <summary>
-    /// The error response if another type than that of this listener was asked for; null if it matches.
+    /// The error response if the requested type is not this listener's; null if it matches.
     /// </summary>
     public static DescribeClusterResponse? Refuse(sbyte served, sbyte requested, short version)
     {

@@ -185,7 +185,7 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
             : autoCreation.TryCreate(name, request.Authorizer is null ? null : request);
     }
 
-    /// <summary>A topic that was asked for.</summary>
+    /// <summary>A requested topic.</summary>
     /// <param name="Topic">Null if it cannot be described, which <paramref name="Error"/> explains.</param>
     private readonly record struct NamedTopic(TopicImage? Topic, string? Name, Uuid Id, ErrorCode Error);
 

@@ -23,7 +23,7 @@ internal sealed class NodeReport(
 {
     private readonly long _startedMs = time.UnixMilliseconds;
 
-    /// <summary>Tells why no controller can act for this broker, although one may be known.</summary>
+    /// <summary>Returns why no controller can act for this broker, although one may be known.</summary>
     public Func<string?>? Disconnected { get; init; }
 
     public static bool IsRequested(DescribeClusterRequest message) =>
@@ -99,7 +99,7 @@ internal sealed class NodeReport(
             }
         }
 
-        // Null for an event that the client has not asked for, or may not see.
+        // Null for an event that the client has not requested, or may not see.
         string? SubjectOf(RecentEvent happened)
         {
             if (happened.Group is { } group)

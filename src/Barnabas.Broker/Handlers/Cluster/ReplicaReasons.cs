@@ -37,7 +37,7 @@ internal sealed class ReplicaReasons(
             yield return About(partition.Id, new(ReasonCodes.ReplicaIncomplete, "its log lacks older records"));
         }
 
-        // These are last, because a tool can often tell them itself if they do not fit.
+        // These are last, because a tool can often derive them itself if they do not fit.
         foreach (Partition partition in requested)
         {
             PartitionLeadership leadership = partition.Leadership;

@@ -21,7 +21,7 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
     /// may read key stores, so it must not be called on a reactor then.
     /// </summary>
     /// <param name="preview">
-    /// The dynamic configuration that the change makes of the current one; null if the controller will refuse it.
+    /// The dynamic configuration that would result from the change; null if the controller will refuse it.
     /// </param>
     public List<(TChange Change, string Problem)> TakeRefused<TChange>(
         List<TChange> changes,

@@ -4,8 +4,8 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// What is required to fetch: a consumer must be allowed to read the topic, and whoever sends a replica id to act as a
-/// broker. All partitions of a session are checked with every request.
+/// Authorizes fetches: a consumer must be allowed to read the topic, and a sender with a replica id must be allowed to
+/// act as a broker. All partitions of a session are checked with every request.
 /// </summary>
 internal static class FetchAccess
 {

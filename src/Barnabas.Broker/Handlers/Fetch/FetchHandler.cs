@@ -33,7 +33,8 @@ internal sealed class FetchHandler(
 
     /// <summary>
     /// A follower joins the in-sync replicas with its first fetch after its broker was unfenced, so until then its
-    /// fetches wait only this long. Large ones wait a millisecond more for so many partitions, because they cost more.
+    /// fetches wait only this long. Large ones cost more, so they wait 1 ms longer per
+    /// <c>PartitionsPerFencedWaitMs</c>.
     /// </summary>
     private const int FencedWaitMs = 20;
     private const int PartitionsPerFencedWaitMs = 100;
@@ -225,7 +226,7 @@ internal sealed class FetchHandler(
             }
         }
 
-        // Before repetitions are removed: that only happens to partitions that exist, and would reveal them.
+        // Authorize first: only existing partitions are deduplicated, which would reveal that they exist.
         job.Authorize();
         if (job.Count > 1)
         {

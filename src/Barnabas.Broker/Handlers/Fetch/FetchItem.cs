@@ -5,7 +5,7 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
-/// <summary>One partition of a fetch: what was asked for, and the result of the last read.</summary>
+/// <summary>One partition of a fetch: the request's parameters, and the result of the last read.</summary>
 internal struct FetchItem : INamesPartition
 {
     /// <summary>The topic by id (version 13 and later) or by name; see <see cref="FetchKey"/>.</summary>

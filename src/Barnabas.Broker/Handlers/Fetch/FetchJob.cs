@@ -29,9 +29,9 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private const int ItemsKeptMax = 1024;
 
     /// <summary>
-    /// How long a follower may learn late of a new high watermark, if records are on their way to it anyway: under load
-    /// the high watermark then needs no response of its own. If the leader dies within this time and too few replicas
-    /// remain, the last records cannot be read until one returns.
+    /// How long a new high watermark may wait for records before a follower gets it without any. Under load it then
+    /// needs no response of its own. If the leader dies within this time and too few replicas remain, the last records
+    /// cannot be read until one returns.
     /// </summary>
     private static readonly TimeSpan HighWatermarkDelay = TimeSpan.FromMilliseconds(5);
 
@@ -70,7 +70,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
     public int MaxBytes { get; set; }
 
-    /// <summary>Who fetches, and so what it may read.</summary>
+    /// <summary>Reads as a follower or as a consumer, which determines the visible offsets.</summary>
     public FetchReader Reader { get; set; }
 
     /// <summary>Where records that are not in memory are read; see <see cref="ColdRead"/>.</summary>
@@ -87,7 +87,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// <summary>True if unchanged partitions are omitted from the response.</summary>
     public bool IsIncremental { get; set; }
 
-    /// <summary>True if the session has more partitions, which are added when they wake.</summary>
+    /// <summary>True if the session has idle partitions, which join this fetch when they change.</summary>
     public bool HasSleeping { get; set; }
 
     public SessionItems SessionItems { get; set; } = null!;
@@ -124,7 +124,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         return ref item;
     }
 
-    /// <summary>Of a partition that is named more than once, only the last entry counts.</summary>
+    /// <summary>If a partition is listed more than once, only its last entry counts.</summary>
     public void KeepLastOfEach(NamedPartitions named) => _count = named.KeepLastOfEach(Items);
 
     /// <summary>
@@ -265,7 +265,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         }
     }
 
-    /// <summary>A parked follower is to learn soon how far its records are committed, and which are deleted.</summary>
+    /// <summary>Ends a follower's wait early if the high watermark or the log start offset has advanced.</summary>
     private void ShortenWait()
     {
         if (Reader.Follower is null || _hasShortWait)

@@ -75,8 +75,8 @@ internal readonly record struct FetchReader
         bool mayWait,
         MonotonicTime now)
     {
-        // Bytes before the limit, so that none is missed; see AppendedBytes. The limit before the marks: a high
-        // watermark in the response may be newer than its records, but never older.
+        // Read AppendedBytes before the limit, so that no append is missed. Read the limit before the high watermark:
+        // the one in the response may be newer than its records, but never older.
         item.SeenSegment = log.ActiveSegmentBase;
         long appended = log.AppendedBytes;
         Offset limit = partition.ReadLimit(Isolation);

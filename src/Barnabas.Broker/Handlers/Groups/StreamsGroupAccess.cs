@@ -45,7 +45,7 @@ internal static class StreamsGroupAccess
     public static bool MayDescribe(Request request, IEnumerable<string> topics) =>
         topics.All(topic => request.Allows(Permission.Topic(Describe), topic));
 
-    /// <summary>Those of the topics that the client may not create.</summary>
+    /// <summary>The given topics that the client may not create.</summary>
     public static List<string> DeniedCreations(Request request, IEnumerable<string> topics) =>
         request.HoldsOnCluster(Create)
             ? []

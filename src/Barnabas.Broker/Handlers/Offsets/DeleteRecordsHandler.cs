@@ -28,7 +28,7 @@ internal sealed class DeleteRecordsHandler(
     {
         DeleteRecordsResponse response = new();
         HashSet<string> changed = new(StringComparer.Ordinal);
-        // Of a partition that is named twice the last entry counts, as in Apache Kafka.
+        // If a partition is listed twice, its last entry counts, as in Apache Kafka.
         Dictionary<TopicPartition, long> requested = [];
         foreach (DeleteRecordsRequest.DeleteRecordsTopic topic in message.Topics)
         {

@@ -31,7 +31,7 @@ internal sealed class ProduceHandler(
     {
         None,
 
-        /// <summary>Some expand too far for a reactor, or need their schemas checked.</summary>
+        /// <summary>Some are too large to decompress on a reactor, or need their schemas checked.</summary>
         Postponed,
 
         /// <summary>The transaction coordinator must confirm a partition first. Others may be postponed, too.</summary>
@@ -65,7 +65,7 @@ internal sealed class ProduceHandler(
         return true;
     }
 
-    /// <summary>Appends what can be appended now. The rest is appended later, and then the job is finished.</summary>
+    /// <summary>Appends the batches that need not wait. The job finishes once the others are appended too.</summary>
     /// <param name="detached">The buffer of the frame if it is not that of the connection.</param>
     private void Produce(Request request, Span<byte> frame, ProduceRequestReader reader, DetachedFrame? detached)
     {
@@ -203,7 +203,7 @@ internal sealed class ProduceHandler(
 
     /// <summary>Appends the records of one partition, or records the error.</summary>
     /// <param name="refusal">An error that was found before.</param>
-    /// <param name="budget">Where it does not suffice, the item is only marked as postponed.</param>
+    /// <param name="budget">Limits decompression. If it is exceeded, the item is only marked as postponed.</param>
     public void AppendPartition(
         ref ProduceItem item,
         short acks,
@@ -280,7 +280,7 @@ internal sealed class ProduceHandler(
         }
     }
 
-    /// <summary>The producer of the transaction that records belong to; null if none do.</summary>
+    /// <summary>The producer of the first transactional batch; null if there is none.</summary>
     private static ProducerIdAndEpoch? FindTransaction(ReadOnlySpan<ProduceItem> items, ReadOnlySpan<byte> frame)
     {
         foreach (ref readonly ProduceItem item in items)

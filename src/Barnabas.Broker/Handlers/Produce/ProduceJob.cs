@@ -8,8 +8,8 @@ namespace Barnabas.Broker;
 /// A produce request between its appends and its response. With acks=0 or acks=1 it ends immediately; with acks=all it
 /// waits until the high watermark has passed the appended records, and with <c>flush.messages</c> until they are on the
 /// disk. A leader that may have been replaced waits with acks=1, too. Later requests of the connection are appended
-/// meanwhile. Pooled per reactor and accessed only there; that of a bulk request is used once, on the mailbox for
-/// these. Apache Kafka calls it DelayedProduce.
+/// meanwhile. Pooled per reactor and accessed only there; the job of a bulk request is used once, on the bulk mailbox.
+/// Apache Kafka calls it DelayedProduce.
 /// </summary>
 internal sealed class ProduceJob : WorkItem, IParkedRequest
 {
@@ -63,7 +63,7 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
         return ref item;
     }
 
-    /// <summary>Of a partition that is named more than once, only the last entry counts.</summary>
+    /// <summary>If a partition is listed more than once, only its last entry counts.</summary>
     public void KeepLastOfEach(NamedPartitions named) => _count = named.KeepLastOfEach(Items);
 
     /// <summary>All records are appended: responds, or waits for the acknowledgements.</summary>
@@ -125,7 +125,7 @@ internal sealed class ProduceJob : WorkItem, IParkedRequest
         }
     }
 
-    /// <summary>False if there are none.</summary>
+    /// <summary>Adds the partitions' errors to the request metrics; false if there are none.</summary>
     private bool CountErrors()
     {
         bool failed = false;

@@ -10,7 +10,7 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class FetchSnapshotHandler(MetadataQuorum quorum) : MessageHandler<FetchSnapshotRequest>
 {
-    /// <summary>The maximum size of one response, whatever was asked for.</summary>
+    /// <summary>The maximum size of one response, regardless of the requested size.</summary>
     private const int BytesMax = 8 * 1024 * 1024;
 
     public override ApiKey Api => ApiKey.FetchSnapshot;

@@ -11,7 +11,9 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class MetadataFetchHandler(MetadataQuorum quorum) : MessageHandler<FetchRequest>
 {
-    /// <summary>The maximum size of one response, whatever was asked for; a larger batch is sent alone.</summary>
+    /// <summary>
+    /// The maximum size of one response, regardless of the requested size; a larger batch is sent alone.
+    /// </summary>
     private const int BytesMax = 8 * 1024 * 1024;
 
     public override ApiKey Api => ApiKey.Fetch;

@@ -15,7 +15,7 @@ internal sealed class TokenRequests(IControllerChannel controller, TokenIssuer i
 
     /// <summary>
     /// Only users who have shown their own credentials manage tokens; otherwise a token could extend its own life
-    /// (I-95). Of a forwarded request, the broker has checked the connection.
+    /// (I-95). For a forwarded request, the broker has checked the connection.
     /// </summary>
     public static bool AreAllowed(Request request) =>
         !request.Context.Principal.IsTokenAuthenticated && (request.IsForwarded || request.Connection.IsAuthenticated);

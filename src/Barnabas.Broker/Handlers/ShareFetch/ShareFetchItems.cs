@@ -81,7 +81,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
     }
 
     /// <summary>Tries the partitions of which nothing was acquired yet.</summary>
-    /// <param name="turn">Decides which comes first, so that each gets its turn.</param>
+    /// <param name="turn">Rotates the first partition, so that none starves.</param>
     public void Acquire(ShareDeliveryConfig config, in ShareFetchTerms terms, int turn, bool mayWait)
     {
         Span<ShareFetchItem> all = All;
@@ -169,7 +169,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
         }
     }
 
-    /// <summary>This fetch waits for more than there is, so the next one gets its chance.</summary>
+    /// <summary>Passes the wake-up to the next waiting fetch, because this one needs more bytes.</summary>
     public void Decline()
     {
         for (int i = 0; i < _items.Count; i++)

@@ -6,8 +6,8 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// A ShareFetch or ShareAcknowledge in progress. Pooled per reactor and used only there; share partitions merely post
-/// it. It acquires records when its acknowledgements are stored, so that it gets the room which they make, and no lock
-/// runs while it waits for the share coordinator.
+/// it. It acquires records only after its acknowledgements are stored, so that it can use the in-flight capacity that
+/// they free, and no acquisition lock is timing out while it waits for the share coordinator.
 /// </summary>
 /// <remarks>States: free → storing → fetching (⇄ warming) → free. It may be posted in any of them.</remarks>
 internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
@@ -111,7 +111,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         }
     }
 
-    /// <summary>While another thread may use the job, it ends when that has finished.</summary>
+    /// <summary>If another thread may still use the job, cancellation takes effect when that is done.</summary>
     public void Cancel()
     {
         _isCancelled = true;
@@ -124,7 +124,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
     /// <param name="mayWait">True after the records were loaded: if they were evicted again, the reactor waits.</param>
     private void Fetch(bool mayWait)
     {
-        // After a change of the ACLs the client is to ask again.
+        // After a change of the ACLs the client must send a new request.
         if (_terms is not { } terms || _isCancelled || _session.IsClosed || _request.Connection.IsClosed
             || _request.Authorizer?.Image.AclIndex != _authorizedBy)
         {
@@ -153,7 +153,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         else
         {
             Wait(terms.Deadline);
-            // What has happened before the wait woke nobody, and a read may have stopped after skipping records.
+            // Changes before the wait began caused no wake-up, and a read may have stopped after skipping records.
             if (_items.HasChanged)
             {
                 Wake();
@@ -161,7 +161,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         }
     }
 
-    /// <summary>True if there may be enough bytes. It waits first, so that no append is missed.</summary>
+    /// <summary>True if there may be enough bytes. Registers as a waiter first, so that no append is missed.</summary>
     private bool WaitAndCount(in ShareFetchTerms terms)
     {
         Wait(terms.Deadline);

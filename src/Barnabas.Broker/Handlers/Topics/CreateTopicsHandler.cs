@@ -32,7 +32,7 @@ internal sealed class CreateTopicsHandler(
             request,
             new CreateTopicsCommand(message)
             {
-                // Trying out costs nothing.
+                // A validate-only request does not count against the quota.
                 MutationQuota = message.ValidateOnly
                     ? null
                     : MutationQuota.Of(request, quotas, time, FirstWithQuotaError),

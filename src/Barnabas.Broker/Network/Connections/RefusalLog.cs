@@ -5,8 +5,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Tells the operator why connections are refused or closed: at most once in <see cref="Interval"/> for each kind of
-/// refusal, so that peers cannot fill the log. Shared by the listeners of a node. From any thread.
+/// Logs why connections are refused or closed: at most once in <see cref="Interval"/> for each kind of refusal, so that
+/// peers cannot fill the log. Shared by the listeners of a node. From any thread.
 /// </summary>
 internal sealed class RefusalLog(Action<string> write)
 {

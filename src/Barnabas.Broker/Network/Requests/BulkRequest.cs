@@ -23,7 +23,7 @@ internal sealed class BulkRequest(Request request, IMailbox mailbox, Func<bool> 
         }
 
         // The cancelled job releases the request, which then returns to the reactor. That can take long, or never
-        // happen if the job waits in vain, so the connection is closed first.
+        // happen if the job is never woken, so the connection is closed first.
         IsAborted = true;
         Request.Workspace.Reactor.Post(new CloseItem(Request.Connection, onlyIfStalled: false));
         job.Cancel();

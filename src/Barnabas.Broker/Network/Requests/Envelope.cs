@@ -6,7 +6,7 @@ namespace Barnabas.Broker;
 
 /// <summary>The Envelope request in which a broker has forwarded the request of a client (KIP-590).</summary>
 /// <param name="Version">The version of the Envelope request.</param>
-/// <param name="CorrelationId">That of the Envelope request.</param>
+/// <param name="CorrelationId">The correlation id of the Envelope request.</param>
 /// <param name="Client">The context of the request inside.</param>
 internal sealed record Envelope(short Version, int CorrelationId, RequestContext Client)
 {

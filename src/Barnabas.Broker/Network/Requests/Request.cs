@@ -91,8 +91,8 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     public bool HasResponse { get; private set; }
 
     /// <summary>
-    /// It is handled, and its response is encoded, on another mailbox than the reactor. Its connection is not read from
-    /// until it is answered.
+    /// True if the request is handled, and its response encoded, off the reactor, as bulk requests are. Its connection
+    /// is not read from until it is answered.
     /// </summary>
     public bool IsLong => _long is not null;
 
@@ -111,7 +111,7 @@ internal sealed class Request(ReactorWorkspace workspace) : WorkItem, IReplyTo<I
     /// </summary>
     public OutputBuffer? HeldReply { get; private set; }
 
-    /// <summary>Those of its API. A handler that writes the response itself counts its errors there.</summary>
+    /// <summary>The counters of its API. A handler that writes the response itself counts its errors there.</summary>
     public RequestCounters Counters => Connection.Counters.Of(Api);
 
     private bool IsBulk => _long is BulkRequest;

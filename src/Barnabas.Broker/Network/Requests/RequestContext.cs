@@ -4,8 +4,8 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Who has sent a request, and how it has arrived. The requests of a connection share one context; a forwarded request
-/// has that of the original client. From any thread.
+/// The principal, listener and client address of a request. The requests of a connection share one context; a forwarded
+/// request has that of the original client. From any thread.
 /// </summary>
 internal sealed class RequestContext(KafkaPrincipal principal, string listenerName, IPAddress address)
 {

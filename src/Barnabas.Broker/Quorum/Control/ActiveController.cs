@@ -33,7 +33,7 @@ internal sealed class ActiveController(
     /// <summary>Short, because the broker of this node cannot hand over its partitions meanwhile.</summary>
     private static readonly TimeSpan FullDiskMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>A voter that was not heard for this time is no successor.</summary>
+    /// <summary>A voter that has been silent for this long is not chosen as the successor.</summary>
     private static readonly TimeSpan SuccessorSilenceMax = TimeSpan.FromSeconds(5);
 
     private readonly ControllerCore _core = new(options.Controller, configs, voters, seams.Entropy);

@@ -54,7 +54,7 @@ internal static class MetadataLocation
     {
         try
         {
-            // A listing takes long with many partitions, but only it tells a missing file from a missing permission.
+            // A listing is slow with many partitions, but nothing else distinguishes a missing file from denied access.
             return disk.FileExists($"{path}/{MetaProperties.Name}")
                 || (disk.DirectoryExists(path) && disk.List(path).Contains(MetaProperties.Name));
         }

@@ -13,7 +13,7 @@ internal sealed record LoginFailure(string Cause, string Remedy)
     public static LoginFailure Malformed { get; } = new(
         "a message of the client is malformed", "Check the client's sasl.mechanism and its credentials");
 
-    /// <summary>What the client is told; null for a text that reveals nothing.</summary>
+    /// <summary>The error message for the client; null for a generic one that reveals nothing.</summary>
     public string? ForClient { get; init; }
 
     /// <summary>

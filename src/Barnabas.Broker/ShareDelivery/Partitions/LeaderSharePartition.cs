@@ -247,7 +247,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         return read;
     }
 
-    /// <summary>If the result awaits a write, the request is told its outcome under the given number.</summary>
+    /// <summary>If the result awaits a write, its outcome is passed to the request under the given number.</summary>
     public AcknowledgeResult Acknowledge(
         ShareDeliveryConfig config,
         string member,
@@ -301,7 +301,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         }
     }
 
-    /// <summary>What the client is told if the state cannot be read or written; None if it is tried again.</summary>
+    /// <summary>The client's error if the state cannot be read or written; None if it is retried.</summary>
     private static ErrorCode FinalErrorOf(ErrorCode error) => error switch
     {
         ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch => ErrorCode.NotLeaderOrFollower,

@@ -6,7 +6,7 @@ using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
-/// <summary>Tells an acquisition what the log contains. Only the headers of batches are read.</summary>
+/// <summary>Scans the log for batches that a share fetch can acquire. Only the headers of batches are read.</summary>
 internal static class ShareLogReader
 {
     private const int BufferBytes = 8 * 1024;
@@ -37,7 +37,7 @@ internal static class ShareLogReader
         ErrorCode error = isolation == FetchIsolation.Committed
             ? log.FindAborted(from, read.Limit, out aborted)
             : ErrorCode.None;
-        // In a compacted log, missing records cannot be told from replaced ones.
+        // In a compacted log, missing records cannot be distinguished from replaced ones.
         Offset gapEnd = log.Config.Append.IsCompacted ? Offset.Zero : log.GapEnd;
         ShareRead result = error == ErrorCode.None
             ? Scan(in read, aborted, gapEnd, limits.MayWait, ref taking)
@@ -110,7 +110,7 @@ internal static class ShareLogReader
             : stop with { IsCold = stop.IsCold || batches.IsCold };
     }
 
-    /// <summary>Tells whether the offsets before a batch are really missing, or its base offset is too high.</summary>
+    /// <summary>Checks whether the offsets before a batch are really missing, or its base offset is too high.</summary>
     /// <param name="end">The position after the batch.</param>
     /// <returns>The default if the next batch, if any, may follow it.</returns>
     private static ShareRead CheckSuccessor(FileRegion region, long end, RecordBatch batch, bool mayWait)

@@ -105,7 +105,7 @@ internal sealed class TxnMarkerQueue(
     }
 
     /// <summary>The result of one partition.</summary>
-    /// <param name="markers">Those of the producer; null without a response.</param>
+    /// <param name="markers">The results for the producer; null without a response.</param>
     private static ErrorCode Find(
         IEnumerable<WriteTxnMarkersResponse.WritableTxnMarkerResult>? markers, TopicPartition partition)
     {

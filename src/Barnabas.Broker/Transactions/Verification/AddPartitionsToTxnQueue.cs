@@ -23,7 +23,7 @@ internal sealed class AddPartitionsToTxnQueue(
     private readonly Lock _lock = new();
     private readonly List<Verification> _waiting = [];
 
-    /// <summary>Those of the request in flight, by transactional id; null if there is none.</summary>
+    /// <summary>The verifications of the request in flight, by transactional id; null if there is none.</summary>
     private Dictionary<string, Verification>? _sent;
 
     /// <summary>The response contains only this transaction.</summary>

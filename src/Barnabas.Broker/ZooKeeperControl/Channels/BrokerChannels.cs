@@ -18,7 +18,7 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
     private readonly Queue<(long Update, MonotonicTime Deadline, Action Then)> _waiting = new();
     private ActionTimer? _timer;
 
-    /// <summary>A broker cannot be told. Called with a sentence for the log, once for each reason.</summary>
+    /// <summary>Called with a log message if a broker cannot be updated, once for each reason.</summary>
     public Action<string>? Failed { get; init; }
 
     /// <summary>A broker knows a later controller.</summary>
@@ -61,7 +61,7 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
         OnProgress();
     }
 
-    /// <summary>Tells a broker everything again, so that it answers for each of its replicas.</summary>
+    /// <summary>Resends the full state to a broker, so that its response covers each of its replicas.</summary>
     public void Repeat(BrokerId broker) => _channels.GetValueOrDefault(broker)?.Repeat();
 
     /// <summary>Calls back when all live brokers have acknowledged the last update, or after a second.</summary>
@@ -71,7 +71,7 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
         OnProgress();
     }
 
-    /// <summary>Sends nothing more. Who waits is called at once.</summary>
+    /// <summary>Sends nothing more. Pending callbacks run at once.</summary>
     public void Close()
     {
         foreach (BrokerChannel channel in _channels.Values)

@@ -3,7 +3,7 @@ using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
 
-/// <summary>For requests that other brokers send to the controller. They are never passed on.</summary>
+/// <summary>Runs commands on this broker's controller, or fails with NOT_CONTROLLER. Never forwards.</summary>
 internal sealed class LocalCommands(ControllerLocation location) : IControllerChannel
 {
     public BrokerId Leader => location.Leader;

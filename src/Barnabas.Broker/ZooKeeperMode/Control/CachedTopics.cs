@@ -6,7 +6,9 @@ using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
 
-/// <summary>Applies UpdateMetadata to the image, which is what clients are told. On the metadata mailbox.</summary>
+/// <summary>
+/// Applies UpdateMetadata to the image, from which clients get their metadata. On the metadata mailbox.
+/// </summary>
 internal sealed class CachedTopics(
     ZooKeeperImages images,
     ClusterBrokers brokers,
@@ -80,7 +82,7 @@ internal sealed class CachedTopics(
     }
 
     /// <summary>
-    /// Removes the topics that were deleted while the broker was not registered, of which no controller tells it.
+    /// Removes the topics that were deleted while the broker was not registered. No controller reports these deletions.
     /// </summary>
     public void RemoveAbsent(IZooKeeper tree)
     {

@@ -4,8 +4,8 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Creates the broker's znode in <c>/brokers/ids</c>, once in each session. That of another session is never deleted,
-/// because a living owner would not renew it. On the metadata mailbox.
+/// Creates the broker's znode in <c>/brokers/ids</c>, once in each session. Another session's znode is never deleted,
+/// because a live owner would not renew it. On the metadata mailbox.
 /// </summary>
 internal sealed class TreeRegistrar
 {

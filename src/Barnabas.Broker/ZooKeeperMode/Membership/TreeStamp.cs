@@ -106,7 +106,7 @@ internal sealed class TreeStamp
     public void ContinueSequence(ZnodeTree tree) =>
         _sequence = Math.Max(_sequence, StampZnode.Decode(tree.Find(ZnodePaths.BrokerStamp(_self))?.Data).Sequence);
 
-    /// <summary>Tells the brokers that start later of a restore, unless another broker has done that.</summary>
+    /// <summary>Records a restore for brokers that start later, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)
     {
         if (AnnouncementIn(tree) <= StampIn(tree))

@@ -137,6 +137,6 @@ internal sealed class AbsenceMarks : TimerItem
         }
     }
 
-    /// <param name="Epoch">That of the last record before <paramref name="End"/>.</param>
+    /// <param name="Epoch">The leader epoch of the last record before <paramref name="End"/>.</param>
     private sealed record Mark(long BrokerEpoch, Offset End, LeaderEpoch Epoch);
 }

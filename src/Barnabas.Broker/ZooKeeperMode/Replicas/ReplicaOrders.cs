@@ -10,7 +10,7 @@ internal sealed class ReplicaOrders(ZooKeeperImages images)
     /// <summary>From control requests and the responses to AlterPartition.</summary>
     public Dictionary<TopicPartition, ReplicaOrder> Given { get; } = [];
 
-    /// <summary>What the replicas were told: without a leader where they may not do what was ordered.</summary>
+    /// <summary>The applied states. One has no leader if its replica may not take the assigned role.</summary>
     public Dictionary<TopicIdPartition, PartitionImage> Applied { get; } = [];
 
     /// <summary>The states of the replicas that the broker had before this process registered.</summary>

@@ -6,13 +6,13 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Decides what a replica makes of its order: one that is lost, or may have lost records, does not lead. Looks at such
-/// replicas again until they are well, and tells the operator what they wait for. On the metadata mailbox.
+/// Decides whether a replica takes the role that LeaderAndIsr assigns: one that is lost, or may have lost records, does
+/// not lead. Rechecks such replicas until they have recovered, and reports what they wait for. On the metadata mailbox.
 /// </summary>
 /// <remarks>
 /// A controller takes KAFKA_STORAGE_ERROR in the response to LeaderAndIsr as an offline replica, and elects another. A
-/// notice of a failed directory makes it ask again, which is also the way back. A quorum is told by
-/// <see cref="QuorumReports"/>.
+/// notice of a failed directory makes it resend LeaderAndIsr, which is also how a replica comes back online. A quorum
+/// is notified by <see cref="QuorumReports"/>.
 /// </remarks>
 internal sealed class ReplicaSupervision
 {
@@ -31,7 +31,7 @@ internal sealed class ReplicaSupervision
     private readonly SupervisedBroker _broker;
     private readonly ActionTimer _timer;
 
-    /// <summary>The replicas that do not do what they were told, with the reason if it is worth a warning.</summary>
+    /// <summary>The replicas held back from their assigned role, with the reason if it is worth a warning.</summary>
     private readonly Dictionary<TopicPartition, string?> _held = [];
 
     /// <summary>The replicas that the controller takes as offline.</summary>
@@ -70,7 +70,7 @@ internal sealed class ReplicaSupervision
     /// <summary>Called when no replica is unproven any more.</summary>
     public Action? AllProven { get; set; }
 
-    /// <summary>Called soon after each order, and repeatedly while a replica does not do what it was told.</summary>
+    /// <summary>Called soon after each order, and repeatedly while a replica is held back from its role.</summary>
     public Action? Reviewed { get; set; }
 
     /// <summary>True while the tree may call a replica of this broker complete that is not.</summary>
@@ -101,7 +101,7 @@ internal sealed class ReplicaSupervision
     public bool AwaitsForgotten(TopicPartition id) =>
         _broker.Brokers.HasComparingController && !_added.ForgottenBy(id, _orders.Given[id].State).IsEmpty;
 
-    /// <summary>What the controller is told of a replica without a leader; null if nothing.</summary>
+    /// <summary>The report to the controller on a replica without a leader; null if there is none.</summary>
     /// <param name="log">The report on the log itself.</param>
     public ReplicaLog? Describe(TopicPartition id, ReplicaLog? log)
     {

@@ -92,7 +92,7 @@ internal sealed class UnprovenReplicas(BrokerId self, Action<BrokerId, FetchRequ
         fetch(broker, request, response => OnResponse(broker, requested, response));
     }
 
-    /// <summary>Null if the answer does not tell.</summary>
+    /// <summary>Null if the response is inconclusive.</summary>
     private static bool? IsAhead(FetchResponse.PartitionData result, Partition own)
     {
         Offset end = own.Log.LogEndOffset;

@@ -17,7 +17,7 @@ internal sealed class UnreadableReplicas(BrokerId self, LocalReplicas local)
     /// <summary>The partitions without a leader, with the replica if it was unreadable when the epoch began.</summary>
     private readonly Dictionary<TopicPartition, (LeaderEpoch Epoch, Partition? Unreadable)> _leaderless = [];
 
-    /// <summary>To be called after each order was carried out, before the controller is told the result.</summary>
+    /// <summary>To be called after each order was carried out, before the controller gets the result.</summary>
     public void OnCarried(TopicPartition id, Partition? partition, PartitionImage state)
     {
         if (state.HasLeader)

@@ -9,9 +9,9 @@ namespace Barnabas.Broker;
 /// Hands over the partitions of a full or hanging disk in ZooKeeper mode (I-54). On the metadata mailbox.
 /// </summary>
 /// <remarks>
-/// A notice makes the controller send LeaderAndIsr. One of this release finds the unwritable replicas in the response.
-/// Any other gets KAFKA_STORAGE_ERROR for them from <see cref="ReplicaSupervision"/>. A KRaft controller reads neither,
-/// and is told by heartbeats. A broker that is stalled cannot respond, and ends its session.
+/// A notice makes the controller send LeaderAndIsr. A controller of this release finds the unwritable replicas in the
+/// response. Any other gets KAFKA_STORAGE_ERROR for them from <see cref="ReplicaSupervision"/>. A KRaft controller
+/// reads neither, and is notified by heartbeats. A broker that is stalled cannot respond, and ends its session.
 /// </remarks>
 internal sealed class ZooKeeperYielding(
     UnwritableDirectories unwritable,

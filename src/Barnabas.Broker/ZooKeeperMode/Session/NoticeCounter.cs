@@ -5,7 +5,7 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Tells the new change notices of a folder from old ones, by the number that ZooKeeper gives to the next. Names do not
+/// Distinguishes the new change notices of a folder from old ones, by the folder's next sequence number. Names do not
 /// show that: a tool that copies the tree keeps them, and one that loads an export brings deleted ones back.
 /// </summary>
 internal sealed class NoticeCounter

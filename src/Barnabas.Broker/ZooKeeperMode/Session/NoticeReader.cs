@@ -26,7 +26,7 @@ internal sealed class NoticeReader
 
     /// <summary>
     /// Called when <see cref="ZnodePaths.ConfigChanges"/> was created again, before its notices are read. Those of an
-    /// export cannot be told from new ones then.
+    /// export cannot be distinguished from new ones then.
     /// </summary>
     public required Action ConfigFolderRecreated { get; init; }
 

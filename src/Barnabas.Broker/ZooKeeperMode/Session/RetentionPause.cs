@@ -5,9 +5,10 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Pauses retention, compaction and automatic unclean elections while <see cref="ZnodePaths.RetentionPaused"/> exists
-/// (I-78). A broker creates it if the tree may be older than metadata that it has seen. The operator removes it, or a
-/// quorum that has written its own metadata to the tree. A broker that was running when the pause began creates it
-/// again if the tree has other values than it uses, which may be from an export. On the metadata mailbox.
+/// (I-78). A broker creates it if the tree may be older than metadata that it has seen. It is removed by the operator,
+/// or by a quorum that has written its own metadata to the tree. A broker that was running when the pause began creates
+/// it again if the stored configurations differ from those it uses, since they may be from an export. On the metadata
+/// mailbox.
 /// </summary>
 internal sealed class RetentionPause
 {
@@ -35,10 +36,12 @@ internal sealed class RetentionPause
     /// <summary>This broker has paused, and the znode is still to be created.</summary>
     private bool _mustBegin;
 
-    /// <summary>The broker has started with the doubtful tree, so what is written later is a correction.</summary>
+    /// <summary>
+    /// The broker started from the possibly outdated tree, so it accepts later writes as corrections.
+    /// </summary>
     private bool _takesCorrections = true;
 
-    /// <summary>Nothing shows when the tool is done, so this outlasts the pause.</summary>
+    /// <summary>Stays set after the pause, because nothing shows when a tool has finished loading an export.</summary>
     private bool _hasSeenExport;
 
     /// <summary>The stored values that were not in force at the last check since the znode was removed.</summary>
@@ -96,7 +99,7 @@ internal sealed class RetentionPause
         BeginNow();
     }
 
-    /// <summary>The broker has judged the tree at its start.</summary>
+    /// <summary>Called once the starting broker has checked whether the tree is outdated.</summary>
     public void OnStarted() => _takesCorrections = IsPaused;
 
     private void OnFound(ZooKeeperResult found)
@@ -140,7 +143,7 @@ internal sealed class RetentionPause
         }
     }
 
-    /// <summary>A value counts when it is found twice, because its notice may be on the way at first.</summary>
+    /// <summary>A mismatch must be seen twice, because its change notification may still be in flight.</summary>
     private void OnChecked(List<string>? unapplied)
     {
         if (unapplied is [])

@@ -12,8 +12,8 @@ namespace Barnabas.Broker;
 /// session, and need not wait for it to expire. Blocks.
 /// </summary>
 /// <remarks>
-/// Text: the key of the session, and in a second line the advertised listeners. They tell a restart from a copy of the
-/// directories on another machine, whose original may still be running. Apache Kafka ignores the file.
+/// Text: the key of the session, and in a second line the advertised listeners. They distinguish a restart from a copy
+/// of the directories on another machine, whose original may still be running. Apache Kafka ignores the file.
 /// </remarks>
 internal static class StoredSession
 {

@@ -165,7 +165,7 @@ internal static class FeaturesCommand
         int failures = 0;
         foreach ((string name, short level) in change.Levels)
         {
-            // From version 2 on one error stands for all of them.
+            // From version 2 on one error applies to all features.
             UpdateFeaturesResponse.UpdatableFeatureResult? own =
                 response.Results.Find(result => result.Feature == name);
             ErrorCode error = (ErrorCode)(own?.ErrorCode ?? response.ErrorCode);

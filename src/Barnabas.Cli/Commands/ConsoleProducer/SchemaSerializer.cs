@@ -13,7 +13,7 @@ internal sealed class SchemaSerializer
     private readonly JsonNode _schema;
     private readonly RecordCodec _codec;
 
-    /// <summary>Null if the schema was given as text; then each subject is asked for it.</summary>
+    /// <summary>Null if the schema was given as text; then the id is obtained per subject.</summary>
     private readonly int? _id;
     private readonly Dictionary<string, int> _idsOfSubjects = [];
 
@@ -103,7 +103,7 @@ internal sealed class SchemaSerializer
         CommandFailure NoList() => new($"{_part}.refs must be a JSON list of objects with name, subject and version.");
     }
 
-    /// <param name="name">That of the record; null if it has none, or is not known yet.</param>
+    /// <param name="name">The record's name; null if it has none, or is not known yet.</param>
     private string SubjectOf(string? name) => Own("subject") ?? Own("subject.name.strategy")?.Split('.')[^1] switch
     {
         null or "TopicNameStrategy" => $"{_properties.Topic}-{_part}",

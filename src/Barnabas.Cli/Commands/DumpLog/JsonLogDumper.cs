@@ -6,8 +6,8 @@ using Barnabas.Records;
 namespace Barnabas.Cli;
 
 /// <summary>
-/// Prints a log segment or a metadata snapshot as JSON: an object on a line for each batch, with its records if they
-/// are asked for.
+/// Prints a log segment or a metadata snapshot as JSON: an object on a line for each batch, with its records if
+/// requested.
 /// </summary>
 internal sealed class JsonLogDumper(DumpSettings settings, TextWriter output)
 {

@@ -134,7 +134,7 @@ internal sealed class GroupDescriber(
         PrintTable(StateTable(group, address, isVerbose), group);
     }
 
-    /// <summary>The last rebalance, if the coordinator tells it, follows the columns of Kafka.</summary>
+    /// <summary>The last rebalance, if the coordinator reports it, follows the columns of Kafka.</summary>
     internal static Table StateTable(GroupDescription group, string coordinator, bool isVerbose)
     {
         bool hasReason = isVerbose && group.LastRebalanceReason is not null;

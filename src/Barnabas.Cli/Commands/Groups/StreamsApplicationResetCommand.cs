@@ -8,7 +8,7 @@ namespace Barnabas.Cli;
 
 /// <summary>
 /// <c>barnabas streams-application-reset</c>, like <c>kafka-streams-application-reset</c>: deletes what a stopped
-/// application has on the cluster, so that it begins anew.
+/// application has on the cluster, so that it starts from scratch.
 /// </summary>
 internal sealed partial class StreamsApplicationResetCommand
 {

@@ -190,7 +190,7 @@ internal sealed class MetadataWalk(Func<MetadataNode> root, TextWriter output)
 
     private static string LastOf(string path) => path == "/" ? path : path[(path.LastIndexOf('/') + 1)..];
 
-    /// <summary>Each node that a path names; <c>*</c>, <c>?</c> and <c>{a,b}</c> may stand for several.</summary>
+    /// <summary>Each node that a path names; <c>*</c>, <c>?</c> and <c>{a,b}</c> may match several.</summary>
     private void Visit(string command, List<string> targets, Action<string, MetadataNode> visit)
     {
         foreach (string target in targets)

@@ -46,7 +46,7 @@ internal sealed class QuorumPrinter(TextWriter output, QuorumDescription quorum)
         }
     }
 
-    /// <param name="cluster">Null if it was not asked for.</param>
+    /// <param name="cluster">Null if it was not requested.</param>
     public void PrintJson(string? cluster)
     {
         using MemoryStream stream = new();

@@ -82,7 +82,9 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         }
     }
 
-    /// <summary>By context, if the source tells. Records may have the ids of removed or hidden schemas.</summary>
+    /// <summary>
+    /// The highest id per context, if reported. Records may have the ids of removed or hidden schemas.
+    /// </summary>
     private async Task<Dictionary<string, int>> ReadMaxIdsAsync()
     {
         Dictionary<string, int> maxIds = [];

@@ -7,7 +7,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Cli;
 
 /// <summary>Prints the events of <c>verifiable-share-consumer</c> about records and their acknowledgements.</summary>
-/// <param name="countsTypes">The events tell how many records were accepted, released and rejected.</param>
+/// <param name="countsTypes">The events report how many records were accepted, released and rejected.</param>
 internal sealed class ShareConsumerEvents(ToolEvents events, bool isVerbose, bool countsTypes)
 {
     private readonly ConcurrentQueue<AcknowledgementFailure> _failures = new();

@@ -10,7 +10,7 @@ internal sealed class ShareConsumerReport(bool asJson, string dateFormat)
 
     private readonly string _format = ConsumerReport.ToDotNet(dateFormat);
 
-    /// <summary>As in Kafka's tool, the totals stand next to the rates of the interval.</summary>
+    /// <summary>As in Kafka's tool, the totals are printed next to the rates of the interval.</summary>
     public void PrintInterval(int consumer, ShareConsumption interval, ShareConsumption total) =>
         Console.Out.WriteLine(
             asJson ? Json("interval", consumer, interval) : $"{Line(interval, total)} for share consumer {consumer}");

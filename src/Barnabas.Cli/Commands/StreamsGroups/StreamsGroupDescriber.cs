@@ -72,7 +72,7 @@ internal sealed class StreamsGroupDescriber(
         PrintTable(table, group);
     }
 
-    /// <summary>The last rebalance, if the coordinator tells it, follows the columns of Kafka.</summary>
+    /// <summary>The last rebalance, if the coordinator reports it, follows the columns of Kafka.</summary>
     public void State(GroupDescription group)
     {
         BrokerInfo coordinator = group.Coordinator!;

@@ -5,7 +5,7 @@ namespace Barnabas.Cli;
 /// <summary>A partition, with its reassignment if there is one.</summary>
 internal readonly record struct DescribedPartition(PartitionDescription Partition, PartitionReassignment? Reassignment)
 {
-    /// <summary>The replicas that are not in sync, with the reasons; null if nobody asked for them.</summary>
+    /// <summary>The replicas that are not in sync, with the reasons; null if not requested.</summary>
     public IReadOnlyList<LaggingReplica>? Lagging { get; init; }
 
     /// <summary>

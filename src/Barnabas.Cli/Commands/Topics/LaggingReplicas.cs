@@ -7,7 +7,7 @@ namespace Barnabas.Cli;
 /// Why replicas are not in sync: their broker is fenced, their log directory has failed, or they still copy records.
 /// </summary>
 /// <param name="brokers">All registered brokers, fenced ones included.</param>
-/// <param name="directories">Those of the others; nothing from brokers that do not answer.</param>
+/// <param name="directories">The log directories of the others; nothing from brokers that do not answer.</param>
 internal sealed class LaggingReplicas(
     IEnumerable<BrokerInfo> brokers, IReadOnlyCollection<LogDirDescription> directories)
 {
@@ -87,7 +87,7 @@ internal sealed class LaggingReplicas(
             return "broker does not say why";
         }
 
-        // A broker does not tell which replicas were in a directory that it cannot read.
+        // A broker does not report which replicas were in a directory that it cannot read.
         return _directories[id].FirstOrDefault(static dir => dir.Error != ErrorCode.None) is { } failed
             ? $"log directory {failed.Path} is offline"
             : "no log yet";

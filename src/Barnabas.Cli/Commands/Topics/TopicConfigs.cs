@@ -26,7 +26,7 @@ internal static class TopicConfigs
         return parsed;
     }
 
-    /// <exception cref="KafkaException">The broker refuses to tell the configs of a topic.</exception>
+    /// <exception cref="KafkaException">The broker refuses to describe the configs of a topic.</exception>
     public static async Task<IReadOnlyDictionary<string, IReadOnlyList<ConfigEntry>>> ReadAsync(
         IReadOnlyList<string> topics, Func<DescribeConfigsRequest, Task<DescribeConfigsResponse>> send)
     {

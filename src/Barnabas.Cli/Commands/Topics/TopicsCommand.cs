@@ -321,7 +321,7 @@ internal sealed class TopicsCommand
     }
 
     /// <summary>
-    /// The reassignments in progress; none if the broker does not tell them to this user, or the controller does not
+    /// The reassignments in progress; none if the broker does not list them for this user, or the controller does not
     /// answer in time. They are requested on their own connection, because a waiting request delays those behind it.
     /// </summary>
     private static async Task<Dictionary<TopicPartition, PartitionReassignment>> ReassignmentsAsync(

@@ -80,7 +80,7 @@ internal sealed class ContainerStartCommand
 
             using StreamLoggerFactory loggers = _node.CreateLoggers(parsed, LevelOf(variables));
             ILogger log = loggers.CreateLogger(LoggerName);
-            // Whoever waits for the line about readiness must get it at any level.
+            // Callers may wait for the readiness line, so it is logged at any log level.
             loggers.SetLevel(LoggerName, "INFO");
             WriteFinal(container, parsed.GetRequiredValue(_final), error);
             exitCode = ExitCodes.Failure;

@@ -17,7 +17,7 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
         + "a browser cannot pass on a client certificate or a Kerberos ticket. Run \"barnabas console "
         + "--bootstrap-server ... --command-config FILE\" on your own machine.";
 
-    /// <summary>There is no login, and nobody has decided to serve other machines all the same.</summary>
+    /// <summary>There is no login, and nobody has decided to serve other machines anyway.</summary>
     public bool IsLocalOnly { get; private init; }
 
     /// <summary>Why there is no listener.</summary>
@@ -60,7 +60,7 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
         List<ListenerDemands> secured = listeners.FindAll(static listener => listener.Authenticates);
         if (secured is [])
         {
-            // Clients may be told addresses that the node itself cannot reach, as in a container.
+            // The advertised addresses may be unreachable from the node itself, as in a container.
             return new ConsoleAccess(listeners[^1].Name, []);
         }
 

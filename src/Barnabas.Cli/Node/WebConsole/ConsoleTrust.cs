@@ -30,8 +30,8 @@ internal sealed class ConsoleTrust(Func<TlsParameters> listener, Action<string> 
     };
 
     /// <summary>
-    /// Those of the listener's trust store, and this node's certificate with its direct issuer, which the clients of
-    /// the listener must trust too. Not the authorities above that, which may have other branches.
+    /// Trusts the certificates in the listener's trust store, and this node's certificate with its direct issuer, which
+    /// the clients of the listener must trust too. Not the authorities above that, which may have other branches.
     /// </summary>
     private void Configure(SslClientAuthenticationOptions options)
     {

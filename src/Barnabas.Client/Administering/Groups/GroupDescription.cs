@@ -22,8 +22,8 @@ public sealed record GroupDescription(
     public int TargetAssignmentEpoch { get; init; } = -1;
 
     /// <summary>
-    /// Why the group has last rebalanced; null if that is unknown. Only coordinators of Barnabas tell it, for the
-    /// rebalances since they coordinate the group.
+    /// Why the group has last rebalanced; null if that is unknown. Only coordinators of Barnabas report it, for the
+    /// rebalances since they took over the group.
     /// </summary>
     public string? LastRebalanceReason { get; init; }
 
@@ -38,7 +38,7 @@ public sealed record GroupDescription(
 
     /// <summary>
     /// Why a streams group cannot have tasks, such as a missing topic; null if it can. Only coordinators of Barnabas
-    /// tell it.
+    /// report it.
     /// </summary>
     public string? NotReadyReason { get; init; }
 

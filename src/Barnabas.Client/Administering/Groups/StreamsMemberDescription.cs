@@ -12,7 +12,7 @@ public sealed record StreamsMemberDescription(string ProcessId, StreamsTasks Tas
     /// <summary>The <c>host:port</c> at which the process serves interactive queries; null if it has none.</summary>
     public string? Endpoint { get; init; }
 
-    /// <summary>The client tags, which tell for example the rack or zone of the process.</summary>
+    /// <summary>The client tags, such as the rack or zone of the process.</summary>
     public IReadOnlyDictionary<string, string> ClientTags { get; init; } = new Dictionary<string, string>();
 
     /// <summary>For each task, the sum of its changelog offsets, as far as the member has reported them.</summary>

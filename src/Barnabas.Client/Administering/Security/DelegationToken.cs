@@ -17,7 +17,7 @@ public sealed record DelegationToken(
     long MaxMs,
     IReadOnlyList<string> Renewers)
 {
-    /// <summary>The principal that has created the token; the owner, if the broker does not tell.</summary>
+    /// <summary>The principal that has created the token; the owner, if the broker does not report it.</summary>
     internal string Requester { get; init; } = Owner;
 
     internal DelegationToken RequestedBy(string type, string name) =>

@@ -49,7 +49,7 @@ internal sealed class PartitionState(TopicPartition partition)
     /// </summary>
     public Uuid TopicId { get; set; }
 
-    /// <summary>The last end of the partition that the application was told of; -1 for none since a seek.</summary>
+    /// <summary>The last end offset reported to the application; -1 for none since a seek.</summary>
     public long ReportedEnd { get; set; } = -1;
 
     /// <summary>True while a missing position is being looked up.</summary>

@@ -10,8 +10,8 @@ namespace Barnabas.Client;
 internal sealed class PartitionHandover(
     ConsumerOptions options, ConsumerPartitions partitions, AutoCommit? autoCommit, Lock gate)
 {
-    // Partitions of which the listener knows that they are given up, although that is not complete: the poll was
-    // cancelled during the last commit, or the subscription ended. The next poll does not tell it again.
+    // Partitions whose revocation was reported to the listener but is not complete: the poll was cancelled during the
+    // last commit, or the subscription ended. The next poll does not report them again.
     private readonly HashSet<TopicPartition> _announced = [];
 
     /// <summary>What the group had assigned when the subscription ended, until that is given up; else null.</summary>

@@ -14,7 +14,7 @@ internal sealed class HandlerControl
     /// </summary>
     public (CancellationToken Cancel, CancellationToken Abandon)? Grace { get; set; }
 
-    /// <summary>That of the latest call of <c>ForEachAsync</c>; null before the first.</summary>
+    /// <summary>Belongs to the latest call of <c>ForEachAsync</c>; null before the first.</summary>
     public HandlerStop? Stop
     {
         get => _stop;

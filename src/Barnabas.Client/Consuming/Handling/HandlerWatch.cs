@@ -8,7 +8,7 @@ namespace Barnabas.Client;
 /// </summary>
 /// <param name="options">The options of the consumer.</param>
 /// <param name="limit">How long a handler may take.</param>
-/// <param name="control">Is told whether a handler is stuck.</param>
+/// <param name="control">Receives reports of whether a handler is stuck.</param>
 /// <param name="slots">The number of handlers that can run at once.</param>
 internal sealed class HandlerWatch(ClientOptions options, TimeSpan limit, HandlerControl control, int slots)
 {

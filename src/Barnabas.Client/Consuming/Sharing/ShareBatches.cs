@@ -11,7 +11,7 @@ internal sealed class ShareBatches
     // The offsets of a damaged batch cannot be trusted, so its range reaches from the batch before it to the next one.
     private readonly List<(long Start, long End)> _unreadable = [];
 
-    // Those of the unreadable offsets that certainly belong to a damaged batch.
+    // The unreadable offsets that certainly belong to a damaged batch.
     private readonly List<(long Start, long End)> _damaged = [];
     private readonly long _end;
 

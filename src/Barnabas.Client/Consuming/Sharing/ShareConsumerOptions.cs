@@ -35,7 +35,7 @@ public sealed record ShareConsumerOptions : ClientOptions
 
     /// <summary>
     /// <c>max.poll.interval.ms</c>, default 5 min: how long a handler of <c>ForEachAsync</c> may take. Its record is
-    /// then released for other members. A consumer that is not polled for so long, or has no free handler, leaves its
+    /// then released for other members. A consumer that is not polled for this long, or has no free handler, leaves its
     /// group until it polls again.
     /// </summary>
     public TimeSpan PollIntervalMax { get; init; } = TimeSpan.FromMinutes(5);

@@ -38,15 +38,15 @@ internal sealed class ShareFetcher(
     // The same for single partitions, which then do not delay the others of their broker.
     private readonly Dictionary<TopicIdPartition, MonotonicTime> _refusedUntil = [];
     private Queue<AcquiredRecord> _buffered = new();
-    // When the last refusal that the host was told of counts as over, because it has not recurred.
+    // When the last refusal reported to the host counts as over, because it has not recurred.
     private MonotonicTime _refusalEndsAt;
 
     /// <summary>An error for a poll to throw once the buffered records have been returned; null for none.</summary>
     public KafkaException? Failure { get; set; }
 
     /// <summary>
-    /// Null if a damaged batch or a refused partition is a <see cref="Failure"/>. Otherwise they raise events, and this
-    /// is told of refusals.
+    /// Null if a damaged batch or a refused partition is a <see cref="Failure"/>. Otherwise they raise events, and
+    /// refusals are reported to this object.
     /// </summary>
     public HandlerControl? Host { get; set; }
 

@@ -348,7 +348,7 @@ internal sealed class ShareHandling : IDisposable
     }
 
     // Renews three times per lock duration, so that one late response does not let a lock expire. Any response can
-    // shorten the duration, so the time of the next renewal is computed anew each second.
+    // shorten the duration, so the time of the next renewal is recomputed each second.
     private async Task RenewAsync(CancellationToken stop)
     {
         TimeProvider time = _session.Options.Time;

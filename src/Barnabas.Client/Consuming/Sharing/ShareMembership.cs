@@ -61,7 +61,7 @@ internal sealed class ShareMembership(string groupId, string? rack, string membe
         new() { GroupId = groupId, MemberId = MemberId, MemberEpoch = LeavingEpoch };
 
     /// <summary>
-    /// Returns an error that the next poll must throw although the member goes on, once; otherwise null.
+    /// Returns a non-fatal error that the next poll must throw, once; otherwise null.
     /// </summary>
     public KafkaException? TakeRefusal()
     {

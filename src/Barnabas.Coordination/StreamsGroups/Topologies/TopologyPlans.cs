@@ -6,7 +6,7 @@ namespace Barnabas.Coordination;
 internal sealed class TopologyPlans(GroupShardContext context)
 {
     /// <summary>The current plan, and the hash of its topics. Cheap as long as no topic changes.</summary>
-    /// <param name="topology">That of the group, or the one that it is about to get.</param>
+    /// <param name="topology">The group's topology, or the one that it is about to get.</param>
     public (TopologyPlan Plan, long Hash) Of(StreamsGroup group, StreamsTopology topology)
     {
         bool isPlanned = ReferenceEquals(group.Planned?.Plan.Topology.Value, topology.Value);

@@ -1,7 +1,7 @@
 namespace Barnabas.Coordination;
 
 /// <summary>Why a streams group cannot have tasks.</summary>
-/// <param name="Status">What members are told; null if their heartbeats fail with STREAMS_INVALID_TOPOLOGY.</param>
+/// <param name="Status">Sent to the members; null if their heartbeats fail with STREAMS_INVALID_TOPOLOGY.</param>
 internal sealed record TopologyProblem(StreamsStatusCode? Status, string Detail)
 {
     private const int NamesMax = 3;

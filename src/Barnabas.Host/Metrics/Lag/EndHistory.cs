@@ -13,7 +13,7 @@ internal sealed class EndHistory
 
     internal int Count => _points.Count;
 
-    /// <param name="oldestUnread">The lowest offset whose age will be asked for.</param>
+    /// <param name="oldestUnread">The lowest offset whose age will be queried.</param>
     public void Add(long end, long oldestUnread, MonotonicTime now)
     {
         // After a truncation, the records that are left are as old as before.
@@ -32,7 +32,7 @@ internal sealed class EndHistory
 
     /// <summary>
     /// The point between the closest neighbours, relative to their age. Never the first one, so the age is exact for
-    /// the slowest group if it stands still.
+    /// the slowest group if it is stalled.
     /// </summary>
     private int LeastNeeded(MonotonicTime now) => Enumerable.Range(1, _points.Count - 2).MinBy(i =>
         (_points[i + 1].Time - _points[i - 1].Time) / (now - _points[i - 1].Time));

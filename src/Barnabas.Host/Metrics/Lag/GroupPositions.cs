@@ -18,7 +18,7 @@ internal sealed class GroupPositions(GroupCoordinator groups, IPartitionEnds lea
 
     private readonly ConcurrentDictionary<TopicPartition, long> _ends = new();
 
-    /// <summary>Those of classic, consumer and streams groups.</summary>
+    /// <summary>The positions of classic, consumer and streams groups.</summary>
     public async Task<List<GroupPosition>> ReadCommittedAsync()
     {
         OffsetFetchRequest request = new()
@@ -52,7 +52,7 @@ internal sealed class GroupPositions(GroupCoordinator groups, IPartitionEnds lea
         return positions.ConvertAll(position => position with { End = EndOf(position.Partition) });
     }
 
-    /// <summary>Those of share groups, in the partitions from which they have fetched.</summary>
+    /// <summary>The positions of share groups, in the partitions from which they have fetched.</summary>
     public async Task<List<GroupPosition>> ReadSharedAsync()
     {
         DescribeShareGroupOffsetsRequest request = new()

@@ -28,7 +28,7 @@ public sealed record TlsParameters
     /// <summary>For servers.</summary>
     public TlsClientAuth ClientAuth { get; init; }
 
-    /// <summary>For clients: the server's certificate must be issued for the host that was asked for.</summary>
+    /// <summary>For clients: the server's certificate must be issued for the requested host.</summary>
     public bool ChecksHostName { get; init; } = true;
 
     /// <summary>

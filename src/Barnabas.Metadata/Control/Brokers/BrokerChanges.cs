@@ -139,7 +139,7 @@ internal static class BrokerChanges
             2);
     }
 
-    /// <summary>Replicas of a broker that cannot write give way to in-sync replicas that can (I-54).</summary>
+    /// <summary>Replicas of a broker that cannot write hand over to in-sync replicas that can (I-54).</summary>
     public static void AddHandover(ControllerStep step, BrokerId broker) =>
         Elections.AddChanges(
             step,

@@ -3,8 +3,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// How often each broker was lost of late. A broker that comes and goes changes the leaders and in-sync replicas of its
-/// partitions each time, so it is taken back later each time.
+/// How often each broker has failed recently. A flapping broker changes the leaders and in-sync replicas of its
+/// partitions each time, so the delay before it is readmitted grows.
 /// </summary>
 /// <remarks>Not in the log: a new controller starts without it.</remarks>
 internal sealed class BrokerLosses

@@ -12,6 +12,6 @@ public enum FencingReason
     /// <summary>It is shutting down and has handed over its leaderships.</summary>
     ControlledShutdown,
 
-    /// <summary>Its heartbeat asked for it.</summary>
+    /// <summary>The broker requested fencing in its heartbeat.</summary>
     Requested,
 }

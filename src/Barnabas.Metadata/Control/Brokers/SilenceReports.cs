@@ -4,9 +4,9 @@ using Barnabas.Protocol;
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// Decides from the reports of <see cref="Witnesses"/> which brokers are silent. Such a broker gives way like one that
-/// cannot write, and is fenced only when its session expires. So a false alarm never leaves a partition without a
-/// leader, and never causes an unclean election (I-57).
+/// Decides from the reports of <see cref="Witnesses"/> which brokers are silent. Such a broker hands its partitions
+/// over like one that cannot write, and is fenced only when its session expires. So a false alarm never leaves a
+/// partition without a leader, and never causes an unclean election (I-57).
 /// </summary>
 internal static class SilenceReports
 {

@@ -5,8 +5,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// Raises or lowers finalized feature levels (KIP-584): all that are asked for, or none. kraft.version stands in
-/// control records of the quorum, which writes them when this command says so.
+/// Raises or lowers finalized feature levels (KIP-584): all requested ones, or none. kraft.version is stored in control
+/// records of the quorum, which writes them when this command says so.
 /// </summary>
 public sealed class UpdateFeaturesCommand(UpdateFeaturesRequest request)
     : ControllerCommand<UpdateFeaturesRequest, UpdateFeaturesResponse>(request)

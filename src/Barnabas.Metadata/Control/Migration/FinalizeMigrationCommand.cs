@@ -2,7 +2,7 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Metadata;
 
-/// <summary>Ends the migration for good, unless a broker is still in ZooKeeper mode (I-86).</summary>
+/// <summary>Ends the migration irreversibly, unless a broker is still in ZooKeeper mode (I-86).</summary>
 /// <param name="inZooKeeper">The brokers that have a session in ZooKeeper.</param>
 public sealed class FinalizeMigrationCommand(IReadOnlyCollection<BrokerId> inZooKeeper) : MigrationCommand
 {

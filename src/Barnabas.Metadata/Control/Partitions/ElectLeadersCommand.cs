@@ -127,7 +127,7 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
     /// <summary>
     /// Elects a replica that has lost its log or cannot read it, because no other one can lead. Only an administrator
     /// can decide that. The directory of the replica is reset, which tells its broker to continue with what is left. In
-    /// ZooKeeper mode the recovery state tells it.
+    /// ZooKeeper mode the recovery state signals that.
     /// </summary>
     private static MessageAndVersion? StartEmpty(
         ControllerStep step, TopicImage topic, int partition, PartitionImage image)

@@ -10,7 +10,7 @@ internal enum LeaderEpochRule
     OnIsrShrink,
 
     /// <summary>
-    /// For a change that the leader has asked for in ZooKeeper mode: it takes the new ISR from the response.
+    /// For a change that the leader has requested in ZooKeeper mode: it takes the new ISR from the response.
     /// </summary>
     OnAssignmentChange,
 

@@ -6,8 +6,8 @@ using static Barnabas.Protocol.ListPartitionReassignmentsResponse;
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// Tells the tools what partitions without a leader wait for, and what an unclean election would do. It asks the code
-/// that elects, so that the two cannot disagree (I-119).
+/// Reports to the tools what partitions without a leader wait for, and what an unclean election would do. It calls the
+/// election code, so that the two cannot disagree (I-119).
 /// </summary>
 internal static class LeaderlessReport
 {

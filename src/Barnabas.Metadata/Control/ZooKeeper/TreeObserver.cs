@@ -5,7 +5,7 @@ using Barnabas.Protocol;
 namespace Barnabas.Metadata;
 
 /// <summary>
-/// Tells the controller core in ZooKeeper mode what was found in the tree and what brokers have answered. Only
+/// Feeds the znodes that were read and the responses of brokers to the controller core in ZooKeeper mode. Only
 /// <see cref="Repair"/> decides anything; all other changes of the image are in the tree already, or never get there.
 /// </summary>
 public sealed class TreeObserver

@@ -8,7 +8,7 @@ namespace Barnabas.Platform;
 /// <remarks>
 /// It polls only while two conditions hold. Sleeps are short enough to be worth polling, and longer than a switch to
 /// another thread on the same processor, which polling would only delay. And four polls of five succeed: a failed one
-/// is followed by many sleeps, so that polling in vain costs little.
+/// is followed by many sleeps, so that unsuccessful polling costs little.
 /// </remarks>
 internal struct IdleSpin
 {

@@ -22,7 +22,9 @@ internal sealed class AvroEncoder(WorkBudget budget)
         Standard,
         Plain,
 
-        /// <summary>That of the defaults in a schema: standard, but unions do not name their branch.</summary>
+        /// <summary>
+        /// The encoding of default values in a schema: standard, but unions do not name their branch.
+        /// </summary>
         Default,
     }
 

@@ -6,7 +6,7 @@ namespace Barnabas.Streams;
 /// <summary>Finds stores and keys on the instances of the application, as of the last rebalance. Pure.</summary>
 /// <param name="sources">The source topics of the application.</param>
 /// <param name="view">The instances and their tasks.</param>
-/// <param name="topics">The topics of the cluster, which tell the number of partitions.</param>
+/// <param name="topics">The topics of the cluster, for their partition counts.</param>
 internal sealed class InstanceMap(
     SourceTopics sources, GroupView view, IReadOnlyDictionary<string, TopicInfo> topics)
 {

@@ -5,7 +5,7 @@ internal enum WatchKind
 {
     Data,
 
-    /// <summary>Of a znode that was missing.</summary>
+    /// <summary>A watch on a znode that was missing.</summary>
     Creation,
     Children,
 }

@@ -1,7 +1,7 @@
 namespace Barnabas.ZooKeeper;
 
 /// <summary>The result of a call. Properties that the call does not return are empty.</summary>
-/// <param name="Path">Of a create, the created znode; of a failed multi, the path of the failed operation.</param>
+/// <param name="Path">For a create, the created znode; for a failed multi, the path of the failed operation.</param>
 public sealed record ZooKeeperResult(ZooKeeperError Error, string Path)
 {
     public bool IsOk => Error == ZooKeeperError.Ok;
@@ -16,7 +16,7 @@ public sealed record ZooKeeperResult(ZooKeeperError Error, string Path)
 
     public IReadOnlyList<ZnodeAcl> Acl { get; init; } = [];
 
-    /// <summary>Of a multi that succeeded: one for each operation.</summary>
+    /// <summary>For a multi that succeeded: one for each operation.</summary>
     public IReadOnlyList<ZooKeeperResult> Results { get; init; } = [];
 
     /// <summary>The operation that made a multi fail; otherwise -1.</summary>

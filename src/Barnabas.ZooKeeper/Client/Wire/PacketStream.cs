@@ -23,7 +23,7 @@ internal sealed class PacketStream(IConnection transport)
     public void Write(ReadOnlySpan<byte> header, ReadOnlySpan<byte> body) =>
         (_output ??= new JuteWriter()).Int32(header.Length + body.Length).Raw(header).Raw(body);
 
-    /// <summary>If the connection has ended, its handler is told so later.</summary>
+    /// <summary>If the connection has ended, its handler is notified later.</summary>
     public void Flush()
     {
         if (_output is not null)

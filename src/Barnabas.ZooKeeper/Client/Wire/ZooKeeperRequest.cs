@@ -7,7 +7,7 @@ internal sealed record ZooKeeperRequest(OpCode Code, string Path, byte[] Body)
     /// <summary>The xid and the opcode.</summary>
     private const int HeaderBytes = 8;
 
-    /// <summary>Of a multi.</summary>
+    /// <summary>The operations of a multi.</summary>
     public IReadOnlyList<ZnodeOperation> Operations { get; init; } = [];
 
     /// <summary>A path in the request that ZooKeeper does not allow.</summary>

@@ -68,7 +68,7 @@ public sealed class ControlRequests
         }
 
         // A follower looks its leader up among the live brokers, so it must know a new one before LeaderAndIsr. But
-        // clients should hear of a leader only when it leads. A broker without replicas may still have a full disk.
+        // clients should learn of a leader only when it leads. A broker without replicas may still have a full disk.
         bool hasRoles = _roles.TopicStates.Count > 0 || (_isFull && (_sender.IsKRaft || _roles.AcceptsUnwritable));
         AddIf(_replaced.TopicStates.Count > 0, _replaced);
         AddIf(_isFull || (gainsBrokers && hasRoles), _isFull ? _metadata : _messages.NewUpdateMetadata(isFull: false));

@@ -17,7 +17,7 @@ public sealed record ControlSender(BrokerId Id, int Epoch, MetadataVersion Versi
     /// <summary>The listener on which followers fetch, if it is another one.</summary>
     public string? InterBrokerListenerName { get; init; }
 
-    /// <summary>A KRaft controller during the migration. It tells only brokers in ZooKeeper mode.</summary>
+    /// <summary>A KRaft controller during the migration. It sends requests only to brokers in ZooKeeper mode.</summary>
     public bool IsKRaft { get; init; }
 
     public bool SendsTo(BrokerRegistration broker) => !broker.Fenced && (!IsKRaft || broker.IsMigratingZkBroker);

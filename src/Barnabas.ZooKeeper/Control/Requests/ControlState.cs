@@ -4,7 +4,9 @@ using Barnabas.Metadata;
 
 namespace Barnabas.ZooKeeper;
 
-/// <summary>All that a controller tells brokers in ZooKeeper mode. Fenced brokers count as dead. Immutable.</summary>
+/// <summary>
+/// The full state that a controller sends to brokers in ZooKeeper mode. Fenced brokers count as dead. Immutable.
+/// </summary>
 public sealed record ControlState(MetadataImage Image)
 {
     public static ControlState Empty { get; } = new(MetadataImage.Empty);

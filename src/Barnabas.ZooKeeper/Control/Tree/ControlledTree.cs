@@ -77,7 +77,7 @@ public sealed class ControlledTree
 
     /// <summary>
     /// True if this round has found older states than this node knows. That shows an export only if no successor has
-    /// been elected, who may have told this node's broker of later ones since the tree was read.
+    /// been elected: it could have sent later states to this node's broker since the tree was read.
     /// </summary>
     public bool HasFoundOlderStates { get; private set; }
 
@@ -96,7 +96,9 @@ public sealed class ControlledTree
     /// <summary>See <see cref="TreeScanner.KnownPartitions"/>.</summary>
     public int KnownPartitions(Uuid topicId) => _overwritten.KnownPartitions(topicId);
 
-    /// <param name="removable">Those of <see cref="ConfirmedDeletions"/> that were read with all descendants.</param>
+    /// <param name="removable">
+    /// The topics in <see cref="ConfirmedDeletions"/> that were read with all descendants.
+    /// </param>
     public void Begin(TreeChanges changes, IEnumerable<string> removable, MonotonicTime now)
     {
         (_now, _writes) = (now, new TreeWrites(_tree, _passwords));
@@ -167,7 +169,7 @@ public sealed class ControlledTree
         Write(before, step);
     }
 
-    /// <summary>Ends the round. Returns the multis, and what brokers are told when all have succeeded.</summary>
+    /// <summary>Ends the round. Returns the multis, and the state to send to brokers when all have succeeded.</summary>
     public (List<List<ZnodeOperation>> Multis, ControlState State) End(ZnodeOperation fence)
     {
         if (_now >= Deadline)
@@ -343,7 +345,7 @@ public sealed class ControlledTree
                 ? _tree.Find(ZnodePaths.PartitionState(topic.Name, id.Partition))?.Mzxid
                 : null;
 
-        // Asked for each in-sync replica of a partition in turn.
+        // Called for each in-sync replica of a partition in turn.
         (TopicIdPartition Id, long? WrittenAt) last = (new TopicIdPartition(Uuid.Zero, -1), null);
         BrokerRestart RestartOf(TopicIdPartition id, BrokerId broker)
         {
@@ -395,7 +397,7 @@ public sealed class ControlledTree
         }
     }
 
-    /// <summary>The topics that brokers were told of, and that have left the image without a deletion.</summary>
+    /// <summary>The topics that were sent to brokers, and that have left the image without a deletion.</summary>
     private ImmutableSortedSet<Uuid> Withheld()
     {
         ControlState reported = _memory.Written ?? ControlState.Empty;

@@ -9,8 +9,8 @@ namespace Barnabas.ZooKeeper;
 /// from them (I-78). A tool has written an export over them.
 /// </summary>
 /// <remarks>
-/// What this controller has written itself is current, so its in-sync replicas stay. What a predecessor has told this
-/// node's broker may be outdated too, so the logs are compared if all replicas can report them.
+/// What this controller has written itself is current, so its in-sync replicas stay. What a predecessor has sent to
+/// this node's broker may be outdated too, so the logs are compared if all replicas can report them.
 /// </remarks>
 internal sealed class OverwrittenStates(ZnodeTree tree, TermMemory memory, ControlledTreeOptions options)
 {

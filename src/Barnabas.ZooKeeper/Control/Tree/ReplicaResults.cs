@@ -52,7 +52,7 @@ internal sealed class ReplicaResults
         .Select(log => (Id: new TopicIdPartition(log.TopicId, log.PartitionIndex), new LeaderEpoch(log.LastEpoch)))
         .Where(item => _errors.GetValueOrDefault(item.Id) == ErrorCode.FencedLeaderEpoch);
 
-    /// <summary>Those of <see cref="Outdated"/> that had a replica which the tree lacks.</summary>
+    /// <summary>The partitions in <see cref="Outdated"/> that had a replica which the tree lacks.</summary>
     public IEnumerable<TopicIdPartition> LackingReplicas => Logs
         .Where(static log => log.State == (sbyte)ReplicaLogState.Missing)
         .Select(static log => new TopicIdPartition(log.TopicId, log.PartitionIndex))

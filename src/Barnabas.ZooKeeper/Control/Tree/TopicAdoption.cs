@@ -82,8 +82,8 @@ internal sealed class TopicAdoption(
     }
 
     /// <summary>
-    /// A state that was removed continues from what this node's broker was last told. As a new partition it would
-    /// repeat leader epochs, and count all replicas as in sync. Without a leader, the repair writes it again.
+    /// A state that was removed continues from the last one that this node's broker received. As a new partition it
+    /// would repeat leader epochs, and count all replicas as in sync. Without a leader, the repair writes it again.
     /// </summary>
     private TreeTopic WithLostStates(TreeTopic topic)
     {

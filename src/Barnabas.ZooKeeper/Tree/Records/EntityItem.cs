@@ -37,7 +37,7 @@ internal sealed record EntityItem(string? Path, string Key, string? Value, IReco
         _ => Record,
     };
 
-    /// <summary>Null if the record belongs to no entity. The image tells which ACL a removal means.</summary>
+    /// <summary>Null if the record belongs to no entity. The image resolves the ACL of a removal.</summary>
     public static EntityItem? Of(IRecordMessage record, MetadataImage image) => record switch
     {
         ConfigRecord config => new(

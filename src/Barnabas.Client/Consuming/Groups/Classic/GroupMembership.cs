@@ -52,7 +52,7 @@ internal sealed class GroupMembership : ICommittingMember
         Generation = -1;
     }
 
-    /// <summary>Call after the application was told that its partitions are lost.</summary>
+    /// <summary>Call after the application was notified that its partitions are lost.</summary>
     public void PartitionsReleased() => LostMembership = false;
 
     public GroupReaction OnJoinResponse(ErrorCode error, string memberId, int generation, string? protocol)
@@ -82,7 +82,7 @@ internal sealed class GroupMembership : ICommittingMember
 
     /// <summary>Call when JoinGroup could not be sent or got no response.</summary>
     /// <param name="error">The reason.</param>
-    /// <param name="message">What the application is told about it; null for a general text.</param>
+    /// <param name="message">The error message for the application; null for a generic one.</param>
     public GroupReaction OnJoinError(ErrorCode error, string? message = null)
     {
         if (State is MemberState.Joining or MemberState.Unjoined)
@@ -151,7 +151,7 @@ internal sealed class GroupMembership : ICommittingMember
     }
 
     /// <summary>
-    /// Returns an error that the next poll must throw although the member goes on, once; otherwise null.
+    /// Returns a non-fatal error that the next poll must throw, once; otherwise null.
     /// </summary>
     public KafkaException? TakeRefusal()
     {

@@ -89,7 +89,9 @@ internal abstract class EpochMembership<TRequest, TResponse>(ConsumerOptions opt
     /// <summary>Call when a heartbeat got no response: the coordinator may or may not have processed it.</summary>
     public virtual void OnNoResponse() => SendsAllFields = true;
 
-    /// <summary>Call after the application was told that its partitions are lost. The member can then rejoin.</summary>
+    /// <summary>
+    /// Call after the application was notified that its partitions are lost. The member can then rejoin.
+    /// </summary>
     public void PartitionsReleased()
     {
         LostMembership = false;
@@ -97,7 +99,7 @@ internal abstract class EpochMembership<TRequest, TResponse>(ConsumerOptions opt
     }
 
     /// <summary>
-    /// Returns an error that the next poll must throw although the member goes on, once; otherwise null.
+    /// Returns a non-fatal error that the next poll must throw, once; otherwise null.
     /// </summary>
     public KafkaException? TakeRefusal()
     {
