@@ -67,6 +67,10 @@ public class CompatibilityTests
     [InlineData(
         Protobuf, "message M { oneof o { M a = 1; } }", "message M { oneof o { M a = 1; M b = 2; } }", "a case of")]
     [InlineData(Protobuf, "syntax='proto2'; message M { required M a = 1; }", "message M {}", "requires")]
+    public void A_reader_is_checked_against_a_writer(
+        SchemaFormat format, string reader, string writer, string? problem) => Check(format, reader, writer, problem);
+
+    [Theory]
     [InlineData(Json, "{'type':'number'}", "{'type':'integer'}", null)]
     [InlineData(Json, "{'type':'integer'}", "{'type':'number'}", "type number")]
     [InlineData(Json, "{'properties':{'a':{'type':'string'}}}", "{'type':'object'}", "adds the property a")]
@@ -97,7 +101,10 @@ public class CompatibilityTests
     [InlineData(Json, "{'maximum':1e400}", "{'maximum':1e401}", "stricter")]
     [InlineData(Json, "{'format':'date'}", "{'type':'string'}", "format")]
     [InlineData(Json, "{'type':'null'}", "{'$schema':'x/draft-07/schema','$ref':'#/d','type':'null','d':{}}", "type")]
-    public void A_reader_is_checked_against_a_writer(SchemaFormat format, string reader, string writer, string? problem)
+    public void A_JSON_reader_is_checked_against_a_writer(
+        SchemaFormat format, string reader, string writer, string? problem) => Check(format, reader, writer, problem);
+
+    private static void Check(SchemaFormat format, string reader, string writer, string? problem)
     {
         IReadOnlyList<string> problems = Parse(format, reader).ProblemsReading(Parse(format, writer));
         if (problem is null)
