@@ -174,7 +174,9 @@ def stored_trust(cluster: SecureCluster) -> str:
     cluster.until(lambda: "trusts 2 certificates" in cluster.output(), "the dynamic trust store")
     cluster.stop()
     assert (usable := check()).returncode == 0, usable
-    store.write_text(f"{authority} {authority}\n")
+    store.write_text(f"{(cluster.data / 'node.pem').read_text()} {authority}".replace("\n", " "))
+    assert "skipped, as in Apache Kafka: 'CN=node'" in (partial := check()).stdout and partial.returncode == 1, partial
+    store.write_text(authority[:100])
     assert "would trust no certificate" in (unusable := check()).stdout and unusable.returncode == 1, unusable
     return "`storage info` reports a dynamic trust store that the next start could not use"
 

@@ -150,11 +150,22 @@ internal static class StartCheck
         ];
     }
 
-    /// <summary>A node starts with an unusable dynamic trust store, but then accepts no certificate.</summary>
-    private static string? ProblemOfTrust(TlsValues values, IDisk disk) =>
-        values.DecidesClientsDynamically && RefusalOf(() => new TlsFiles(values, disk).Parse()) is { } reason
-            ? $"The {values.Link} would trust no certificate: {reason}"
-            : null;
+    /// <summary>A node starts with skipped authorities or an unusable dynamic store, but refuses clients.</summary>
+    private static string? ProblemOfTrust(TlsValues values, IDisk disk)
+    {
+        try
+        {
+            TlsFiles files = new(values, disk);
+            _ = files.Parse();
+            return files.TrustProblem is { } problem ? $"TLS of {values.Link}: {problem}" : null;
+        }
+        catch (TlsException failure)
+        {
+            return values.DecidesClientsDynamically
+                ? $"The {values.Link} would trust no certificate: {failure.Message}"
+                : null;
+        }
+    }
 
     /// <summary>Null if the node has no metadata on its disk, or cannot read them.</summary>
     private static BrokerConfigs? ReadConfigs(NodeServices node)

@@ -45,6 +45,7 @@ internal sealed class SecuredLink
         {
             TlsFiles files = new(_static, seams.Disk);
             (_parameters, _fingerprint) = (files.Parse(), files.Fingerprint);
+            WarnOfSkipped(files);
         }
         catch (TlsException failure) when (!IsUsedWhileLoading)
         {
@@ -154,6 +155,7 @@ internal sealed class SecuredLink
             if (files.Fingerprint != _fingerprint)
             {
                 Install(Validate(values, files), files.Fingerprint);
+                WarnOfSkipped(files);
                 _nextWarning = null;
                 Announce();
                 if (files.RulesProblem is { } problem)
@@ -198,6 +200,7 @@ internal sealed class SecuredLink
                 // Throws if the library refuses them, also for the metrics, which have no endpoint here.
                 _ = TryBetweenNodes(parameters, parameters);
                 Install(parameters, files.Fingerprint);
+                WarnOfSkipped(files);
             }
 
             return true;
@@ -347,6 +350,14 @@ internal sealed class SecuredLink
         }
 
         _warnings = warnings;
+    }
+
+    private void WarnOfSkipped(TlsFiles files)
+    {
+        if (files.TrustProblem is { } problem)
+        {
+            _events.TlsProblem($"TLS of {Link}: {problem}.");
+        }
     }
 
     private void WarnOfExpiry()

@@ -37,6 +37,9 @@ internal sealed class TlsFiles
     /// <summary>Set by <see cref="Parse"/> if dynamic mapping rules are invalid, and so name no user.</summary>
     public string? RulesProblem { get; private set; }
 
+    /// <summary>Set by <see cref="Parse"/> if it skips certificates of the trust store. Names them.</summary>
+    public string? TrustProblem { get; private set; }
+
     /// <summary>The parameters for accepted connections; outgoing ones differ only in their side.</summary>
     public TlsParameters Parse()
     {
@@ -115,11 +118,33 @@ internal sealed class TlsFiles
         if (trusted.Count > 1 && _values.ClientAuth != TlsClientAuth.None
             && Guard(key, () => TrustStore.IsAmbiguous(_trustStore ?? Encoding.UTF8.GetBytes(text))))
         {
-            throw Problem(key, "has certificates that Apache Kafka may skip. Put a line break after each BEGIN and END "
-                + "marker (\\n in a properties file), and remove those that must not be trusted");
+            return KeepThoseOfKafka(key, trusted, _trustStore is null ? text : Encoding.UTF8.GetString(_trustStore));
         }
 
         return trusted.Count > 0 ? [.. trusted] : throw Problem(key, "contains no certificate");
+    }
+
+    /// <summary>An authority that had no effect in Apache Kafka must not begin to admit clients.</summary>
+    private X509Certificate2[] KeepThoseOfKafka(ConfigKey key, X509Certificate2Collection all, string pem)
+    {
+        const string Remedy = "Put a line break after each BEGIN and END marker (\\n in a properties file), and remove "
+            + "the certificates that must not be trusted";
+        KafkaPemScanner scanner = new(pem);
+        X509Certificate2[] kept = [.. all.Where(scanner.Finds)];
+        if (kept.Length == 0)
+        {
+            throw Problem(key, $"has several certificates, of which Apache Kafka can read none. {Remedy}");
+        }
+
+        if (kept.Length < all.Count)
+        {
+            string skipped = string.Join(", ", all.Where(certificate => !scanner.Finds(certificate))
+                .Select(static certificate => $"'{certificate.Subject}' (serial {certificate.SerialNumber})"));
+            TrustProblem = $"{Describe(key)} lacks line breaks, so these certificates are skipped, as in Apache Kafka: "
+                + $"{skipped}. {Remedy}";
+        }
+
+        return kept;
     }
 
     private Func<X500DistinguishedName, string?> ParseRules()
@@ -153,6 +178,7 @@ internal sealed class TlsFiles
         }
     }
 
-    private TlsException Problem(ConfigKey key, string predicate) =>
-        new($"{_values.NameOf(key)}{(key.IsSensitive ? "" : $"={_values[key]}")} {predicate}");
+    private TlsException Problem(ConfigKey key, string predicate) => new($"{Describe(key)} {predicate}");
+
+    private string Describe(ConfigKey key) => $"{_values.NameOf(key)}{(key.IsSensitive ? "" : $"={_values[key]}")}";
 }

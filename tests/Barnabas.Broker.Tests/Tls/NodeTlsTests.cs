@@ -394,15 +394,31 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData(" ")]
-    [InlineData("retired\n")]
-    public void Authorities_that_Apache_Kafka_may_skip_admit_no_clients(string separator)
+    [InlineData(" ", " ", "CN=new", "CN=old")]
+    [InlineData(" ", "", "CN=new", "CN=old")]
+    [InlineData("\n", "retired\n", "CN=new", "CN=old")]
+    [InlineData("\n", " ", "CN=old", "CN=new")]
+    [InlineData("\r\n", "", "CN=old", "CN=new")]
+    public void Authorities_that_Apache_Kafka_skips_admit_no_clients(
+        string lineEnd, string separator, string kept, string skipped)
     {
-        File.WriteAllText($"{_folder}/trust", $"{Old.CertificatePem.TrimEnd()} # old\r\n{New.CertificatePem}");
-        Open("ssl.client.auth=required");
-        File.WriteAllText($"{_folder}/trust", Old.CertificatePem.TrimEnd() + separator + New.CertificatePem);
-        Open();
+        const string Required = "ssl.client.auth=required";
+        WriteBoth(lineEnd, " # old\r\n");
+        Assert.Equal(2, Open(Required).Status.Single().Parameters.Trusted!.Count);
+        WriteBoth(lineEnd, separator);
+        Assert.Equal(2, Open().Status.Single().Parameters.Trusted!.Count);
+        Assert.Empty(_problems);
+
+        Assert.Equal(kept, Assert.Single(Open(Required).Status.Single().Parameters.Trusted!).Subject);
+        string warning = Assert.Single(_problems, static problem => problem.Contains("are skipped"));
+        Assert.Contains(skipped, warning);
+        Assert.DoesNotContain(kept, warning);
+    }
+
+    [Fact]
+    public void Authorities_of_which_Apache_Kafka_reads_none_are_refused()
+    {
+        WriteBoth("", "");
         Assert.Contains("line break", Assert.Throws<TlsException>(() => Open("ssl.client.auth=required")).Message);
     }
 
@@ -514,6 +530,11 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         File.WriteAllText($"{_folder}/key", issuer.Issue("CN=node", Begin, End, "localhost").ToPem());
         File.WriteAllText($"{_folder}/trust", string.Concat(trusted.Select(static one => one.CertificatePem)));
     }
+
+    private void WriteBoth(string lineEnd, string separator) => File.WriteAllText(
+        $"{_folder}/trust",
+        Old.CertificatePem.TrimEnd().ReplaceLineEndings(lineEnd) + separator
+            + New.CertificatePem.ReplaceLineEndings(lineEnd));
 
     private string IssuerAfter(NodeTls tls, CertificateAuthority issuer, params CertificateAuthority[] trusted)
     {
