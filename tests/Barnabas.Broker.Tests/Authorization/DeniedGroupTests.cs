@@ -39,6 +39,11 @@ public sealed class DeniedGroupTests
             Assert.Equal(0, token.ErrorCode);
             Assert.Equal(Refused, after.Ask<CreateDelegationTokenResponse>(create, 3).ErrorCode);
             Assert.Equal(Refused, after.Ask<RenewDelegationTokenResponse>(renew, 2).ErrorCode);
+
+            ExpireDelegationTokenRequest expire = new() { Hmac = token.Hmac, ExpiryTimePeriodMs = long.MaxValue };
+            Assert.Equal(Refused, after.Ask<ExpireDelegationTokenResponse>(expire, 2).ErrorCode);
+            expire.ExpiryTimePeriodMs = -1;
+            Assert.Equal(0, after.Ask<ExpireDelegationTokenResponse>(expire, 2).ErrorCode);
         }
         finally
         {

@@ -1,10 +1,11 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
 /// <summary>
-/// ExpireDelegationToken (40): shortens or removes a token, for its owner or a renewer. Decided by the controller.
+/// ExpireDelegationToken (40): sets when a token ends, for its owner or a renewer. Decided by the controller.
 /// </summary>
 internal sealed class ExpireDelegationTokenHandler(TokenRequests tokens) : MessageHandler<ExpireDelegationTokenRequest>
 {
@@ -12,7 +13,18 @@ internal sealed class ExpireDelegationTokenHandler(TokenRequests tokens) : Messa
 
     protected override AccessRule<ExpireDelegationTokenRequest> Requires => Nothing;
 
-    protected override void Handle(Request request, ExpireDelegationTokenRequest message) => tokens.Submit(
-        request,
-        new ExpireDelegationTokenCommand(message, tokens.Issuer, TokenRequests.RequesterOf(request), tokens.NowMs));
+    protected override void Handle(Request request, ExpireDelegationTokenRequest message)
+    {
+        ExpireDelegationTokenCommand command =
+            new(message, tokens.Issuer, TokenRequests.RequesterOf(request), tokens.NowMs);
+        // A period can also extend a token, as a renewal does.
+        if (message.ExpiryTimePeriodMs > 0 && TokenRequests.IsInDeniedGroup(request))
+        {
+            TokenRequests.Refuse(request, command, ErrorCode.DelegationTokenAuthorizationFailed);
+        }
+        else
+        {
+            tokens.Submit(request, command);
+        }
+    }
 }
