@@ -44,6 +44,10 @@ public class ConsoleAccessTests
     [InlineData(
         Three + "sasl.enabled.mechanisms=OAUTHBEARER;listener.name.a.barnabas.sasl.oauthbearer.groups.claim.name=team",
         "refused, local")]
+    [InlineData(
+        Three + "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER;"
+            + "listener.name.a.barnabas.sasl.reserved.users=node",
+        "B, PLAIN")]
     [InlineData("", "IN, local")]
     [InlineData("barnabas.metrics.listener=localhost:9404", "IN, local")]
     [InlineData("barnabas.metrics.listener=", "off")]

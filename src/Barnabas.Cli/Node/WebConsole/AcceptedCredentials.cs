@@ -11,7 +11,7 @@ internal static class AcceptedCredentials
     private static readonly ConfigKey[] KeysOfTokens =
     [
         SaslKeys.JwksUrl, SaslKeys.ExpectedIssuer, SaslKeys.ExpectedAudience, SaslKeys.SubjectClaim,
-        SaslKeys.GroupsClaim, SaslKeys.ScopeClaim, SaslKeys.ClockSkewSeconds,
+        SaslKeys.GroupsClaim, SaslKeys.ScopeClaim, SaslKeys.ClockSkewSeconds, SaslKeys.ReservedUsers,
     ];
 
     public static bool AreSame(NodeConfiguration configuration, IEnumerable<string> listeners, string mechanism)
@@ -32,7 +32,7 @@ internal static class AcceptedCredentials
         {
             "PLAIN" => UsersOf(settings, JavaSettings.OfProcess(configuration.Written)),
             "OAUTHBEARER" => KeysOfTokens.Select(key => (key.Name, settings.Find(key.Name)?.Trim())),
-            _ => [],
+            _ => settings.Get(SaslKeys.ReservedUsers).Select(static (string, string?) (user) => (user, null)),
         };
     }
 
