@@ -147,6 +147,8 @@ internal sealed class ClusterLayout
             all["min.insync.replicas"] = Options.Nodes < ReplicasMax ? "1" : "2";
             all["broker.heartbeat.interval.ms"] = "500";
             all["broker.session.timeout.ms"] = "3000";
+            // Tests rely on a replaced node being fenced, so that new clients do not get its outdated metadata.
+            all["barnabas.silence.timeout.ms"] = "600000";
         }
 
         AddReplication(all);
