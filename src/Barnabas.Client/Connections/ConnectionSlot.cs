@@ -34,7 +34,10 @@ internal sealed class ConnectionSlot(
     };
 
     public static KafkaException Abandoned(BrokerAddress address) =>
-        new(ErrorCode.NetworkException, $"{address} does not respond, and has left the in-sync replicas");
+        new(ErrorCode.NetworkException, $"{address} does not respond, and has left the in-sync replicas")
+        {
+            IsFailover = true,
+        };
 
     /// <summary>Fails the opening or the pending requests with a retriable error.</summary>
     public void Abandon()

@@ -32,6 +32,9 @@ public sealed class KafkaException : Exception
     /// </summary>
     public bool IsFatal { get; }
 
+    /// <summary>The client closed the connection because the cluster has replaced its broker.</summary>
+    internal bool IsFailover { get; init; }
+
     /// <summary>
     /// For errors of producing a record: true if the record may be in the log, because the outcome of an attempt to
     /// send it is unknown; false if it is certainly not. Has no meaning for other calls.

@@ -21,4 +21,7 @@ internal readonly record struct BatchResult(
     public int LeaderId { get; init; } = -1;
 
     public int LeaderEpoch { get; init; } = -1;
+
+    /// <inheritdoc cref="KafkaException.IsFailover"/>
+    public bool IsFailover { get; init; }
 }

@@ -81,7 +81,8 @@ internal sealed class ProduceExchange(
     private static BatchResult[] AllOf(ProduceCommand command, KafkaException? error)
     {
         BatchResult[] results = new BatchResult[command.Batches.Count];
-        Array.Fill(results, new BatchResult(error?.ErrorCode ?? ErrorCode.None, Message: error?.Message));
+        BatchResult result = new(error?.ErrorCode ?? ErrorCode.None, Message: error?.Message);
+        Array.Fill(results, result with { IsFailover = error is { IsFailover: true } });
         return results;
     }
 }

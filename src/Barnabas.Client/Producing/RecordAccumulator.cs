@@ -362,6 +362,8 @@ internal sealed class RecordAccumulator
         PartitionQueue queue = QueueOf(batch.TopicPartition);
         queue.Hint = LeaderHint.After(queue.Hint, result, now);
         TimeSpan? fast = queue.Hint is null ? null : LeaderHint.FastRetryWait(batch, result.Error, _options);
+        // After a failover the metadata name the new leader already.
+        fast ??= result.IsFailover && batch.HasSequence ? TimeSpan.Zero : null;
         batch.FastRetries += fast is null ? 0 : 1;
         batch.ScheduleRetry(now + (fast ?? _backoff.Wait(batch.Failures - batch.FastRetries + 1, _options.Entropy)));
         queue.Requeue(batch);
