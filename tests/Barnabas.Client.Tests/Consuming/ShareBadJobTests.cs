@@ -67,8 +67,14 @@ public sealed class ShareBadJobTests : IAsyncLifetime
         await UntilAsync(() => _epochs.Last() == -1);
         _epochs.Clear();
 
-        Assert.Single(await consumer.PollAsync(Patience));
-        Assert.Contains(0, _epochs);
+        // Heartbeats run beside polls, so a poll can return before the broker has seen the join.
+        using CancellationTokenSource patience = new(Patience);
+        do
+        {
+            Assert.Single(await consumer.PollAsync(Patience));
+            await Task.Delay(100, patience.Token);
+        }
+        while (!_epochs.Contains(0));
     }
 
     [Fact]
