@@ -242,7 +242,7 @@ internal sealed class ZooKeeperBroker
     {
         _isCatchingUp = true;
         _replicas.Services.Configs.SetRetentionPaused(true);
-        _source.Entities.Refresh([], () =>
+        _source.Entities.FinishStart(() =>
         {
             _isCatchingUp = false;
             _replicas.Services.Configs.SetRetentionPaused(_pause.IsPaused);

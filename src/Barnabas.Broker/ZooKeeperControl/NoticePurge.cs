@@ -12,7 +12,7 @@ internal sealed class NoticePurge(
 {
     private const int DeletionsPerMultiMax = 1_000;
 
-    /// <summary>As in Apache Kafka. Brokers read a notice within their session, or else read everything.</summary>
+    /// <summary>As in Apache Kafka. A broker that is cut off for longer misses the change, and warns.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan PurgeInterval = TimeSpan.FromMinutes(1);

@@ -5,7 +5,7 @@ using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>A running broker misses no announced change, and deletes by no value that was not announced.</summary>
+/// <summary>A running broker follows the notices, and deletes by no value that was not announced.</summary>
 public sealed class ChangeNoticeTests
 {
     private const string Properties = """
@@ -17,6 +17,8 @@ public sealed class ChangeNoticeTests
 
     private const string Config = "/config/topics/t";
     private const string AclPath = "/kafka-acl/Topic/t";
+    private const string PrefixedAclPath = "/kafka-acl-extended/prefixed/Topic/t";
+    private const string SmallMessages = """{"version":1,"config":{"retention.ms":"-1","max.message.bytes":"900"}}""";
     private const string Acl =
         """{"version":1,"acls":[{"principal":"User:x","permissionType":"Allow","operation":"Read","host":"*"}]}""";
 
@@ -60,7 +62,6 @@ public sealed class ChangeNoticeTests
         Assert.Empty(rig[1].Image.Acls);
     }
 
-    /// <summary>Notices are deleted after 15 minutes, which the recovery of the logs can take.</summary>
     [Theory]
     [InlineData("20000", "900000", "900000")]
     [InlineData("900000", "20000", "900000")]
@@ -95,23 +96,110 @@ public sealed class ChangeNoticeTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_ACL_is_revoked_if_its_notice_is_lost_or_the_deletion_is_repeated(bool isRepeated)
+    public void An_ACL_is_revoked_if_the_deletion_is_repeated(bool hadNotice)
     {
         BrokerRig rig = new(2, Properties);
         rig.Tree.Put(AclPath, Acl);
         Assert.Single(rig.Start()[2].Image.Acls);
-
         rig.Tree.Delete(AclPath);
-        if (isRepeated)
+        if (hadNotice)
         {
-            DeleteAclsOf(rig, "User:x");
+            rig.Tree.Delete(Announce(rig, AclPath));
+            rig.AwaitLine(2, $"does not use what ZooKeeper has in {AclPath}");
+        }
+
+        DeleteAclsOf(rig, "User:x");
+
+        rig.Await(() => rig.Brokers.All(static broker => broker.Image.Acls.Count == 0 && broker.Problems.Count == 0));
+    }
+
+    [Theory]
+    [InlineData(AclPath, Acl, false)]
+    [InlineData(AclPath, Acl, true)]
+    [InlineData(PrefixedAclPath, Acl, false)]
+    [InlineData(PrefixedAclPath, Acl, true)]
+    [InlineData(Config, SmallMessages, false)]
+    [InlineData(Config, SmallMessages, true)]
+    public void After_a_lost_or_imported_notice_an_export_waits_for_a_restart(string path, string data, bool isImported)
+    {
+        BrokerRig rig = WithRecord("-1");
+        bool IsApplied() => rig[1].Image.Acls.Count > 0
+            || rig[1].Image.ConfigsOf(ConfigResource.Topic("t")).ContainsKey("max.message.bytes");
+        string notice = Announce(rig, path);
+        rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+        rig.Tree.Put(path, data);
+        if (isImported)
+        {
+            rig.Tree.Delete(ZnodePaths.ParentOf(notice));
+            rig.Tree.Put($"{ChangeNotices.For(path).Path}0000000000", ChangeNotices.For(path).Data, default);
         }
         else
         {
-            rig.Tree.Delete(Announce(rig, AclPath));
+            rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            rig.Tree.Delete(Announce(rig, path));
         }
 
-        rig.Await(() => rig.Brokers.All(static broker => broker.Image.Acls.Count == 0));
+        AssertKept(rig, 1);
+        Assert.False(IsApplied());
+        Assert.Contains(rig[1].Problems, problem => problem.Contains(path, StringComparison.Ordinal));
+        rig.Close(1);
+        rig.Start(1);
+        Assert.True(IsApplied());
+    }
+
+    [Fact]
+    public void In_a_new_folder_a_broker_follows_its_own_changes_and_numbers_that_it_has_not_seen()
+    {
+        BrokerRig rig = new(2, Properties);
+        rig.Tree.Put(AclPath, Acl);
+        Announce(rig, AclPath);
+        rig.Start().Tree.Delete(ZnodePaths.LiteralAclChanges);
+        rig.Tree.Put(ZnodePaths.LiteralAclChanges, null);
+        rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+        DeleteAclsOf(rig, "User:x");
+        Assert.Empty(rig[1].Image.Acls);
+        rig.AwaitLine(2, "restart the broker");
+        Assert.Single(rig[2].Image.Acls);
+
+        Announce(rig, AclPath);
+        rig.Await(() => rig[2].Image.Acls.Count == 0 && rig[2].Problems.Count == 0);
+    }
+
+    /// <summary>Notices are deleted after 15 minutes, which the recovery of the logs can take.</summary>
+    [Fact]
+    public void An_ACL_is_revoked_if_its_notice_is_lost_during_the_start()
+    {
+        BrokerRig rig = WithRecord("-1");
+        rig.Close(1);
+        rig.Tree.Put(AclPath, Acl);
+        rig[1].Start();
+        rig.Await(() => rig[1].Image.Acls.Count == 1 && rig[1].Image.Topics.TryGet("t", out _));
+
+        rig.Tree.Delete(AclPath);
+        rig.Tree.Delete(Announce(rig, AclPath));
+
+        rig.Await(() => rig[1].IsReady && rig[1].Image.Acls.Count == 0);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_unreadable_notice_or_folder_is_read_again(bool isFolder)
+    {
+        BrokerRig rig = WithRecord("-1");
+        rig.Tree.Put(AclPath, Acl);
+        string notice = Announce(rig, AclPath);
+        string path = isFolder ? ZnodePaths.ParentOf(notice) : notice;
+        rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+        rig.Tree.SetAcl(0, path, [new(ZnodePermissions.Write, "world", "anyone")]);
+        rig.AwaitLine(1, "cannot be read from ZooKeeper");
+        Assert.Empty(rig[1].Image.Acls);
+
+        rig.Tree.SetAcl(0, path, ZnodeAcl.Open);
+
+        rig.Await(() => rig[1].Image.Acls.Count == 1 && rig[1].Problems.Count == 0);
     }
 
     /// <summary>Apache Kafka writes the notice after the znode, and can fail in between.</summary>

@@ -168,7 +168,8 @@ public sealed class OverwrittenTreeTests
 
         rig.Tree.Delete(ZnodePaths.RetentionPaused);
         rig.World.RunFor(TimeSpan.FromMinutes(1));
-        Assert.Equal(1, rig.Offset(1, -2));
+        Assert.Equal(0, rig.Offset(1, -2));
+        Assert.NotNull(rig.Tree.Get(ZnodePaths.RetentionPaused));
     }
 
     [Theory]

@@ -45,7 +45,8 @@ internal sealed class EnsembleReads
             return ZooKeeperError.NoNode;
         }
 
-        if (code == OpCode.GetData && !node.Acl.Any(static entry => entry.Permissions.HasFlag(ZnodePermissions.Read)))
+        if (code is OpCode.GetData or OpCode.GetChildren2
+            && !node.Acl.Any(static entry => entry.Permissions.HasFlag(ZnodePermissions.Read)))
         {
             return ZooKeeperError.NoAuth;
         }

@@ -88,14 +88,22 @@ internal sealed class EntityCommands
 
         EntityScope scope = EntityScope.Of(next.Command.Message);
         HashSet<string> outdated = new(StringComparer.Ordinal);
-        EntityWriter.Write(client, _passwords, scope, tree => Decide(next.Command, scope, tree, outdated), OnWritten);
+        List<string> announced = [];
+        EntityWriter.Write(client, _passwords, scope, OnRead, OnWritten);
+
+        (MetadataImage, List<IRecordMessage>) OnRead(ZnodeTree tree)
+        {
+            (MetadataImage image, List<IRecordMessage> records) = Decide(next.Command, scope, tree, outdated);
+            announced = [.. EntityChanges.PathsOf(records, image), .. scope.Confirmed.Where(EntityPaths.IsAcl)];
+            return (image, records);
+        }
 
         void OnWritten(ErrorCode error, string? message)
         {
             if (error == ErrorCode.None && outdated.Count > 0)
             {
-                // By the notices only: the other differences may be from an export.
-                _entities.Refresh([], () => Finish(next, error, null));
+                // Even if their notices are not followed. The other differences may be from an export.
+                _entities.Refresh(announced, () => Finish(next, error, null));
             }
             else
             {

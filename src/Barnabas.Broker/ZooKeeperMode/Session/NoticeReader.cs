@@ -30,10 +30,13 @@ internal sealed class NoticeReader
     /// </summary>
     public required Action ConfigFolderRecreated { get; init; }
 
+    /// <summary>True until the logs are recovered, which is when Apache Kafka begins to read notices.</summary>
+    public bool IsStarting { get; set; } = true;
+
     /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
     public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The folders with notices that are gone or unreadable, until the caller has made up for them.</summary>
+    /// <summary>The folders with notices that are gone or were not followed. The caller clears it.</summary>
     public HashSet<string> Incomplete { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Reads all notices that were written before the call. One call at a time.</summary>
@@ -51,7 +54,7 @@ internal sealed class NoticeReader
             ZnodeCalls.ForEach([.. _unread], (path, then) => tree.GetData(path, then), notices =>
             {
                 notices.ForEach(OnNotice);
-                done(failure ?? listings.Find(ZnodeCalls.HasFailed));
+                done(failure ?? listings.Find(ZnodeCalls.HasFailed) ?? notices.Find(ZnodeCalls.HasFailed));
             });
         });
     });
@@ -59,19 +62,28 @@ internal sealed class NoticeReader
     private void OnListed(ZooKeeperResult listing)
     {
         string folder = listing.Path;
+        bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
         if (ZnodeCalls.HasFailed(listing))
         {
             _unlisted.Add(folder);
-            Incomplete.Add(folder);
+            if (IsStarting)
+            {
+                Incomplete.Add(folder);
+            }
+
             return;
         }
 
-        bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
         if (listing.IsOk)
         {
             if (folder == ZnodePaths.ConfigChanges && _counters[folder].IsRecreated(listing))
             {
                 ConfigFolderRecreated();
+            }
+
+            if (IsStarting && _counters[folder].IsRecreated(listing))
+            {
+                (_counters[folder], isFirst) = (new NoticeCounter(), true);
             }
 
             List<string> added = _counters[folder].Advance(listing, out bool isComplete);
@@ -86,6 +98,11 @@ internal sealed class NoticeReader
     /// <summary>One that names no entity is ignored, as in Apache Kafka.</summary>
     private void OnNotice(ZooKeeperResult found)
     {
+        if (ZnodeCalls.HasFailed(found) && !IsStarting)
+        {
+            return;
+        }
+
         _unread.Remove(found.Path);
         if (!found.IsOk)
         {

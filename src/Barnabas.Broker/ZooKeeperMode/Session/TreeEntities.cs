@@ -26,6 +26,7 @@ internal sealed class TreeEntities
     private readonly ZooKeeperProblems _problems;
     private readonly ActionTimer _retry;
     private readonly NoticeReader _notices;
+    private readonly MissedChanges _missed;
     private readonly Dictionary<string, string> _warnings = new(StringComparer.Ordinal);
     private readonly List<Waiter> _waiting = [];
 
@@ -47,15 +48,16 @@ internal sealed class TreeEntities
         _self = self;
         _mailbox = mailbox;
         _problems = problems;
+        _missed = new MissedChanges(problems);
         _retry = new ActionTimer(Read);
         _notices = new NoticeReader(session, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
         session.Ended += () => _isReading = false;
     }
 
-    /// <summary>True if the tree may have an export. The broker then takes no value whose notice it has lost.</summary>
+    /// <summary>True if the tree may have an export. A missed notice then pauses retention.</summary>
     public Func<bool> DistrustsTree { get; set; } = static () => false;
 
-    /// <summary>Called when it has refused such values, and before it follows notices that may be old.</summary>
+    /// <summary>Called after such a notice, and before the broker follows notices that may be old.</summary>
     public Action? PauseRetention { get; set; }
 
     /// <summary>Called when the image has got other configurations.</summary>
@@ -84,9 +86,20 @@ internal sealed class TreeEntities
         Read();
     }
 
+    /// <summary>
+    /// To be called after the recovery of the logs, which can outlast notices. For the last time, all entities are
+    /// read if one is gone.
+    /// </summary>
+    public void FinishStart(Action whenDone) => Refresh([], () =>
+    {
+        _notices.IsStarting = false;
+        whenDone();
+    });
+
     /// <summary>Ends the warning about the configuration of a topic that was deleted.</summary>
     public void Forget(string topic)
     {
+        _missed.Remove([ZnodePaths.TopicConfig(topic)]);
         if (_warnings.Remove(ZnodePaths.TopicConfig(topic)))
         {
             _problems.Replace(Malformed, _warnings);
@@ -101,12 +114,16 @@ internal sealed class TreeEntities
         TreeReader.Read(_session.Current!, TreeParts.Entities, (tree, problem) =>
             Refresh([], () => done(problem is null ? Unapplied(tree) : null)));
 
-    private List<string> Unapplied(ZnodeTree tree)
+    private List<string> Unapplied(ZnodeTree tree) =>
+    [
+        .. Differences(tree)
+            .Select(static found => found.Record is ConfigRecord config ? $"{found.Path} ({config.Name})" : found.Path)
+            .Distinct(),
+    ];
+
+    private List<(string Path, IRecordMessage Record)> Differences(ZnodeTree tree)
     {
         MetadataImage image = _images.Image;
-        IEnumerable<string> Names(IRecordMessage record) => EntityChanges.PathsOf([record], image)
-            .Where(path => !IsOfOtherBroker(path))
-            .Select(path => record is ConfigRecord config ? $"{path} ({config.Name})" : path);
 
         // The configuration of a new topic is read with the topic.
         bool IsOfUnknownTopic(IRecordMessage record) =>
@@ -117,8 +134,8 @@ internal sealed class TreeEntities
         [
             .. EntityChanges.ToImage(tree, image, _passwords, paths: null, problems: [])
                 .Where(record => !IsIgnored(record) && !IsOfUnknownTopic(record))
-                .SelectMany(Names)
-                .Distinct(),
+                .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (Path: path, record)))
+                .Where(found => !IsOfOtherBroker(found.Path)),
         ];
     }
 
@@ -150,7 +167,7 @@ internal sealed class TreeEntities
             round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
             round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
             _notices.Announced.IntersectWith(failed);
-            Apply(tree, [.. paths.Except(failed)], isAnnounced: true);
+            Apply(tree, [.. paths.Except(failed)]);
             if (round.NeedsAll || _notices.Incomplete.Count > 0)
             {
                 TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
@@ -167,41 +184,67 @@ internal sealed class TreeEntities
         if (problem is not null)
         {
             round.Failure ??= $"{problem}";
-            round.Waiting.RemoveAll(static waiter => waiter.Paths is null);
+            round.Waiting.RemoveAll(waiter => waiter.Paths is null || _notices.IsStarting);
             Finish(round);
             return;
         }
 
-        if (round.NeedsAll)
+        if (round.NeedsAll || _notices.IsStarting)
         {
             _hasReadAll = true;
-            Apply(tree, paths: null, isAnnounced: true);
+            Apply(tree, paths: null);
         }
         else
         {
-            MakeUpForLostNotices(tree);
+            OnMissedNotices(tree);
         }
 
         _notices.Incomplete.Clear();
         Finish(round);
     }
 
-    /// <summary>Takes the entities that the notices may have named, so that a revoked permission ends.</summary>
-    private void MakeUpForLostNotices(ZnodeTree tree)
+    /// <summary>
+    /// A stored value may be newer than that in force, or from an export. As in Apache Kafka, it waits for the next
+    /// notice or start.
+    /// </summary>
+    private void OnMissedNotices(ZnodeTree tree)
     {
+        // A topic's znode goes only with the topic.
+        bool IsAffected(string path) =>
+            _notices.Incomplete.Contains(ZnodePaths.ParentOf(ChangeNotices.For(path).Path))
+            && (tree.Contains(path) || !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs));
+
+        List<(string Path, IRecordMessage Record)> differences = Differences(tree);
         if (!DistrustsTree())
         {
-            MetadataImage image = _images.Image;
-            IEnumerable<string> paths = EntityChanges
-                .PathsOf(EntityChanges.ToImage(tree, image, _passwords, paths: null, problems: []), image)
-                .Where(path => _notices.Incomplete.Contains(ZnodePaths.ParentOf(ChangeNotices.For(path).Path)))
-                // A topic's znode goes only with the topic.
-                .Where(path => tree.Contains(path) || !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs));
-            Apply(tree, [.. paths], isAnnounced: false);
+            KeepRecords(differences.Where(found => IsAffected(found.Path)).Select(static found => found.Record));
         }
-        else if (Unapplied(tree).Count > 0)
+        else if (differences.Count > 0)
         {
             PauseRetention?.Invoke();
+        }
+
+        _missed.Add(Differences(tree).Select(static found => found.Path).Where(IsAffected));
+    }
+
+    /// <summary>Where retention or compaction differs, keeps the records that either value keeps.</summary>
+    private void KeepRecords(IEnumerable<IRecordMessage> differences)
+    {
+        List<IRecordMessage> records = [];
+        foreach (ConfigRecord stored in differences.OfType<ConfigRecord>())
+        {
+            ConfigResource resource = new((ConfigResourceType)stored.ResourceType, stored.ResourceName);
+            string? used = _images.Image.ConfigsOf(resource).GetValueOrDefault(stored.Name);
+            if (StoredValues.KeepingBoth(stored.Name, used, stored.Value) is { } safe && safe != used)
+            {
+                records.Add(ImageRecords.ConfigChange(resource, stored.Name, safe).Message);
+            }
+        }
+
+        if (records.Count > 0)
+        {
+            _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+            ConfigsChanged?.Invoke();
         }
     }
 
@@ -228,11 +271,12 @@ internal sealed class TreeEntities
     }
 
     /// <param name="paths">Null for all.</param>
-    private void Apply(ZnodeTree tree, List<string>? paths, bool isAnnounced)
+    private void Apply(ZnodeTree tree, List<string>? paths)
     {
         List<ZnodeProblem> problems = [];
         List<IRecordMessage> records = EntityChanges.ToImage(tree, _images.Image, _passwords, paths, problems);
         (paths ?? [.. _warnings.Keys]).ForEach(path => _warnings.Remove(path));
+        _missed.Remove(paths);
         string own = ZnodePaths.Child(ZnodePaths.BrokerConfigs, $"{_self}");
         if (paths?.Contains(own) != false)
         {
@@ -241,11 +285,6 @@ internal sealed class TreeEntities
         }
 
         records.RemoveAll(IsIgnored);
-        if (!isAnnounced)
-        {
-            records.OfType<ConfigRecord>().ToList().ForEach(KeepRecords);
-        }
-
         NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
         foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
         {
@@ -274,24 +313,6 @@ internal sealed class TreeEntities
         if (records.Exists(static record => record is ConfigRecord))
         {
             ConfigsChanged?.Invoke();
-        }
-    }
-
-    /// <summary>A stored value may be newer than that in force, or from an export. Neither may cost records.</summary>
-    private void KeepRecords(ConfigRecord stored)
-    {
-        ConfigResource resource = new((ConfigResourceType)stored.ResourceType, stored.ResourceName);
-        string path = EntityPaths.Of(resource)!;
-        string? used = _images.Image.ConfigsOf(resource).GetValueOrDefault(stored.Name);
-        bool isInUse = resource.Type == ConfigResourceType.Topic
-            ? _images.Image.Topics.TryGet(resource.Name, out _)
-            : !IsOfOtherBroker(path);
-        if (isInUse && StoredValues.KeepingBoth(stored.Name, used, stored.Value) is { } safe && safe != stored.Value)
-        {
-            stored.Value = safe;
-            _warnings[path] = $"This broker has missed a change notice, and {path} has another {stored.Name} than it "
-                + $"used. So that no records are lost, {stored.Name}={safe} applies here. Set the right value with "
-                + "'barnabas configs', or restart the broker to accept the stored one";
         }
     }
 
