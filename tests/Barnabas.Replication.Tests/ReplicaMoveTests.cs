@@ -166,9 +166,9 @@ public sealed class ReplicaMoveTests
         World world = new(new SimulatedDisk(5));
         world.Append(20);
         ReplicaMove move = world.Begin();
-        world.Disk.Faults = new SimulatedDiskFaults { SyncFailsOneIn = 1 };
-
         Assert.Equal(MoveStep.Copied, Copy(move, steps: 1));
+
+        world.Disk.Faults = new SimulatedDiskFaults { SyncFailsOneIn = 1 };
         Assert.Equal(MoveStep.Failed, move.Finish(Now));
 
         world.Disk.Faults = new SimulatedDiskFaults();

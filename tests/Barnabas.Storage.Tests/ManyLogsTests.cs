@@ -166,6 +166,27 @@ public sealed class ManyLogsTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_first_records_that_survive_a_power_failure_keep_their_topic_id(bool isKilledBefore)
+    {
+        int survived = 0;
+        for (ulong seed = 0; seed < 200; seed++)
+        {
+            var test = new TestLog(disk: new SimulatedDisk(seed));
+            test.Open();
+            test = isKilledBefore ? test.Restart() : test;
+            test.Open().Append(TestLog.Batch());
+            TestLog again = test.Restart(losePower: true);
+            LogOpenResult opened = again.Directory.Open(TestLog.Partition, TestLog.TopicId, again.Config, TestLog.Now);
+            Assert.True(opened.Log is not null, opened.Message);
+            survived += opened.Log.LogEndOffset > Offset.Zero ? 1 : 0;
+        }
+
+        Assert.True(survived > 0);
+    }
+
     [Fact]
     public void A_partition_without_records_takes_the_id_that_is_asked_for_where_its_own_was_lost()
     {

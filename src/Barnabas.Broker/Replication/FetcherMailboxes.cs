@@ -3,8 +3,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>Where the fetchers of a broker do what would block a reactor.</summary>
-/// <param name="Repairs">For truncations and flushes.</param>
-/// <param name="Appends">For <see cref="BulkAppend"/>.</param>
+/// <param name="Repairs">For truncations.</param>
+/// <param name="Appends">For <see cref="BulkAppend"/> and <see cref="FollowerFlush"/>.</param>
 internal sealed record FetcherMailboxes(IMailbox Repairs, IMailbox Appends)
 {
     /// <summary>Each fetcher has one response at a time, so this many leaders are copied from in parallel.</summary>

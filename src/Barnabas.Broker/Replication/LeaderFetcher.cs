@@ -32,6 +32,7 @@ internal sealed class LeaderFetcher : WorkItem
     private readonly LeaderFetcher? _express;
     private readonly HashSet<Partition> _expressPartitions = [];
     private readonly ConcurrentQueue<(Partition Partition, LeaderEpoch? Epoch)> _inbox = new();
+    private readonly List<Partition> _newLogs = [];
     private BulkAppend? _bulk;
     private bool _isRequestInFlight;
     private bool _isFlushing;
@@ -128,6 +129,14 @@ internal sealed class LeaderFetcher : WorkItem
             return;
         }
 
+        if (isPlain
+            && followed is { TakesResponse: true, Partition: { HasFailed: false, Log.IsTopicIdDurable: false } })
+        {
+            // The append would block the reactor. The records are fetched again after the sync.
+            _newLogs.Add(followed.Partition);
+            return;
+        }
+
         _core.OnRecords(
             followed,
             (ErrorCode)result.ErrorCode,
@@ -217,16 +226,34 @@ internal sealed class LeaderFetcher : WorkItem
             return;
         }
 
+        if (_newLogs.Count > 0)
+        {
+            Flush([.. _newLogs], SyncTopicId);
+            _newLogs.Clear();
+            return;
+        }
+
         List<Partition> unflushed = _core.FindUnflushed(_channel.Reactor.Now);
         if (unflushed.Count > 0)
         {
-            _isFlushing = true;
-            _mailboxes.Repairs.Post(new FlushItem(this, unflushed));
+            Flush(unflushed, static log => log.FlushRecords() == ErrorCode.None);
         }
         else
         {
             Fetch();
         }
+    }
+
+    private static bool SyncTopicId(PartitionLog log)
+    {
+        log.PrepareAppend([]);
+        return log.IsTopicIdDurable;
+    }
+
+    private void Flush(List<Partition> partitions, Func<PartitionLog, bool> sync)
+    {
+        _isFlushing = true;
+        new FollowerFlush(partitions, sync, _channel.Reactor, OnFlushed).Start(_mailboxes.Appends);
     }
 
     private void Fetch()
@@ -310,24 +337,6 @@ internal sealed class LeaderFetcher : WorkItem
     private sealed class WakeTimer(LeaderFetcher owner) : TimerItem
     {
         public override void Fire() => owner.SendRequest();
-    }
-
-    /// <summary>Runs on the blocking mailbox, and then again on the reactor.</summary>
-    private sealed class FlushItem(LeaderFetcher owner, List<Partition> unflushed) : WorkItem
-    {
-        private List<Partition>? _failed;
-
-        public override void Run()
-        {
-            if (_failed is not null)
-            {
-                owner.OnFlushed(unflushed, _failed);
-                return;
-            }
-
-            _failed = unflushed.FindAll(static partition => partition.Log.FlushRecords() != ErrorCode.None);
-            owner._channel.Reactor.Post(this);
-        }
     }
 
     /// <summary>Runs on the blocking mailbox, and then again on the reactor.</summary>

@@ -227,7 +227,6 @@ internal sealed class DirectoryCheckpoints(
     {
         lock (_offsets)
         {
-            SyncTopicIds();
             if (_isMarked && found.HighWatermarks.Count == 0)
             {
                 AtomicFile.Write(disk, found.Path, OffsetCheckpoint.HighWatermarks, _highWatermarks.Of(openLogs()));
@@ -384,28 +383,6 @@ internal sealed class DirectoryCheckpoints(
 
     public void WriteMarker(CleanShutdownMarker marker) =>
         AtomicFile.Write(disk, found.Path, CleanShutdownMarker.Name, marker.Format());
-
-    /// <summary>
-    /// A start takes a high watermark as proof that the topic id was durable. This concerns only logs that have got
-    /// records before <see cref="LogDirectory.SyncCreated"/>.
-    /// </summary>
-    private void SyncTopicIds()
-    {
-        foreach (PartitionLog log in openLogs())
-        {
-            if (log is { IsNew: true, Flusher.IsNameDurable: false, HighWatermark.Value: > 0 })
-            {
-                try
-                {
-                    PartitionMetadataFile.Sync(disk, log.Identity.Directory);
-                }
-                catch (DiskException failure) when (failure.Error == DiskError.NotFound)
-                {
-                    // The log was deleted or moved meanwhile.
-                }
-            }
-        }
-    }
 
     private Dictionary<TopicPartition, Offset> Collect(
         Dictionary<TopicPartition, Offset> others, Func<PartitionLog, Offset> offset)

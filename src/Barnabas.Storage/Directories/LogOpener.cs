@@ -162,8 +162,8 @@ internal sealed class LogOpener(
             };
         }
 
-        // The topic id is synced before a high watermark above zero is checkpointed. A validated position is from this
-        // boot, so no power failure can have taken the topic id since.
+        // Earlier releases synced the topic id only after the first records. A validated position is from this boot, so
+        // no power failure can have taken the topic id since.
         bool mayBeTorn = MayBeUnfinished(opening)
             && opening is { HighWatermark.Value: 0, Validated: null }
             && !_wasOnlyKilled;
@@ -195,8 +195,7 @@ internal sealed class LogOpener(
             log.Flusher.Flush(FlushScope.Everything);
         }
 
-        // The log may have been created just before the process was killed. That is likely if no checkpoint has it, and
-        // a power failure would then take the topic id from all records that are appended until it is synced.
+        // The log may have been created just before the process was killed. That is likely if no checkpoint has it.
         bool mayBeUnfinished = MayBeUnfinished(opening);
         bool isCreated = opening.IsNew || (mayBeUnfinished && !checkpoints.Contain(partition));
         logs.Add(log, isCreated, isPerhapsCreated: mayBeUnfinished);

@@ -12,6 +12,7 @@ internal readonly struct BatchAppender(LogState log, LogFlusher flusher, LogServ
     {
         try
         {
+            flusher.SyncTopicId();
             _ = log.Contents.Segments.Active.Indexes;
             if (log.Contents.Producers.MayLackBatches
                 && RecordBatch.Probe(records, out int size) == BatchFrame.Whole
@@ -212,6 +213,7 @@ internal readonly struct BatchAppender(LogState log, LogFlusher flusher, LogServ
     private void Store(
         ReadOnlySpan<byte> bytes, Offset first, Offset last, long maxTimestamp, LogConfig config, long nowMs)
     {
+        flusher.SyncTopicId();
         SegmentStore segments = log.Contents.Segments;
         if (LogWriter.IsRollDue(segments.Active, bytes.Length, last, maxTimestamp, config, nowMs))
         {

@@ -17,6 +17,7 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
     private (Offset RecoveryPoint, long SinceMs)? _flushed;
     private volatile bool _namesChanged = true;
     private bool _isNameDurable = opened.IsNameDurable;
+    private volatile bool _isTopicIdSynced = opened.EndOffset > opened.LogStartOffset;
     private long _durableBase = opened.IsNameDurable ? opened.Contents.Segments.All[0].BaseOffset.Value : 0;
 
     // The content of the temporary epoch file, if it is to be put in place.
@@ -35,6 +36,22 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
 
     /// <summary>True once the folder and its topic id have been synced.</summary>
     public bool IsNameDurable => Volatile.Read(ref _isNameDurable);
+
+    /// <summary>False until the topic id of a new log is synced, which precedes its first record.</summary>
+    public bool IsTopicIdDurable => _isTopicIdSynced || IsNameDurable;
+
+    /// <summary>
+    /// Records that survive a power failure are useless without their topic id. Takes no lock; blocks on the device
+    /// unless <see cref="IsTopicIdDurable"/>.
+    /// </summary>
+    public void SyncTopicId()
+    {
+        if (!IsTopicIdDurable)
+        {
+            PartitionMetadataFile.Sync(disk, log.Identity.Directory);
+            _isTopicIdSynced = true;
+        }
+    }
 
     /// <summary>Segment files were created or renamed, which is not durable before the directory is synced.</summary>
     public void NamesChanged() => _namesChanged = true;

@@ -122,6 +122,9 @@ public sealed class PartitionLog
     public bool AwaitsFlush =>
         Config.FlushMessages != long.MaxValue && LogEndOffset - RecoveryPoint >= Config.FlushMessages;
 
+    /// <summary>False if the next append would first sync the topic id, so that a reactor must not make it.</summary>
+    public bool IsTopicIdDurable => _flusher.IsTopicIdDurable;
+
     /// <summary>The start offsets of the leader epochs.</summary>
     public LeaderEpochCache LeaderEpochs => _state.Contents.Epochs;
 
@@ -275,8 +278,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// To be called without the gate before a client's batch is appended. After a restart the append may need an index
-    /// that must be rebuilt, or earlier batches of its producer. They are read now, so that others do not wait.
+    /// To be called without the gate before an append, which may need a synced topic id, a rebuilt index, or earlier
+    /// batches of its producer. That is done now, so that others do not wait.
     /// </summary>
     public void PrepareAppend(ReadOnlySpan<byte> records) => Appender.Prepare(records);
 

@@ -92,8 +92,6 @@ public sealed class ExpandingBatchTests : IDisposable
     public void Large_requests_take_turns_with_them()
     {
         const int Expanding = 50;
-        _connection.Send(Wire.Frame(Request(Expanding, acks: -1), 9));
-        Assert.True(_codec.Waiting.Wait(Patience));
         using RawConnection other = _node.Connect();
         ProduceRequest large = Wire.Produce("t", TestBatch.Of("v"), partition: Expanding);
         for (int i = Expanding + 1; i < Expanding + 1_100; i++)
@@ -101,6 +99,10 @@ public sealed class ExpandingBatchTests : IDisposable
             large.TopicData[0].PartitionData.Add(new() { Index = i, Records = TestBatch.Of("v") });
         }
 
+        // The first records of a log wait for the disk.
+        Assert.Equal(ErrorCode.None, Error(other.Ask<ProduceResponse>(large, 9)));
+        _connection.Send(Wire.Frame(Request(Expanding, acks: -1), 9));
+        Assert.True(_codec.Waiting.Wait(Patience));
         other.Send(Wire.Frame(large, 9));
         int expanded = 0;
         while (other.Socket.Available == 0 && expanded < Expanding - 1)

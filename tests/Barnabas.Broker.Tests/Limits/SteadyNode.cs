@@ -59,6 +59,7 @@ internal sealed class SteadyNode : IDisposable
     public Partition Lead(TopicPartition id, Uuid topicId)
     {
         PartitionLog log = _directories.All[0].Open(id, topicId, Config, TestBatch.Now).Log!;
+        _directories.All[0].SyncCreated();
         Partition partition = Partition.Online(id, topicId, new BrokerStandings(new BrokerId(1)), log);
         partition.Apply(
             new PartitionLeadership(

@@ -1,12 +1,13 @@
 using Barnabas.Kernel;
+using Barnabas.Records;
 
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Appends the compressed batches that expand too far for one turn of a reactor, and those whose schemas must be
-/// validated first: on the mailbox for bulk requests, one in each turn, so that requests take turns there. Then the job
-/// continues on the mailbox of its request. Later records cannot overtake them: until all are appended, the connection
-/// is not read from, or later requests wait behind them in the <see cref="VerifiedProduceQueue"/>.
+/// Appends the batches that would hold up a reactor: those that expand too far, need a schema check, or are the first
+/// of a log whose topic id is not synced yet. The sync runs on a blocking mailbox, the rest on that for bulk requests,
+/// one batch in each turn. Then the job continues on the mailbox of its request. Later records cannot overtake them:
+/// the connection is not read from meanwhile, or later requests wait in the <see cref="VerifiedProduceQueue"/>.
 /// </summary>
 /// <param name="bytes">Where the records of the job's items are.</param>
 /// <param name="release">Called once <paramref name="bytes"/> are not needed any more.</param>
@@ -17,6 +18,7 @@ internal sealed class PostponedProduce(
     private readonly IMailbox _worker = request.Workspace.BulkRequests;
     private readonly IMailbox _home = request.Mailbox;
     private readonly Connection _connection = request.Connection;
+    private readonly ProduceJobPool _jobs = request.Scratch<ProduceJobPool>();
     private readonly short _version = request.Version;
     private volatile bool _isCancelled;
     private int _next;
@@ -28,6 +30,15 @@ internal sealed class PostponedProduce(
     public void Begin()
     {
         request.Parked = this;
+        foreach (ref readonly ProduceItem item in job.Items)
+        {
+            if (item.AwaitsTopicId)
+            {
+                request.Workspace.LongRequests.Post(new ActionItem(SyncTopicIds));
+                return;
+            }
+        }
+
         _worker.Post(this);
     }
 
@@ -74,6 +85,50 @@ internal sealed class PostponedProduce(
             {
                 (_isDone ? _home : _worker).Post(this);
             }
+        }
+    }
+
+    /// <summary>Blocks. A failure is reported by the append.</summary>
+    private void SyncTopicIds()
+    {
+        try
+        {
+            foreach (ref readonly ProduceItem item in job.Items)
+            {
+                if (item.AwaitsTopicId)
+                {
+                    item.Partition!.Log.PrepareAppend([]);
+                }
+            }
+        }
+        finally
+        {
+            _home.Post(new ActionItem(AppendSynced));
+        }
+    }
+
+    /// <summary>On the mailbox of the request, so that small batches do not wait behind bulk requests.</summary>
+    private void AppendSynced()
+    {
+        _hasFailed = true;
+        try
+        {
+            ExpansionBudget budget = _jobs.BudgetOf(_connection, _home.Now);
+            foreach (ref ProduceItem item in job.Items)
+            {
+                if (item.AwaitsTopicId && !_isCancelled)
+                {
+                    Span<byte> records = RecordsOf(item).Span;
+                    handler.AppendPartition(ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget);
+                }
+            }
+
+            _hasFailed = false;
+        }
+        finally
+        {
+            _isDone = _hasFailed || !TryFindNext();
+            (_isDone ? _home : _worker).Post(this);
         }
     }
 

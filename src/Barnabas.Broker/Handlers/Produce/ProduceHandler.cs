@@ -31,7 +31,7 @@ internal sealed class ProduceHandler(
     {
         None,
 
-        /// <summary>Some are too large to decompress on a reactor, or need their schemas checked.</summary>
+        /// <summary>Some would take too long on a reactor: see <see cref="PostponedProduce"/>.</summary>
         Postponed,
 
         /// <summary>The transaction coordinator must confirm a partition first. Others may be postponed, too.</summary>
@@ -203,7 +203,7 @@ internal sealed class ProduceHandler(
 
     /// <summary>Appends the records of one partition, or records the error.</summary>
     /// <param name="refusal">An error that was found before.</param>
-    /// <param name="budget">Limits decompression. If it is exceeded, the item is only marked as postponed.</param>
+    /// <param name="budget">Given on a reactor. An item that would take long there is only postponed.</param>
     public void AppendPartition(
         ref ProduceItem item,
         short acks,
@@ -213,6 +213,15 @@ internal sealed class ProduceHandler(
         MonotonicTime now,
         ExpansionBudget? budget = null)
     {
+        item.AwaitsTopicId = budget is not null
+            && refusal == ErrorCode.None
+            && item.Partition is { IsOnline: true, Leadership.IsLocal: true, Log.IsTopicIdDurable: false };
+        if (item.AwaitsTopicId)
+        {
+            item.IsPostponed = true;
+            return;
+        }
+
         item.Result = refusal != ErrorCode.None
             ? AppendResult.Refused(refusal, null)
             : acks is >= -1 and <= 1 || item.Absence == ErrorCode.TopicAuthorizationFailed

@@ -57,5 +57,8 @@ internal struct ProduceItem : INamesPartition
     /// <summary><c>flush.messages</c> of the topic requires a flush before these records are acknowledged.</summary>
     public bool AwaitsFlush;
 
+    /// <summary>It was postponed because the topic id of its new log must be synced first.</summary>
+    public bool AwaitsTopicId;
+
     readonly Partition? INamesPartition.NamedPartition => Partition;
 }
