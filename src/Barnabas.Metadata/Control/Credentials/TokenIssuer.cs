@@ -13,6 +13,7 @@ namespace Barnabas.Metadata;
 public sealed class TokenIssuer(ConfigValues values)
 {
     private readonly byte[] _secret = Encoding.UTF8.GetBytes(TokenKeys.SecretKey.In(values) ?? "");
+    private TokenIndex? _index;
 
     /// <summary>False if <c>delegation.token.secret.key</c> is not set.</summary>
     public bool IsEnabled => _secret.Length > 0;
@@ -64,8 +65,7 @@ public sealed class TokenIssuer(ConfigValues values)
     internal DelegationTokenRecord RequireToken(ControllerStep step, byte[] hmac, string principal)
     {
         RequireEnabled(step);
-        DelegationTokenRecord token = step.Image.DelegationTokens.Values
-            .FirstOrDefault(token => CryptographicOperations.FixedTimeEquals(HmacOf(token.TokenId), hmac))
+        DelegationTokenRecord token = (_index ??= new TokenIndex(HmacOf)).Find(step.Image.DelegationTokens, hmac)
             ?? throw new ControllerException(ErrorCode.DelegationTokenNotFound, "There is no such token.");
         return token.Owner == principal || token.Renewers.Contains(principal)
             ? token
