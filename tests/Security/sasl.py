@@ -299,6 +299,9 @@ class OneNode:
         expect(node.kcat("SCRAM-SHA-256", "dave", "-L", "-m", "60", password="a=b").returncode, 0, "dave's login")
         node.tool("configs", "--alter", "--user", "dave", "--delete-config", "SCRAM-SHA-256")
         expect(node.tool("configs", "--describe", "--user", "dave"), "", "a deleted user")
+        node.tool("configs", "--alter", "--user", "*", "--add-config", "SCRAM-SHA-256=[password=star]")
+        node.tool("configs", "--alter", "--user", "*", "--delete-config", "SCRAM-SHA-256")
+        expect("'*'" in node.tool("configs", "--describe", "--entity-type", "users"), False, "the deleted user *")
         for mistake in (
             f"SCRAM-SHA-256=[pasword={WRONG}]",
             f"SCRAM-SHA-256=iterations=8192,password={WRONG}",

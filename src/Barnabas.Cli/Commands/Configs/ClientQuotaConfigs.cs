@@ -7,17 +7,22 @@ namespace Barnabas.Cli;
 /// <summary>Shows and changes quotas, and with them the credentials of users, for <c>barnabas configs</c>.</summary>
 /// <param name="entity">
 /// By <c>user</c>, <c>client-id</c> or <c>ip</c>, in the order of the command line: a name, null for the default,
-/// <c>*</c> for all names.
+/// <see cref="All"/> for all names.
 /// </param>
 internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<string, string?> entity, bool asJson)
 {
-    /// <summary>Stands for all names of a type.</summary>
-    public const string All = "*";
+    /// <summary>Stands for all names of a type. No argument can have this value.</summary>
+    public const string All = "\0";
+
+    /// <summary>All names in a query, but an ordinary name in a change of credentials.</summary>
+    public const string Wildcard = "*";
 
     public async Task<int> DescribeAsync(Messages messages, CancellationToken cancellation)
     {
+        Dictionary<string, string?> filter =
+            entity.ToDictionary(static part => part.Key, static part => part.Value is All ? Wildcard : part.Value);
         IReadOnlyList<ClientQuota> quotas = await admin
-            .DescribeClientQuotasAsync(entity, withOthers: false, cancellation).ConfigureAwait(false);
+            .DescribeClientQuotasAsync(filter, withOthers: false, cancellation).ConfigureAwait(false);
         ILookup<string, ScramCredential> credentials =
             (await new ScramCredentialConfigs(admin, entity).ReadAsync(messages, cancellation).ConfigureAwait(false))
             .ToLookup(static credential => credential.User);
@@ -61,7 +66,7 @@ internal sealed class ClientQuotaConfigs(KafkaAdmin admin, IReadOnlyDictionary<s
 
     private async Task AlterQuotasAsync(IReadOnlyList<ConfigAlteration> changes, CancellationToken cancellation)
     {
-        if (entity.Values.Contains(All))
+        if (entity.Values.Any(static name => name is All or Wildcard))
         {
             throw new CommandFailure("an entity name must be specified with --alter of quotas");
         }

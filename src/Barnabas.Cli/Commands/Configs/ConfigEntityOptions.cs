@@ -60,7 +60,7 @@ internal sealed class ConfigEntityOptions
     }
 
     /// <summary>The clients whose quotas are meant, for <see cref="ClientQuotaConfigs"/>; null if none are.</summary>
-    public IReadOnlyDictionary<string, string?>? SelectClients(ParseResult parsed)
+    public IReadOnlyDictionary<string, string?>? SelectClients(ParseResult parsed, bool isQuery)
     {
         // In the order in which Kafka's tool takes them: names first.
         OrderedDictionary<string, string?> clients = [];
@@ -89,6 +89,14 @@ internal sealed class ConfigEntityOptions
                 clients[type] = place >= names.Count ? ClientQuotaConfigs.All
                     : names[place] == ConfigEntity.Defaults ? null
                     : names[place];
+            }
+        }
+
+        for (int place = 0; isQuery && place < clients.Count; place++)
+        {
+            if (clients.GetAt(place).Value == ClientQuotaConfigs.Wildcard)
+            {
+                clients.SetAt(place, ClientQuotaConfigs.All);
             }
         }
 

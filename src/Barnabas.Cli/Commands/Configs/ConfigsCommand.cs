@@ -54,7 +54,7 @@ internal sealed class ConfigsCommand
         }
 
         parsed.RefuseOthers(parsed.GetValue(_alter) ? _alter : _describe, ([_add, _addFile, _delete], [_alter]));
-        IReadOnlyDictionary<string, string?>? clients = _entity.SelectClients(parsed);
+        IReadOnlyDictionary<string, string?>? clients = _entity.SelectClients(parsed, parsed.GetValue(_describe));
         ConfigEntity entity = clients is null ? _entity.Select(parsed) : default;
         if (parsed.GetValue(_zooKeeper) is { } connect)
         {
