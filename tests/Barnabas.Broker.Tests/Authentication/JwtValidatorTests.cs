@@ -1,6 +1,8 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json;
 using Barnabas.Security;
 
 namespace Barnabas.Broker.Tests;
@@ -106,6 +108,40 @@ public sealed class JwtValidatorTests : IDisposable
         _keys.Refresh();
         AssertRefused(_provider.Token(), "is not in the provider");
         Assert.NotNull(Validate(other.Token()).Principal);
+    }
+
+    [Theory]
+    [InlineData("'e':'AQAB','x5c':['@','@'],'x5u':'a','d':'AQAB'", true)]
+    [InlineData("'e':'AQAB','x5c':[],'x5u':null,'p':5", true)]
+    [InlineData("'e':'Aw','x5c':['@']", false)]
+    [InlineData("'e':'AQAB','x5c':'@'", false)]
+    [InlineData("'e':'AQAB','x5c':['@','AAAA']", false)]
+    [InlineData("'e':'AQAB','x5c':['@',null]", false)]
+    [InlineData("'e':'AQAB','x5u':5", false)]
+    [InlineData("'e':'AQAB','d':5", false)]
+    [InlineData("'e':'AQAB','d':null", false)]
+    [InlineData("'e':'AQAB','d':'AQAB','p':'AQAB'", false)]
+    public void A_key_with_a_malformed_member_is_skipped(string members, bool isUsed)
+    {
+        using RSA rsa = RSA.Create(2048);
+        using X509Certificate2 certificate =
+            new CertificateRequest("CN=a", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+                .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow);
+        string key = $"{{'kty':'RSA','n':'{Base64Url.EncodeToString(rsa.ExportParameters(false).Modulus)}',{members}}}"
+            .Replace("@", Convert.ToBase64String(certificate.RawData)).Replace('\'', '"');
+        Assert.Equal(isUsed, SigningKey.Parse(JsonElement.Parse(key)) is not null);
+    }
+
+    [Theory]
+    [InlineData("null", true)]
+    [InlineData("5", false)]
+    [InlineData("[]", false)]
+    public void A_key_set_consists_of_objects(string entry, bool isUsed)
+    {
+        using TestProvider other = new("two");
+        _keySet = $$"""{"keys":[{{entry}},{{other.Key}}]}""";
+        _keys.Refresh();
+        Assert.Equal(isUsed, Validate(other.Token()).Principal is not null);
     }
 
     [Fact]

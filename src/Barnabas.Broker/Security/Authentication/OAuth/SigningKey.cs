@@ -34,9 +34,7 @@ internal sealed class SigningKey
         if (key.Texts("x5c") is [var first, ..])
         {
             using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(first));
-            // The public key of a certificate contains the modulus, or the coordinates.
-            if (certificate.GetPublicKey().AsSpan()
-                .IndexOf(Base64UrlEncoder.DecodeBytes(numbers.N ?? numbers.X).AsSpan().TrimStart((byte)0)) < 0)
+            if (!Certifies(certificate, numbers))
             {
                 throw new FormatException();
             }
@@ -58,6 +56,7 @@ internal sealed class SigningKey
             return key.Text("kty") is "RSA" or "EC" && key.Text("use") is null or "sig"
                 && (!key.Has("key_ops")
                     || key["key_ops"].EnumerateArray().Any(static element => element.ValueEquals("verify")))
+                && HasValidExtras(json)
                 ? new SigningKey(key)
                 : null;
         }
@@ -73,6 +72,39 @@ internal sealed class SigningKey
         && (header.KeyId is null || header.KeyId == _id)
         && Agree(_algorithm, header.Algorithm)
         && Agree(_sha1Thumbprint, header.Sha1Thumbprint) && Agree(_sha256Thumbprint, header.Sha256Thumbprint);
+
+    /// <summary>Apache Kafka also parses the members that no signature needs, and skips the key if it fails.</summary>
+    private static bool HasValidExtras(JsonElement json)
+    {
+        JwtObject key = new(json);
+        foreach (string certificate in key.Texts("x5c").Skip(1))
+        {
+            X509CertificateLoader.LoadCertificate(Convert.FromBase64String(certificate)).Dispose();
+        }
+
+        string[] privateNumbers = !json.TryGetProperty("d", out _) ? []
+            : key.Text("kty") == "RSA" && json.TryGetProperty("p", out _) ? ["d", "p", "q", "dp", "dq", "qi"]
+            : ["d"];
+        return key["x5c"].ValueKind is JsonValueKind.Undefined or JsonValueKind.Array
+            && key["x5u"].ValueKind is JsonValueKind.Undefined or JsonValueKind.String
+            && Array.TrueForAll(privateNumbers, name => key.Text(name) is not null);
+    }
+
+    private static bool Certifies(X509Certificate2 certificate, JsonWebKey key)
+    {
+        using RSA? rsa = certificate.GetRSAPublicKey();
+        if (rsa?.ExportParameters(includePrivateParameters: false) is { } numbers)
+        {
+            return Same(numbers.Modulus, key.N) && Same(numbers.Exponent, key.E);
+        }
+
+        using ECDsa? curve = certificate.PublicKey.GetECDsaPublicKey();
+        return curve?.ExportParameters(includePrivateParameters: false).Q is { } point
+            && Same(point.X, key.X) && Same(point.Y, key.Y);
+
+        static bool Same(ReadOnlySpan<byte> number, string? text) => text is not null
+            && number.TrimStart((byte)0).SequenceEqual(Base64UrlEncoder.DecodeBytes(text).AsSpan().TrimStart((byte)0));
+    }
 
     private static bool Agree(string? one, string? other) => one is null || other is null || one == other;
 }

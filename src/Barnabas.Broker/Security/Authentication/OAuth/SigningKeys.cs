@@ -135,7 +135,10 @@ internal sealed class SigningKeys(string name, Func<string> read, TimeProvider t
         try
         {
             JwtObject set = new(JsonElement.Parse(json, new JsonDocumentOptions { AllowDuplicateProperties = false }));
-            return [.. set["keys"].EnumerateArray().Select(SigningKey.Parse).OfType<SigningKey>()];
+            JsonElement[] entries = [.. set["keys"].EnumerateArray()];
+            return Array.TrueForAll(entries, static key => key.ValueKind is JsonValueKind.Object or JsonValueKind.Null)
+                ? [.. entries.Select(SigningKey.Parse).OfType<SigningKey>()]
+                : throw new JsonException();
         }
         catch (Exception error) when (error is ArgumentException or JsonException or InvalidOperationException)
         {
