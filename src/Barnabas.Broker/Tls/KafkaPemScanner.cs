@@ -20,6 +20,8 @@ internal sealed partial class KafkaPemScanner(string text)
         .. Block().Matches($"{text}\n").Select(static block => string.Concat(block.Groups["body"].Value.Split())),
     ];
 
+    public bool FindsAny => _bodies.Count > 0;
+
     public bool Finds(X509Certificate2 certificate) =>
         _bodies.Contains(Convert.ToBase64String(certificate.RawDataMemory.Span));
 

@@ -115,25 +115,37 @@ internal sealed class TlsFiles
         X509Certificate2Collection trusted = Guard(key, () => _trustStore is null
             ? TrustStore.FromPem(text)
             : TrustStore.Read(_trustStore, _values[TlsKeys.TrustStorePassword]));
-        if (trusted.Count > 1 && _values.ClientAuth != TlsClientAuth.None
-            && Guard(key, () => TrustStore.IsAmbiguous(_trustStore ?? Encoding.UTF8.GetBytes(text))))
+        if (trusted.Count > 0 && _values.ClientAuth != TlsClientAuth.None)
         {
-            return KeepThoseOfKafka(key, trusted, _trustStore is null ? text : Encoding.UTF8.GetString(_trustStore));
+            byte[] bytes = _trustStore ?? Encoding.UTF8.GetBytes(text);
+            if (Guard(key, () => TrustStore.IsUnmarked(bytes, _values[TlsKeys.TrustStorePassword])))
+            {
+                throw Problem(
+                    key,
+                    "marks no certificate as trusted, so Apache Kafka admits no client with it. Use a PEM file, or "
+                        + "create the store with keytool -importcert");
+            }
+
+            // It finds none in a binary store, nor in text with which Apache Kafka does not start.
+            KafkaPemScanner scanner = new(Encoding.UTF8.GetString(bytes));
+            if (scanner.FindsAny || Guard(key, () => TrustStore.IsAmbiguous(bytes)))
+            {
+                return KeepThoseOfKafka(key, trusted, scanner);
+            }
         }
 
         return trusted.Count > 0 ? [.. trusted] : throw Problem(key, "contains no certificate");
     }
 
     /// <summary>An authority that had no effect in Apache Kafka must not begin to admit clients.</summary>
-    private X509Certificate2[] KeepThoseOfKafka(ConfigKey key, X509Certificate2Collection all, string pem)
+    private X509Certificate2[] KeepThoseOfKafka(ConfigKey key, X509Certificate2Collection all, KafkaPemScanner scanner)
     {
         const string Remedy = "Put a line break after each BEGIN and END marker (\\n in a properties file), and remove "
             + "the certificates that must not be trusted";
-        KafkaPemScanner scanner = new(pem);
         X509Certificate2[] kept = [.. all.Where(scanner.Finds)];
         if (kept.Length == 0)
         {
-            throw Problem(key, $"has several certificates, of which Apache Kafka can read none. {Remedy}");
+            throw Problem(key, $"has no CERTIFICATE block that Apache Kafka reads. {Remedy}");
         }
 
         if (kept.Length < all.Count)

@@ -38,6 +38,10 @@ internal static class Pkcs12Entries
         }
     }
 
+    /// <summary>The store has neither keys nor marks.</summary>
+    public static bool IsUnmarked(byte[] bytes, string? password) => !BagsOf(bytes, password).Exists(
+        static bag => bag is Pkcs12KeyBag or Pkcs12ShroudedKeyBag || Attribute(bag, TrustedByJava) is not null);
+
     private static List<Pkcs12SafeBag> BagsOf(byte[] bytes, string? password)
     {
         Pkcs12Info store = Pkcs12Info.Decode(bytes, out _);

@@ -31,6 +31,10 @@ public static class TrustStore
         && PemBlock.Parse(StoreFile.TextOf(bytes)).FindAll(static block => block.IsCertificate) is { Count: > 1 } blocks
         && !blocks.TrueForAll(static block => block.IsSeparate);
 
+    /// <summary>True for a PKCS#12 store in which Java trusts nothing. Call <see cref="Read"/> first.</summary>
+    public static bool IsUnmarked(byte[] bytes, string? password) =>
+        StoreFile.FormatOf(bytes) == StoreFormat.Pkcs12 && Pkcs12Entries.IsUnmarked(bytes, password);
+
     /// <summary>Reads a file, or the files of a directory that contain certificates.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static X509Certificate2Collection ReadPath(string path, string? password)
