@@ -42,15 +42,26 @@ public sealed class GatewayLogins
             }
 
             ISaslServer server = mechanism.Begin();
-            SaslOutcome outcome = server.Evaluate(exchange.Begin());
+            SaslOutcome outcome = user is null && secret.Contains(OAuthBearerClient.Separator)
+                ? SaslOutcome.Malformed()
+                : server.Evaluate(exchange.Begin());
             while (outcome is { Principal: null, Failure: null })
             {
                 outcome = server.Evaluate(exchange.Respond(outcome.Reply)!);
             }
 
+            // A listener accepts a token that has expired within the clock skew, but serves no request for it.
+            if (outcome.ExpiresAtMs <= sasl.Time.UnixMilliseconds)
+            {
+                outcome = SaslOutcome.Fail("the token has expired", "Have the client fetch a new one");
+            }
+
             if (outcome.Failure is null)
             {
-                return new GatewayUser(outcome.Principal!, peer.Address, _authorizer);
+                return new GatewayUser(outcome.Principal!, peer.Address, _authorizer)
+                {
+                    ExpiresAtMs = outcome.ExpiresAtMs,
+                };
             }
 
             failures.Add((mechanism.Name, outcome.Failure));
@@ -65,6 +76,10 @@ public sealed class GatewayLogins
             ? throw new SaslException("The credentials cannot be checked at the moment.")
             : null;
     }
+
+    /// <summary>Whether the token with which a user has logged in has expired since.</summary>
+    public bool HasExpired(string listener, GatewayUser user) =>
+        user.ExpiresAtMs is { } end && end <= _sasl.ListenerOf(listener)!.Time.UnixMilliseconds;
 
     private ISaslClient? ClientOf(string mechanism, string? user, string secret) => (mechanism, user) switch
     {

@@ -20,6 +20,9 @@ public sealed class GatewayUser
 
     public string Principal { get; }
 
+    /// <summary>Unix time; null if the credentials do not expire.</summary>
+    internal long? ExpiresAtMs { get; init; }
+
     /// <summary>Checks the present ACLs.</summary>
     /// <param name="loggedAs">The request that the authorizer's log names; null if the check filters a list.</param>
     public bool IsAllowed(Permission permission, string resource, ApiKey? loggedAs) => _authorizer?.Check(

@@ -57,6 +57,11 @@ internal sealed class RegistryEndpoint(
                 ? await _logins.CheckAsync(
                     context.Request.Headers.Authorization.ToString(), new(address, context.Connection.RemotePort))
                 : registry.Logins.Identify(UserOfCertificate(context), address);
+            if (registry.Logins.HasExpired(access.Listener.Name, user))
+            {
+                throw new RegistryException(RegistryError.Unauthenticated, "The token has expired.");
+            }
+
             RegistryRequest request = new(
                 context.Request.Method,
                 context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget,
