@@ -52,6 +52,9 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
 
     public SchemaRegistry Registry => _registry!.Value;
 
+    /// <summary>The broker accepts no connection from this address.</summary>
+    public bool IsBanned(IPAddress address) => _broker?.IsBanned(address) ?? false;
+
     public TlsParameters? TlsOf(string listener) =>
         _broker?.Tls.FirstOrDefault(status => status.Name == listener)?.Parameters;
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using Barnabas.Client;
 using Barnabas.Kernel;
@@ -45,6 +46,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
 
             _guard.CheckOrigin(context.Request);
             context.Response.Headers.CacheControl = "no-store";
+            RefuseBanned(ClientAddress.Of(context, _options.TrustedProxies));
             string path = rest.Value?.TrimStart('/') ?? "";
             if (await (_login.TryRespond(context, path) ?? CallAsync(context, path)) is { } reply)
             {
@@ -66,6 +68,16 @@ public sealed class ConsoleApplication : IAsyncDisposable
         await _plans.DisposeAsync();
         await _sessions.DisposeAsync();
         _schemas.Dispose();
+    }
+
+    /// <summary>Also checks the proxy, because any peer on loopback can claim to be one.</summary>
+    private void RefuseBanned(ClientAddress client)
+    {
+        IPAddress address = client.Proxy is { } proxy && _options.IsBanned(proxy) ? proxy : client.Address;
+        if (_options.IsBanned(address))
+        {
+            throw new ApiException(ApiError.Forbidden, $"max.connections.per.ip is 0 for {address}.");
+        }
     }
 
     private async Task<object?> CallAsync(HttpContext context, string path)

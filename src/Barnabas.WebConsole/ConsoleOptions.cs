@@ -29,6 +29,9 @@ public sealed record ConsoleOptions
     /// <summary>The proxies whose headers name the address of a browser, besides those on loopback.</summary>
     public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
+    /// <summary>Whether the brokers accept no connection from an address, so that the API refuses it too.</summary>
+    public Func<IPAddress, bool> IsBanned { get; init; } = static _ => false;
+
     /// <summary>Accept passwords over HTTP without TLS also from other machines.</summary>
     public bool AllowsPlainHttp { get; init; }
 

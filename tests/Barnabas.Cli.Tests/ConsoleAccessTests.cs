@@ -48,6 +48,17 @@ public class ConsoleAccessTests
         Three + "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER;"
             + "listener.name.a.barnabas.sasl.reserved.users=node",
         "B, PLAIN")]
+    [InlineData(
+        Three + "sasl.enabled.mechanisms=OAUTHBEARER;listener.name.a.barnabas.sasl.reserved.users=x,y;"
+            + "listener.name.b.barnabas.sasl.reserved.users=y, x",
+        "B, OAUTHBEARER")]
+    [InlineData(
+        Three + "sasl.enabled.mechanisms=OAUTHBEARER;listener.name.a.oauthbearer.connections.max.reauth.ms=9",
+        "B, OAUTHBEARER")]
+    [InlineData(
+        Three + "sasl.enabled.mechanisms=OAUTHBEARER;listener.name.b.oauthbearer.connections.max.reauth.ms=9",
+        "refused, local")]
+    [InlineData(Three + "sasl.enabled.mechanisms=OAUTHBEARER;connections.max.reauth.ms=9", "B, OAUTHBEARER")]
     [InlineData("", "IN, local")]
     [InlineData("barnabas.metrics.listener=localhost:9404", "IN, local")]
     [InlineData("barnabas.metrics.listener=", "off")]
@@ -97,6 +108,31 @@ public class ConsoleAccessTests
             $"listener.name.b.{Users}{more}",
         ]);
         Assert.Equal(expected, ConsoleAccess.Of(node)!.Listener);
+    }
+
+    [Theory]
+    [InlineData("plain.Plain", "a", "B")]
+    [InlineData("plain.Plain", "b", null)]
+    [InlineData("scram.Scram", "a", null)]
+    public void The_first_PLAIN_module_with_a_user_counts(string module, string first, string? expected)
+    {
+        string file = Path.GetTempFileName();
+        try
+        {
+            File.WriteAllText(file, $$"""
+                a.KafkaServer { {{Entry(module, first)}} {{Entry(module, first == "a" ? "b" : "a")}} };
+                b.KafkaServer { {{Entry("plain.Plain", "a")}} {{Entry("plain.Plain", "b")}} };
+                """);
+            NodeConfiguration node = Parse($"{Three}java.security.auth.login.config={file}".Split(';'));
+            Assert.Equal(expected, ConsoleAccess.Of(node)!.Listener);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+
+        static string Entry(string name, string password) =>
+            $"org.apache.kafka.common.security.{name}LoginModule required user_ann={password};";
     }
 
     [Fact]

@@ -22,6 +22,18 @@ public sealed class GuardTests : IAsyncLifetime, IAsyncDisposable
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
+    [InlineData("127.0.0.1", "", "403 forbidden")]
+    [InlineData("127.0.0.1", "127.0.0.2", "403 forbidden")]
+    [InlineData("127.0.0.2", "127.0.0.2", "403 forbidden")]
+    [InlineData("127.0.0.2", "127.0.0.3", "200")]
+    public async Task A_banned_browser_or_proxy_is_refused(string banned, string forwarded, string expected)
+    {
+        await using Served console = new(Options with { IsBanned = IPAddress.Parse(banned).Equals });
+        using Browser browser = new(console.Address);
+        Assert.Equal(expected, await browser.ErrorAsync("session", null, ("X-Forwarded-For", forwarded)));
+    }
+
+    [Theory]
     [InlineData("localhost:1", true)]
     [InlineData("[::1]:1", true)]
     [InlineData("CONSOLE.test", true)]

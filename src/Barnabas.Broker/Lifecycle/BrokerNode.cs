@@ -188,6 +188,9 @@ public sealed class BrokerNode
     /// <param name="name">Names the service's mailbox and connections.</param>
     public ClusterGateway CreateGateway(string name) => _opened!.Runtime!.CreateGateway(name);
 
+    /// <summary>The broker accepts no connection from this address.</summary>
+    public bool IsBanned(IPAddress address) => _opened?.Runtime?.IsBanned(address) ?? false;
+
     /// <summary>
     /// Leaves the cluster and closes the connections and logs. <paramref name="whenClosed"/> is called on a mailbox
     /// after the clean-shutdown markers were written. The process may also end without waiting for it.

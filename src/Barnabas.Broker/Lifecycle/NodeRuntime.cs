@@ -73,6 +73,8 @@ internal sealed class NodeRuntime
         Post(first);
     }
 
+    public bool IsBanned(IPAddress address) => _listeners?.BrokerQuota.IsBanned(address) ?? false;
+
     public ClusterGateway CreateGateway(string name) =>
         new(name, _node.Seams, _node.Codecs, _shared.Cluster, _shared.Configs, _node.Peers, Source)
         {

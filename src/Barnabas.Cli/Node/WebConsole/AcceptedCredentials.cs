@@ -7,11 +7,12 @@ namespace Barnabas.Cli;
 internal static class AcceptedCredentials
 {
     private const string Section = "KafkaServer";
+    private const string PlainModule = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
     private static readonly ConfigKey[] KeysOfTokens =
     [
         SaslKeys.JwksUrl, SaslKeys.ExpectedIssuer, SaslKeys.ExpectedAudience, SaslKeys.SubjectClaim,
-        SaslKeys.GroupsClaim, SaslKeys.ScopeClaim, SaslKeys.ClockSkewSeconds, SaslKeys.ReservedUsers,
+        SaslKeys.GroupsClaim, SaslKeys.ScopeClaim, SaslKeys.ClockSkewSeconds,
     ];
 
     public static bool AreSame(NodeConfiguration configuration, IEnumerable<string> listeners, string mechanism)
@@ -31,17 +32,33 @@ internal static class AcceptedCredentials
         IEnumerable<(string, string?)> Of(SaslSettings settings) => mechanism switch
         {
             "PLAIN" => UsersOf(settings, JavaSettings.OfProcess(configuration.Written)),
-            "OAUTHBEARER" => KeysOfTokens.Select(key => (key.Name, settings.Find(key.Name)?.Trim())),
-            _ => settings.Get(SaslKeys.ReservedUsers).Select(static (string, string?) (user) => (user, null)),
+            "OAUTHBEARER" => KeysOfTokens.Select(key => (key.Name, settings.Find(key.Name)?.Trim()))
+                .Concat(ReservedOf(settings)),
+            _ => ReservedOf(settings),
         };
     }
+
+    /// <summary>Only a listener that limits sessions accepts tokens with an expiry in milliseconds.</summary>
+    public static bool HasLaxerExpiry(
+        NodeConfiguration configuration, string listener, IEnumerable<string> others, string mechanism)
+    {
+        return mechanism == SaslMechanisms.OAuthBearer && LimitsSessions(listener) && !others.All(LimitsSessions);
+
+        bool LimitsSessions(string name) =>
+            new SaslSettings(configuration.Written, name, mechanism).Get(SaslKeys.MaxReauthMs) > 0;
+    }
+
+    private static IEnumerable<(string, string?)> ReservedOf(SaslSettings settings) => settings
+        .Get(SaslKeys.ReservedUsers).Select(static (string, string?) (user) => (SaslKeys.ReservedUsers.Name, user));
 
     private static IEnumerable<(string, string?)> UsersOf(SaslSettings settings, JavaSettings java)
     {
         IReadOnlyList<JaasEntry> entries = settings.Jaas is { } property
             ? [JaasParser.ParseProperty(property)]
             : java.FindSection($"{settings.Listener.ToLowerInvariant()}.{Section}") ?? java.FindSection(Section) ?? [];
-        return entries.SelectMany(static entry => entry.Options)
+        return entries.Where(static entry => entry.LoginModule == PlainModule)
+            .SelectMany(static entry => entry.Options)
+            .DistinctBy(static option => option.Key)
             .Where(static option => option.Key.StartsWith("user_", StringComparison.Ordinal))
             .Select(static (string, string?) (option) => (option.Key, option.Value));
     }

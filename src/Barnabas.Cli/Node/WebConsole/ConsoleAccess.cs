@@ -68,17 +68,18 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
         List<ListenerDemands> candidates = UsedByClients(secured);
         string[] withSasl =
             [.. candidates.Where(static demands => demands.UsesSasl).Select(static demands => demands.Name)];
-        List<string> mechanisms =
+        ListenerDemands? chosen =
+            candidates.Where(static demands => demands.UsesSasl).MaxBy(static demands => demands.UsesTls);
+        List<string> mechanisms = chosen is null ? [] :
         [
             .. ConsoleOptions.SupportedMechanisms.Where(mechanism =>
                 candidates.TrueForAll(each => each.Admits(mechanism))
-                && AcceptedCredentials.AreSame(configuration, withSasl, mechanism)),
+                && AcceptedCredentials.AreSame(configuration, withSasl, mechanism)
+                && !AcceptedCredentials.HasLaxerExpiry(configuration, chosen.Name, withSasl, mechanism)),
         ];
-        if (mechanisms is not []
-            && candidates.Where(static demands => demands.UsesSasl).MaxBy(static demands => demands.UsesTls)
-                is { } chosen)
+        if (mechanisms is not [])
         {
-            return new ConsoleAccess(chosen.Name, mechanisms);
+            return new ConsoleAccess(chosen!.Name, mechanisms);
         }
 
         ListenerDemands? weaker = secured.Find(

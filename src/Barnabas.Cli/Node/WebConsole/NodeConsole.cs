@@ -109,6 +109,7 @@ internal sealed class NodeConsole
             .. ConsoleKeys.TrustedProxies.In(_configuration.Values)
                 .Select(static proxy => ConsoleKeys.ParseProxy(proxy)!.Value),
         ],
+        IsBanned = _node.IsBanned,
         IsLocalOnly = _access.IsLocalOnly,
         AllowsPlainHttp = ConsoleKeys.AllowPlainHttp.In(_configuration.Values),
         SchemaRegistry = NamedRegistry ?? (ServesRegistry ? OwnRegistryHandler.Address : null),
