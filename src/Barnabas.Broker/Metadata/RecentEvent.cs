@@ -22,8 +22,11 @@ internal sealed record RecentEvent(string Kind, string Text)
 
     public TopicPartition[] Partitions { get; init; } = [];
 
+    /// <summary>For each of <see cref="Partitions"/>, the range of partition epochs in which it happened.</summary>
+    public (int First, int Last)[] Epochs { get; init; } = [];
+
     public string? Group { get; init; }
 
     /// <summary>An estimate of the memory that it keeps alive. Topic names are shared with the metadata.</summary>
-    public long Bytes => 128 + (2L * (Text.Length + (Group?.Length ?? 0))) + (16L * Partitions.Length);
+    public long Bytes => 128 + (2L * (Text.Length + (Group?.Length ?? 0))) + (24L * Partitions.Length);
 }

@@ -12,7 +12,7 @@ internal sealed class RecentEvents(TimeProvider time)
     public const int EventsMax = 1024;
 
     /// <summary>For each ring. The loss of a broker with 50,000 partitions fits.</summary>
-    public const long BytesMax = 2 * 1024 * 1024;
+    public const long BytesMax = 3 * 1024 * 1024;
 
     private readonly Ring _ofCluster = new();
     private readonly Ring _ofGroups = new();

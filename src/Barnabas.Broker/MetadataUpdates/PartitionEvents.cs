@@ -10,13 +10,14 @@ namespace Barnabas.Broker;
 internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
 {
     private readonly Dictionary<(PartitionChange Change, BrokerId Broker, BrokerId Former, string Why),
-        List<TopicPartition>> _changes = [];
+        List<(TopicPartition Id, (int, int) Epochs)>> _changes = [];
 
     public IEnumerable<RecentEvent> Events => _changes.Select(static change =>
         Describe(change.Key.Change, change.Key.Broker, change.Key.Former, change.Key.Why) with
         {
             Broker = change.Key.Broker,
-            Partitions = [.. change.Value],
+            Partitions = [.. change.Value.Select(static partition => partition.Id)],
+            Epochs = [.. change.Value.Select(static partition => partition.Epochs)],
         });
 
     public void Add(PartitionChange change, BrokerId broker, TopicPartition id, PartitionImage old, PartitionImage now)
@@ -37,12 +38,12 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
                 ?? (now.HasPreferredLeader && now.Isr.Contains(former) ? "is not the preferred leader" : Stopping),
             _ => "",
         };
-        if (!_changes.TryGetValue((change, broker, former, why), out List<TopicPartition>? partitions))
+        if (!_changes.TryGetValue((change, broker, former, why), out List<(TopicPartition, (int, int))>? partitions))
         {
             _changes[(change, broker, former, why)] = partitions = [];
         }
 
-        partitions.Add(id);
+        partitions.Add((id, (Math.Min(old.PartitionEpoch + 1, now.PartitionEpoch), now.PartitionEpoch)));
     }
 
     private static RecentEvent Describe(PartitionChange change, BrokerId broker, BrokerId former, string why) =>

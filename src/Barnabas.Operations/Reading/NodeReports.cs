@@ -52,14 +52,34 @@ internal static class NodeReports
         });
 
     /// <summary>Each change once, the oldest first.</summary>
-    public static IReadOnlyList<NodeEvent> Events(IReadOnlyDictionary<int, DescribeClusterResponse> reports) =>
-        Merge(reports.SelectMany(static report => report.Value.RecentEvents.Select(candidate => new NodeEvent(
-            DateTimeOffset.FromUnixTimeMilliseconds(candidate.TimeMs),
-            report.Key,
-            candidate.Kind,
-            candidate.BrokerId < 0 ? null : candidate.BrokerId,
-            candidate.Subject,
-            candidate.Text))));
+    public static IReadOnlyList<NodeEvent> Events(IReadOnlyDictionary<int, DescribeClusterResponse> reports)
+    {
+        List<(NodeEvent Event, List<DescribeClusterResponse.ChangedPartition> Partitions)> all =
+        [
+            .. reports.SelectMany(static report => report.Value.RecentEvents.Select(candidate => (
+                new NodeEvent(
+                    DateTimeOffset.FromUnixTimeMilliseconds(candidate.TimeMs),
+                    report.Key,
+                    candidate.Kind,
+                    candidate.BrokerId < 0 ? null : candidate.BrokerId,
+                    candidate.Subject,
+                    candidate.Text),
+                candidate.Partitions))),
+        ];
+        IReadOnlyList<NodeEvent> byTime = Merge(all.Select(static item => item.Event));
+
+        // Earlier releases report no epochs.
+        HashSet<(string, string)> inexact =
+            [.. all.Where(static item => item.Partitions.Count == 0).Select(static item => KeyOf(item.Event))];
+        return
+        [
+            .. byTime.Where(merged => inexact.Contains(KeyOf(merged)))
+                .Concat(PartitionEventMerger.Merge(all.Where(item => !inexact.Contains(KeyOf(item.Event)))))
+                .OrderBy(static merged => merged.Time).TakeLast(EventsMax),
+        ];
+
+        static (string, string) KeyOf(NodeEvent report) => (report.Kind, report.Text.Split(':')[0]);
+    }
 
     /// <summary>Of the reports of one change, keeps the longest: only the controller knows some reasons.</summary>
     internal static IReadOnlyList<NodeEvent> Merge(IEnumerable<NodeEvent> events)

@@ -88,7 +88,7 @@ internal sealed class NodeReport(
         {
             if (SubjectOf(happened) is { } subject)
             {
-                yield return new DescribeClusterResponse.RecentEvent
+                DescribeClusterResponse.RecentEvent reported = new()
                 {
                     TimeMs = happened.TimeMs,
                     Kind = happened.Kind,
@@ -96,6 +96,16 @@ internal sealed class NodeReport(
                     Subject = subject,
                     Text = happened.Text,
                 };
+                reported.Partitions.AddRange(happened.Partitions.Zip(happened.Epochs)
+                    .Where(pair => IsShown(pair.First))
+                    .Select(static pair => new DescribeClusterResponse.ChangedPartition
+                    {
+                        Topic = pair.First.Topic,
+                        Partition = pair.First.Partition,
+                        FirstEpoch = pair.Second.First,
+                        LastEpoch = pair.Second.Last,
+                    }));
+                yield return reported;
             }
         }
 
