@@ -134,6 +134,22 @@ public class ValidationTests
     }
 
     [Fact]
+    public void An_ambiguous_record_must_fit_the_message_that_has_the_subject()
+    {
+        Create(
+            "t",
+            2,
+            "barnabas.value.schema.body.validation=true",
+            "confluent.value.subject.name.strategy=RecordNameStrategy");
+        const string Proto = "message O { map<string, string> m = 1; "
+            + "message A { optional string a = 1; } message B { optional int32 b = 1; } }";
+        _nodes[0].Call("POST /subjects/O.A/versions", Body(Proto, "'schemaType':'PROTOBUF',"));
+        Assert.Equal(ErrorCode.None, ErrorOf(Value(1, [4, 0, 2])));
+        Assert.Equal(ErrorCode.None, ErrorOf(Value(1, [4, 0, 2, 10, 1, 120])));
+        Assert.Equal(ErrorCode.InvalidRecord, ErrorOf(Value(1, [4, 0, 2, 8, 7])));
+    }
+
+    [Fact]
     public void Keys_are_checked_and_a_header_can_name_the_schema()
     {
         Create("t", 2, "barnabas.key.schema.body.validation=true");

@@ -228,6 +228,30 @@ public class RecordCodecTests
         }
     }
 
+    [Theory]
+    [InlineData("0400000A0178", "{'a':'x'}", "O.A", false)]
+    [InlineData("0400020A0178", "{'a':'x'}", "O.A", true)] // The map is counted.
+    [InlineData("0400020807", "{'b':7}", "O.B", true)]
+    [InlineData("040002", "{}", "O.B O.A", true)]
+    [InlineData("0400040807", "{'b':7}", "O.B", false)] // Exists only if the map is counted.
+    public void Nested_messages_may_be_numbered_with_map_entries(string hex, string json, string names, bool warns)
+    {
+        RecordCodec codec = Samples.Codec(Protobuf, """
+            syntax = 'proto3';
+            message O { map<string, string> m = 1;
+              message A { optional string a = 1; } message B { optional int32 b = 1; } }
+            """);
+        byte[] data = Convert.FromHexString(hex);
+        Validate(codec, data);
+        Assert.Equal(json, Decode(codec, data));
+        Assert.Equal(names, string.Join(' ', codec.NamesOf(data, new WorkBudget())));
+        Assert.Equal(
+            warns ? "The message type is ambiguous: it may be O.B or O.A" : null,
+            codec.AmbiguityOf(data)?.Split(',')[0]);
+        Assert.Throws<FormatException>(() => Validate(codec, [.. data, 0x0D, 0, 0, 0, 0]));
+        Assert.Throws<FormatException>(() => Validate(codec, [4, 0, 6]));
+    }
+
     private static byte[] Bytes(string json) => Encoding.UTF8.GetBytes(json.Replace('\'', '"'));
 
     private static byte[] Encode(RecordCodec codec, string json, string? message = null) =>

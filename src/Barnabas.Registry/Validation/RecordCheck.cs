@@ -75,12 +75,11 @@ internal struct RecordCheck(
     {
         bool isByTopic = rule!.Subject == SchemaRules.Strategy.TopicName;
         KnownSchema? schema = _lastSchema is not null && tag == _lastTag ? _lastSchema : schemas.GetValueOrDefault(tag);
-        string? name = isByTopic ? Part : schema?.Codec?.NameOf(data);
+        string? name = isByTopic ? Part : RegisteredName(schema, data);
         if (schema is null || !ReferenceEquals(schema, _lastSchema) || name != _lastName)
         {
             // The producer may not be allowed to see other schemas, so the message does not reveal which ids exist.
-            if (name is null || schema?.Subjects.Contains(
-                rule.Subject == SchemaRules.Strategy.RecordName ? name : $"{topic}-{name}") != true)
+            if (name is null || schema?.Subjects.Contains(SubjectOf(name)) != true)
             {
                 return $"the {Part} has schema {tag}, which is not registered under the subject " + rule.Subject switch
                 {
@@ -100,10 +99,29 @@ internal struct RecordCheck(
         }
 
         deadline!.ThrowIfExpired();
-        schema.Codec?.Validate(
-            data, new WorkBudget(RecordCodec.StepsFor(data.Length)) { Checkpoint = deadline.ThrowIfExpired });
+        schema.Codec?.Validate(data, BudgetFor(data));
         return schema.Codec is null ? $"the {Part} has schema {tag}, which cannot be read: {schema.Problem}" : null;
     }
+
+    /// <summary>Of the names that the record may have, one whose subject has the schema; else null.</summary>
+    private readonly string? RegisteredName(KnownSchema? schema, ReadOnlySpan<byte> data)
+    {
+        foreach (string? name in schema?.Codec?.NamesOf(data, rule!.ChecksBody ? BudgetFor(data) : null) ?? [])
+        {
+            if (name is not null && schema!.Subjects.Contains(SubjectOf(name)))
+            {
+                return name;
+            }
+        }
+
+        return null;
+    }
+
+    private readonly string SubjectOf(string name) =>
+        rule!.Subject == SchemaRules.Strategy.RecordName ? name : $"{topic}-{name}";
+
+    private readonly WorkBudget BudgetFor(ReadOnlySpan<byte> data) =>
+        new(RecordCodec.StepsFor(data.Length)) { Checkpoint = deadline!.ThrowIfExpired };
 
     private readonly OptionalBytes BytesOf(in Record record) => isKey ? record.Key : record.Value;
 

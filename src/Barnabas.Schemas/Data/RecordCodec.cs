@@ -51,6 +51,13 @@ public abstract class RecordCodec
     /// <summary>The full name of the record or message, or the title of a JSON Schema; null if there is none.</summary>
     public abstract string? NameOf(ReadOnlySpan<byte> data);
 
+    /// <summary>Like <see cref="NameOf"/>, but of an ambiguous record all the messages that it may be.</summary>
+    /// <param name="budget">If given, is spent on ruling out the messages that the body does not fit.</param>
+    public virtual IReadOnlyList<string?> NamesOf(ReadOnlySpan<byte> data, WorkBudget? budget) => [NameOf(data)];
+
+    /// <summary>A warning if <see cref="Decode"/> has to choose among several messages; otherwise null.</summary>
+    public virtual string? AmbiguityOf(ReadOnlySpan<byte> data) => null;
+
     public abstract void Decode(ReadOnlySpan<byte> data, Utf8JsonWriter json, JsonStyle style = JsonStyle.Plain);
 
     /// <param name="json">UTF-8.</param>

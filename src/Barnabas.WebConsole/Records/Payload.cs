@@ -6,6 +6,6 @@ internal sealed record Payload(string Format, string Text, int Size, bool Trunca
 {
     public int? SchemaId { get; init; }
 
-    /// <summary>Why the bytes could not be decoded.</summary>
+    /// <summary>Why the bytes could not be decoded, or why their decoding is ambiguous.</summary>
     public string? Error { get; init; }
 }

@@ -21,6 +21,7 @@ internal sealed class RecordMatcher
     private readonly ArrayBufferWriter<byte> _decoded = new();
     private RecordVisitor? _visit;
     private string? _undecoded;
+    private string? _ambiguity;
 
     /// <summary>The schema for which the current step has stopped, and the record that needs it.</summary>
     private (int Id, long Offset)? _missing;
@@ -40,7 +41,7 @@ internal sealed class RecordMatcher
     public LogGaps Gaps { get; }
 
     /// <summary>Why some records could not be read or checked.</summary>
-    public List<string> Warnings => [.. _reader.Warnings.Append(_undecoded).OfType<string>()];
+    public List<string> Warnings => [.. _reader.Warnings.Append(_undecoded).Append(_ambiguity).OfType<string>()];
 
     /// <summary>As <see cref="TopicReader.StepAsync"/>, for the matches only.</summary>
     public async Task<long?> StepAsync(int partition, OffsetRange range, RecordVisitor visit)
@@ -113,6 +114,11 @@ internal sealed class RecordMatcher
             using (Utf8JsonWriter json = new(_decoded))
             {
                 schema.Decoder.Decode(body, json);
+            }
+
+            if (_ambiguity is null && schema.Decoder.AmbiguityOf(body) is { } ambiguity)
+            {
+                _ambiguity = $"The filter may be wrong about some records of schema {id}. {ambiguity}";
             }
 
             return condition.HoldsFor(_decoded.WrittenSpan);

@@ -82,7 +82,7 @@ internal sealed class RecordRenderer(ApiCall call, SchemaCatalog schemas, int by
             Payload payload = schema.Error is { } error ? Undecoded(bytes, error)
                 : schema.Decoder is { } decoder ? Json(schema.Format, bytes, json => decoder.Decode(body.Span, json))
                 : Text(schema.Format, body.Span, bytes.Length, bytesMax);
-            return payload with { SchemaId = id };
+            return payload with { SchemaId = id, Error = payload.Error ?? schema.Decoder?.AmbiguityOf(body.Span) };
         }
         catch (FormatException failure)
         {

@@ -68,6 +68,6 @@ internal sealed class FormatterOptions
             properties,
             skipped,
             SchemaDeserializer.IsNamedBy(formatter) ? null : RecordFormatters.Find(formatter),
-            decodes ? new(new RegistryConnection(null, properties, cancellation), properties) : null);
+            decodes ? new(new RegistryConnection(null, properties, cancellation), properties, messages) : null);
     }
 }

@@ -5,7 +5,8 @@ using Barnabas.Schemas;
 namespace Barnabas.Cli;
 
 /// <summary>Converts the keys and values that name a schema of a registry to JSON. Others stay as they are.</summary>
-internal sealed class SchemaDeserializer(RegistryConnection registry, IReadOnlyDictionary<string, string> properties)
+internal sealed class SchemaDeserializer(
+    RegistryConnection registry, IReadOnlyDictionary<string, string> properties, Messages messages)
 {
     private const int CachedMax = 1000;
 
@@ -43,6 +44,11 @@ internal sealed class SchemaDeserializer(RegistryConnection registry, IReadOnlyD
         try
         {
             byte[] json = Schemas.JsonText.ToBytes(writer => codec.Decode(data, writer, JsonStyle.Standard));
+            if (codec.AmbiguityOf(data) is { } ambiguity)
+            {
+                messages.WarningOnce($"Schema {tag}, in {part}s of {record.Partition.Topic}: {ambiguity}");
+            }
+
             return _idSeparator is null ? json : [.. json, .. Encoding.UTF8.GetBytes($"{_idSeparator}{tag}")];
         }
         catch (FormatException failure)

@@ -8,15 +8,35 @@ namespace Barnabas.Schemas;
 /// </summary>
 internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : RecordCodec
 {
-    private readonly Dictionary<ProtoType, ProtoType[]> _nested = file.Root.Descendants().Append(file.Root)
-        .ToDictionary(
-            static type => type, static type => type.Types.Where(static candidate => !candidate.IsEnum).ToArray());
+    private const int NamesMax = 10;
 
-    public override string? NameOf(ReadOnlySpan<byte> data) => ReadPath(ref data).FullName[1..];
+    /// <summary>What a failed attempt costs, so that a schema with very many candidates is bounded too.</summary>
+    private const int AttemptSteps = 10_000;
+
+    private readonly MessageCandidates _candidates = new(file);
+
+    public override string? NameOf(ReadOnlySpan<byte> data) =>
+        Narrow(_candidates.Read(ref data), data)[0].FullName[1..];
+
+    public override IReadOnlyList<string?> NamesOf(ReadOnlySpan<byte> data, WorkBudget? budget)
+    {
+        List<ProtoType> types = _candidates.Read(ref data);
+        return (budget is null ? types : Narrow(types, data, budget)).ConvertAll(static type => type.FullName[1..]);
+    }
+
+    public override string? AmbiguityOf(ReadOnlySpan<byte> data)
+    {
+        List<ProtoType> types = _candidates.Read(ref data);
+        return types.Count == 1 ? null : "The message type is ambiguous: it may be "
+            + string.Join(" or ", types.Take(NamesMax).Select(static type => type.FullName[1..]))
+            + (types.Count > NamesMax ? " or another" : "")
+            + ", because only some serializers count map entries when they number nested messages. "
+            + $"It is decoded as {Narrow(types, data)[0].FullName[1..]}.";
+    }
 
     public override void Decode(ReadOnlySpan<byte> data, Utf8JsonWriter json, JsonStyle style = JsonStyle.Plain)
     {
-        ProtoMessage message = ReadPath(ref data);
+        ProtoMessage message = messages[Narrow(_candidates.Read(ref data), data)[0]];
         new ProtobufDecoder(json, style).CopyMessage(message, data);
     }
 
@@ -42,24 +62,60 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
 
     private protected override void Check(ReadOnlySpan<byte> data, WorkBudget budget)
     {
-        ProtoMessage message = ReadPath(ref data);
-        new ProtobufValidator(budget).Validate(message, data);
-    }
-
-    private ProtoMessage ReadPath(ref ReadOnlySpan<byte> data)
-    {
-        BinaryInput input = new(data);
-        long steps = input.ZigZag();
-        ProtoType type = file.Root;
-        for (long step = 0; step < Math.Max(1, steps); step++)
+        List<ProtoType> types = _candidates.Read(ref data);
+        string? first = null;
+        foreach (ProtoType type in types)
         {
-            long index = steps > 0 ? input.ZigZag() : steps;
-            type = _nested[type] is var inner && (ulong)index < (ulong)inner.Length
-                ? inner[index]
-                : throw new FormatException("the schema has no such message");
+            if (ProblemOf(type, data, budget) is not { } problem)
+            {
+                return;
+            }
+
+            first ??= problem;
         }
 
-        data = input.Rest;
-        return messages[type];
+        throw new FormatException(first);
+    }
+
+    /// <summary>The candidates that the body fits, or all of them if it is not known to fit any.</summary>
+    private List<ProtoType> Narrow(List<ProtoType> types, ReadOnlySpan<byte> body, WorkBudget? budget = null)
+    {
+        if (types.Count == 1)
+        {
+            return types;
+        }
+
+        budget ??= new WorkBudget(StepsFor(body.Length));
+        List<ProtoType> fitting = [];
+        try
+        {
+            foreach (ProtoType type in types)
+            {
+                if (ProblemOf(type, body, budget) is null)
+                {
+                    fitting.Add(type);
+                }
+            }
+        }
+        catch (InvalidSchemaException)
+        {
+            // The budget is used up; the remaining candidates are not tried.
+        }
+
+        return fitting.Count > 0 ? fitting : types;
+    }
+
+    private string? ProblemOf(ProtoType type, ReadOnlySpan<byte> body, WorkBudget budget)
+    {
+        try
+        {
+            new ProtobufValidator(budget).Validate(messages[type], body);
+            return null;
+        }
+        catch (FormatException failure)
+        {
+            budget.Spend(AttemptSteps);
+            return failure.Message;
+        }
     }
 }

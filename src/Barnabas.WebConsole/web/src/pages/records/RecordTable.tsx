@@ -98,6 +98,11 @@ function Preview({ of, transaction }: { of: Payload | null; transaction?: KafkaR
     <code>
       {mark}
       {of.format !== "text" && of.format !== "json" && <span class="format">{of.format}</span>}
+      {of.format === "protobuf" && of.error && (
+        <span title={of.error}>
+          <Badge tone="warning">Ambiguous</Badge>{" "}
+        </span>
+      )}
       <Text>{of.text.length > previewMax ? `${of.text.slice(0, previewMax)}…` : of.text}</Text>
     </code>
   );
