@@ -117,6 +117,7 @@ public sealed class JwtValidatorTests : IDisposable
     [InlineData("'e':'AQAB','x5c':'@'", false)]
     [InlineData("'e':'AQAB','x5c':['@','AAAA']", false)]
     [InlineData("'e':'AQAB','x5c':['@',null]", false)]
+    [InlineData("'e':'AQAB','x5c':null", false)]
     [InlineData("'e':'AQAB','x5u':5", false)]
     [InlineData("'e':'AQAB','d':5", false)]
     [InlineData("'e':'AQAB','d':null", false)]

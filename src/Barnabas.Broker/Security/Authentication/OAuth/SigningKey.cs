@@ -85,7 +85,7 @@ internal sealed class SigningKey
         string[] privateNumbers = !json.TryGetProperty("d", out _) ? []
             : key.Text("kty") == "RSA" && json.TryGetProperty("p", out _) ? ["d", "p", "q", "dp", "dq", "qi"]
             : ["d"];
-        return key["x5c"].ValueKind is JsonValueKind.Undefined or JsonValueKind.Array
+        return (!json.TryGetProperty("x5c", out JsonElement chain) || chain.ValueKind == JsonValueKind.Array)
             && key["x5u"].ValueKind is JsonValueKind.Undefined or JsonValueKind.String
             && Array.TrueForAll(privateNumbers, name => key.Text(name) is not null);
     }
