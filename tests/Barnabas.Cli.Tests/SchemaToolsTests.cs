@@ -70,6 +70,19 @@ public sealed class SchemaToolsTests : IAsyncLifetime
     }
 
     [Fact]
+    public void An_ambiguous_message_type_gives_one_warning()
+    {
+        AssertProduced(
+            "{'b':1}\n{'b':2}",
+            "value.schema=syntax = 'proto3'; message O { map<string, string> m = 1; "
+            + "message A { int32 a = 1; } message B { int32 b = 1; } }",
+            "value.schema.full.name=O.B");
+        ToolResult read = Consume("--decode", "--property", Urls, "--max-messages", "2");
+        Assert.Equal("{'b':1}\n{'b':2}\n", read.Output.Replace('"', '\''));
+        Assert.Equal(2, read.Error.Split("ambiguous: it may be O.B or O.A").Length);
+    }
+
+    [Fact]
     public void Mistakes_are_named_and_register_nothing()
     {
         AssertRefused("Set value.schema, value.schema.file");

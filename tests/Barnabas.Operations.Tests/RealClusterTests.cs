@@ -33,6 +33,10 @@ public sealed class RealClusterTests
             (why = await diagnoser.PartitionAsync(Topic, 1)).Findings is [{ Cause: "broker 2 is down" }]);
         Assert.Single(why.Events, static one => one.Text == "Broker 1 became the leader: broker 2 was fenced");
         Assert.Single(why.Events, static one => one.Text == "Broker 2 left the in-sync replicas: it was fenced");
+        Assert.Contains(
+            (await NodeReports.ReadAsync(client, await client.ReadStatusAsync(Patient), new(), default)).Values
+                .SelectMany(static report => report.RecentEvents).SelectMany(static one => one.Partitions),
+            static changed => changed.FirstEpoch > 0 && changed.LastEpoch >= changed.FirstEpoch);
 
         MoveProgress end = await new MoveExecutor(client).ExecuteAsync(DrainPlanner.Plan(status, [2], Fast), _ => { });
         Assert.Equal(2, end.MovesDone);

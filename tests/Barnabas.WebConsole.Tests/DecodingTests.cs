@@ -126,6 +126,32 @@ public sealed class DecodingTests(OpenNode node, ITestOutputHelper output)
             .Message);
 
     [Fact]
+    public async Task An_ambiguous_message_type_is_reported_with_the_record_and_the_search()
+    {
+        const string Response = """
+            {"schemaType":"PROTOBUF",
+             "schema":"message O { map<int32, int32> m = 1; message A {} message B { optional int32 b = 1; } }"}
+            """;
+        using HttpServer registry = HttpServer.Start(
+            new HostAndPort("127.0.0.1", 0),
+            NullLoggerFactory.Instance,
+            static context => context.Response.WriteAsync(Response),
+            false);
+        await using Served console =
+            new(Served.OptionsFor(node.Cluster) with { SchemaRegistry = new UriBuilder(registry.Address).Uri });
+        using Browser browser = await console.OpenAsync();
+        await node.Cluster.CreateTopicAsync("ambiguous");
+        byte[] value = [0, 0, 0, 0, 1, 4, 0, 2, 8, 7];
+        await node.ProduceAsync([new Client.ProducerRecord("ambiguous") { Value = value }]);
+
+        JsonNode page = await browser.GetAsync("records?topic=ambiguous");
+        Assert.Equal("{\"b\":7}", page.At("records.0.value.text"));
+        Assert.Contains("O.B or O.A", page.At("records.0.value.error"));
+        var events = await browser.EventsAsync("records/search?topic=ambiguous&where=a%3D7").ToListAsync();
+        Assert.Contains("O.B or O.A", events[^1].Data.At("warnings.0"));
+    }
+
+    [Fact]
     public async Task Schemas_come_from_the_registry_once()
     {
         List<string> asked = [];
