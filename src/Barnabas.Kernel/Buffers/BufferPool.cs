@@ -22,24 +22,26 @@ public sealed class BufferPool
 
     private readonly Lock _gate = new();
     private readonly BufferPoolOptions _options;
-    private readonly BufferSlab?[] _idle;
+    private readonly IdleBuffers _idle;
     private readonly HashSet<BufferSlab>? _leased;
-    private long _rentedBytes;
     private long _idleBytes;
+
+    // The size of all buffers, rented or idle. It does not change in the steady state.
+    private long _totalBytes;
 
     public BufferPool(BufferPoolOptions? options = null)
     {
         _options = options ?? new BufferPoolOptions();
         int largest = _options.BufferBytesMax;
         Invariant.That(largest >= BufferBytesMin && (BitOperations.IsPow2(largest) || largest == Array.MaxLength));
-        _idle = new BufferSlab?[SizeClassOf(_options.BufferBytesMax) + 1];
+        _idle = new IdleBuffers(SizeClassOf(_options.BufferBytesMax) + 1);
         _leased = _options.TrackLeases ? [] : null;
     }
 
     public BufferPoolOptions Options => _options;
 
     /// <summary>Bytes that are rented now.</summary>
-    public long RentedBytes => Volatile.Read(ref _rentedBytes);
+    public long RentedBytes => Math.Max(0, Volatile.Read(ref _totalBytes) - IdleBytes);
 
     /// <summary>Bytes kept for reuse.</summary>
     public long IdleBytes => Volatile.Read(ref _idleBytes);
@@ -58,26 +60,12 @@ public sealed class BufferPool
         }
 
         int sizeClass = SizeClassOf(bytes);
-        long size = SizeOf(sizeClass);
-        BufferSlab? slab;
-        lock (_gate)
+        BufferSlab? slab = TakeIdle(sizeClass);
+        if (slab is null && !TryReserve(SizeOf(sizeClass)))
         {
-            slab = _idle[sizeClass];
-            if (slab is not null)
-            {
-                _idle[sizeClass] = slab.NextIdle;
-                slab.NextIdle = null;
-                _idleBytes -= size;
-            }
-            else if (!MakeRoomFor(size))
-            {
-                return false;
-            }
-
-            _rentedBytes += size;
+            return false;
         }
 
-        // Outside the lock, because the allocation of a large array takes time.
         slab ??= Allocate(sizeClass);
         slab.Origin = origin;
         Track(slab, leased: true);
@@ -101,15 +89,13 @@ public sealed class BufferPool
         long size = slab.Bytes.Length;
         Track(slab, leased: false);
         slab.Origin = null;
-        lock (_gate)
+        if (TryAdd(ref _idleBytes, size, _options.IdleBytesMax))
         {
-            _rentedBytes -= size;
-            if (_idleBytes + size <= _options.IdleBytesMax)
-            {
-                slab.NextIdle = _idle[slab.SizeClass];
-                _idle[slab.SizeClass] = slab;
-                _idleBytes += size;
-            }
+            _idle.Add(slab);
+        }
+        else
+        {
+            Interlocked.Add(ref _totalBytes, -size);
         }
     }
 
@@ -118,24 +104,55 @@ public sealed class BufferPool
 
     private static long SizeOf(int sizeClass) => Math.Min(1L << (sizeClass + MinShift), Array.MaxLength);
 
-    // Frees idle buffers of other sizes to make room for one that is needed now, the largest first.
-    private bool MakeRoomFor(long size)
+    private static bool TryAdd(ref long sum, long size, long limit)
     {
-        if (_rentedBytes + size > _options.LimitBytes)
+        for (long seen = Volatile.Read(ref sum); seen <= limit - size; seen = Volatile.Read(ref sum))
         {
-            return false;
-        }
-
-        for (int victim = _idle.Length - 1; victim >= 0; victim--)
-        {
-            while (_rentedBytes + _idleBytes + size > _options.LimitBytes && _idle[victim] is { } slab)
+            if (Interlocked.CompareExchange(ref sum, seen + size, seen) == seen)
             {
-                _idle[victim] = slab.NextIdle;
-                _idleBytes -= SizeOf(victim);
+                return true;
             }
         }
 
-        return true;
+        return false;
+    }
+
+    private BufferSlab? TakeIdle(int sizeClass)
+    {
+        BufferSlab? slab = _idle.Take(sizeClass);
+        if (slab is not null)
+        {
+            Interlocked.Add(ref _idleBytes, -slab.Bytes.Length);
+        }
+
+        return slab;
+    }
+
+    // Frees idle buffers to make room for one that is needed now, the largest first.
+    private bool TryReserve(long size)
+    {
+        lock (_gate)
+        {
+            for (int victim = _idle.SizeClasses - 1; !TryAdd(ref _totalBytes, size, _options.LimitBytes);)
+            {
+                if (RentedBytes > _options.LimitBytes - size)
+                {
+                    return false;
+                }
+
+                if (TakeIdle(victim) is { } freed)
+                {
+                    Interlocked.Add(ref _totalBytes, -freed.Bytes.Length);
+                }
+                else if (--victim < 0)
+                {
+                    // Other threads are just taking or returning the buffers that count as idle.
+                    return false;
+                }
+            }
+
+            return true;
+        }
     }
 
     private BufferSlab Allocate(int sizeClass)
@@ -147,11 +164,7 @@ public sealed class BufferPool
         }
         catch (OutOfMemoryException)
         {
-            lock (_gate)
-            {
-                _rentedBytes -= SizeOf(sizeClass);
-            }
-
+            Interlocked.Add(ref _totalBytes, -SizeOf(sizeClass));
             throw;
         }
     }
