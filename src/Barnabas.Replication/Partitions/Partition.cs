@@ -416,7 +416,7 @@ public sealed class Partition
         if (origin == AppendOrigin.Client)
         {
             Log.PrepareAppend(records);
-            validated = Log.ValidateCompressed(records, nowMs, budget, inspector);
+            validated = Log.Validate(records, nowMs, budget, inspector);
         }
 
         AppendResult result;

@@ -171,19 +171,17 @@ internal readonly struct BatchAppender(LogState log, LogFlusher flusher, LogServ
         }
     }
 
-    /// <summary>See <see cref="PartitionLog.ValidateCompressed"/>. Without the gate.</summary>
-    public ValidationResult? ValidateCompressed(
+    /// <summary>See <see cref="PartitionLog.Validate"/>. Without the gate.</summary>
+    public ValidationResult Validate(
         Span<byte> records, long nowMs, ExpansionBudget? budget, RecordInspector? inspector)
     {
         AppendRules rules = log.Config.Append;
         AppendContext anywhere = new(AppendOrigin.Client, Offset.Zero, new LeaderEpoch(0), nowMs)
         {
             Budget = budget,
-            Inspector = inspector,
+            Inspector = RecordBatchValidator.NeedsCodec(records, rules) ? inspector : null,
         };
-        return RecordBatchValidator.NeedsCodec(records, rules)
-            ? services.Validator.Validate(records, rules, anywhere)
-            : null;
+        return services.Validator.Validate(records, rules, anywhere);
     }
 
     private ProducerCheck CheckProducer(RecordBatch batch, AppendOrigin origin, in TransactionClaim claim)

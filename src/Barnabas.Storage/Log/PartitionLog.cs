@@ -257,7 +257,7 @@ public sealed class PartitionLog
     /// <param name="nowMs">The wall clock, milliseconds since 1970.</param>
     /// <param name="claim">Shows that records and markers of a transaction are allowed here.</param>
     /// <param name="budget">Limits how far a compressed batch may expand on this thread.</param>
-    /// <param name="validated">The result of <see cref="ValidateCompressed"/>, if that was called.</param>
+    /// <param name="validated">The result of <see cref="Validate"/>, if that was called.</param>
     /// <returns>
     /// <see cref="ErrorCode.KafkaStorageError"/> (disk full or log offline) is retriable. After any error nothing was
     /// appended.
@@ -283,13 +283,10 @@ public sealed class PartitionLog
     /// </summary>
     public void PrepareAppend(ReadOnlySpan<byte> records) => Appender.Prepare(records);
 
-    /// <summary>
-    /// Validates a client's batch that needs a codec, without the gate, so that other producers do not wait for it.
-    /// Null for other batches.
-    /// </summary>
-    public ValidationResult? ValidateCompressed(
+    /// <summary>Validates a client's batch without the gate, so that other producers do not wait for it.</summary>
+    public ValidationResult Validate(
         Span<byte> records, long nowMs, ExpansionBudget? budget, RecordInspector? inspector) =>
-        Appender.ValidateCompressed(records, nowMs, budget, inspector);
+        Appender.Validate(records, nowMs, budget, inspector);
 
     /// <summary>
     /// Appends batches that already have their offsets and epochs: those from a leader, and those of the metadata log.
