@@ -18,12 +18,7 @@ namespace Barnabas.Host;
 public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers, MetricRegistry metrics)
     : INode, IRegistryNode
 {
-    /// <summary>
-    /// The maximum number of reactors by default: more would mainly compete for the same locks. One processor is left
-    /// for the coordinators, the controller and the kernel's writing: on two processors a single reactor needs a third
-    /// less CPU for an offset commit and carries a fifth more replicated records.
-    /// </summary>
-    private const int ReactorsDefaultMax = 8;
+    private const int ReactorsDefaultMax = 256;
 
     private readonly TaskCompletionSource<string> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ILogger _log = loggers.CreateLogger("node");
@@ -153,7 +148,11 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         Volatile.Write(ref _state, (int)NodeState.Closed);
     }
 
-    internal static int DefaultReactors(int processors) => Math.Clamp(processors - 1, 1, ReactorsDefaultMax);
+    /// <summary>
+    /// An eighth of the processors is left for the coordinators, the controller and the kernel's writing. On two, a
+    /// single reactor needs a third less CPU for an offset commit and carries a fifth more replicated records.
+    /// </summary>
+    internal static int DefaultReactors(int processors) => Math.Clamp(processors * 7 / 8, 1, ReactorsDefaultMax);
 
     private void AddMetrics(BrokerNode broker, NodeSeams seams)
     {

@@ -11,7 +11,7 @@ namespace Barnabas.Broker;
 internal sealed class BrokerServer
 {
     /// <summary>More than one, so that a partition on a slow device does not delay all others.</summary>
-    private const int ColdReadThreads = 2;
+    private const int ColdReadThreadsMin = 2;
 
     private readonly NodeConfiguration _configuration;
     private readonly IMetadataSource _source;
@@ -52,7 +52,8 @@ internal sealed class BrokerServer
             node.Control);
         Ends = new PartitionEnds(shared.Cluster, replicas.Topics, leaders);
 
-        IMailbox coldReads = node.Seams.Scheduler.CreateBlockingMailbox("cold-reads", ColdReadThreads);
+        IMailbox coldReads = node.Seams.Scheduler.CreateBlockingMailbox(
+            "cold-reads", Math.Max(ColdReadThreadsMin, node.Seams.Network.Reactors.Count));
         HandlerTable.AddRecords(
             Handlers, node, shared.Cluster, replicas, _isrChanges, transactions.Verifier, coldReads);
         HandlerTable.AddLogDirectories(Handlers, shared.Cluster, replicas, node.Seams.Disk, source.Mailbox);

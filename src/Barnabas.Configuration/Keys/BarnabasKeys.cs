@@ -13,7 +13,7 @@ public static class BarnabasKeys
 
     public static readonly ConfigKey<int> ReactorThreads =
         Key<int>("barnabas.reactor.threads", Int, "0", Medium, Fixed,
-            "How many threads serve connections. 0: one fewer than processors, but at least one and at most eight.",
+            "How many threads serve connections. 0: seven for every eight processors, and at least one.",
             Between(0, 256));
 
     public static readonly ConfigKey<int> ConnectionInFlightMaxBytes =
