@@ -17,6 +17,8 @@ namespace Barnabas.Broker;
 /// </remarks>
 internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
 {
+    private static readonly TimeSpan ObsoleteCheckInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly PeerNetwork _network;
     private readonly ReactorWorkspace _workspace;
     private readonly Func<PeerAddress?> _address;
@@ -118,9 +120,10 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
             }
 
             _waiting.Enqueue(request);
-            if (!_deadline.IsArmed || request.Deadline < _deadline.Deadline)
+            MonotonicTime check = NextCheck(request, Reactor.Now);
+            if (!_deadline.IsArmed || check < _deadline.Deadline)
             {
-                Reactor.Arm(_deadline, request.Timeout);
+                Reactor.Arm(_deadline, check - Reactor.Now);
             }
         }
 
@@ -341,25 +344,25 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         for (int count = _waiting.Count; count > 0; count--)
         {
             PeerRequest request = _waiting.Dequeue();
-            if (request.Deadline <= now)
+            if (IsOver(request, now))
             {
                 End(request, new PeerFailure(PeerFailureKind.Unreachable, $"{this}: no connection in time."));
                 continue;
             }
 
-            next = Earlier(next, request.Deadline);
+            next = Earlier(next, NextCheck(request, now));
             _waiting.Enqueue(request);
         }
 
         foreach (PeerRequest request in _connection?.InFlight ?? [])
         {
-            if (request.Deadline <= now)
+            if (IsOver(request, now))
             {
                 _connection!.Close($"no response to {request.Api.Name} in time", PeerFailureKind.TimedOut);
                 break;
             }
 
-            next = Earlier(next, request.Deadline);
+            next = Earlier(next, NextCheck(request, now));
         }
 
         if (next < MonotonicTime.Never)
@@ -367,6 +370,14 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
             Reactor.Arm(_deadline, next - now);
         }
     }
+
+    /// <summary>A live node gets the time to refuse an obsolete request itself, which keeps the connection.</summary>
+    private static bool IsOver(PeerRequest request, MonotonicTime now) =>
+        request.Deadline <= now
+        || (request.Deadline - now <= request.Timeout - ObsoleteCheckInterval && request.IsObsolete?.Invoke() == true);
+
+    private static MonotonicTime NextCheck(PeerRequest request, MonotonicTime now) =>
+        request.IsObsolete is null ? request.Deadline : Earlier(request.Deadline, now + ObsoleteCheckInterval);
 
     private static MonotonicTime Earlier(MonotonicTime one, MonotonicTime other) => one <= other ? one : other;
 

@@ -17,6 +17,9 @@ internal abstract class PeerRequest(ApiKey api)
     /// <summary>The highest version that this request supports.</summary>
     public virtual short HighestVersion => Api.HighestStableVersion;
 
+    /// <summary>Called on the reactor while the response is late. If it is true, the request times out now.</summary>
+    public Func<bool>? IsObsolete { get; init; }
+
     internal MonotonicTime Deadline { get; set; }
 
     internal int CorrelationId { get; set; }

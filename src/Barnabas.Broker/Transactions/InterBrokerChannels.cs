@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 
 using Barnabas.Coordination;
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -27,15 +28,32 @@ internal sealed class InterBrokerChannels(
     private readonly ConcurrentDictionary<BrokerId, Lazy<PeerChannel>> _channels = new();
 
     /// <summary>Answered once; with null if the broker could not be reached or did not respond in time.</summary>
-    public void Send<TResponse>(BrokerId broker, IApiMessage request, IReplyTo<TResponse?> replyTo)
+    /// <param name="partitions">
+    /// Those that the broker must lead for this request. It fails as soon as they all have other leaders, so that
+    /// nobody waits for the timeout of a silent machine.
+    /// </param>
+    public void Send<TResponse>(
+        BrokerId broker,
+        IApiMessage request,
+        IReplyTo<TResponse?> replyTo,
+        IEnumerable<TopicPartition>? partitions = null)
         where TResponse : class, IMessage<TResponse>, new()
     {
         // If two threads created a channel at once, one of them would otherwise stay open unused.
         Lazy<PeerChannel> channel = _channels.GetOrAdd(broker, to => new Lazy<PeerChannel>(
             () => network.Open($"broker-{cluster.Self.Value}-{purpose}", () => AddressOf(to))));
         channel.Value.Send(new PeerCall<TResponse>(
-            request, timeout + NetworkDelayMax, mailbox, result => replyTo.Reply(result.Response)));
+            request, timeout + NetworkDelayMax, mailbox, result => replyTo.Reply(result.Response))
+        {
+            IsObsolete = partitions is null ? null : () => partitions.All(id => HasOtherLeader(id, broker)),
+        });
     }
+
+    private bool HasOtherLeader(TopicPartition id, BrokerId broker) =>
+        cluster.Image.Topics.TryGet(id.Topic, out TopicImage? topic)
+        && topic.TryGetPartition(id.Partition, out PartitionImage? state)
+        && state.HasLeader
+        && state.Leader != broker;
 
     private PeerAddress? AddressOf(BrokerId broker) =>
         ClusterView.AliveEndpoint(cluster.Image, broker, listener) is { } endpoint

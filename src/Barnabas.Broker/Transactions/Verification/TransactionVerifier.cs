@@ -110,12 +110,15 @@ internal sealed class TransactionVerifier(
         }
         else
         {
-            _queues.GetOrAdd(broker, QueueTo, brokers).Add(transaction, replyTo);
+            _queues.GetOrAdd(broker, static (to, verifier) => verifier.QueueTo(to), this).Add(transaction, replyTo);
         }
     }
 
-    private static AddPartitionsToTxnQueue QueueTo(BrokerId broker, InterBrokerChannels brokers) =>
-        new((request, replyTo) => brokers.Send(broker, request, replyTo));
+    private AddPartitionsToTxnQueue QueueTo(BrokerId broker) =>
+        new((request, replyTo) => brokers.Send(broker, request, replyTo, request.Transactions.Select(PartitionOf)));
+
+    private TopicPartition PartitionOf(AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction transaction) =>
+        new(InternalTopics.TransactionState, coordinator.PartitionFor(transaction.TransactionalId));
 
     private static ErrorCode Find(AddPartitionsToTxnResponse response, TopicPartition partition)
     {
