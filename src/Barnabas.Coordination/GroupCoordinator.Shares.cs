@@ -8,7 +8,7 @@ public sealed partial class GroupCoordinator
     /// <summary>ShareGroupHeartbeat, version 1.</summary>
     public void ShareGroupHeartbeat(
         ShareGroupHeartbeatRequest request, in RequestContext context, IReplyTo<ShareGroupHeartbeatResponse> replyTo) =>
-        _driver.Submit(
+        _drivers.Submit(
             new ShareGroupHeartbeatCall(PartitionFor(request.GroupId), request, context, _shareState, replyTo));
 
     /// <summary>ShareGroupDescribe, version 1.</summary>
@@ -25,16 +25,16 @@ public sealed partial class GroupCoordinator
         DescribeShareGroupOffsetsRequest request,
         IPartitionEnds ends,
         IReplyTo<DescribeShareGroupOffsetsResponse> replyTo) =>
-        _driver.Submit(new DescribeShareGroupOffsetsCall(
-            _driver, PartitionCount, request, _topics, new ShareProgress(_topics, _shareState, ends, replyTo)));
+        new DescribeShareGroupOffsetsCall(
+            _drivers, PartitionCount, request, _topics, new ShareProgress(_topics, _shareState, ends, replyTo)).Submit();
 
     /// <summary>AlterShareGroupOffsets, version 0.</summary>
     public void AlterShareGroupOffsets(
         AlterShareGroupOffsetsRequest request, IReplyTo<AlterShareGroupOffsetsResponse> replyTo) =>
-        _driver.Submit(new AlterShareGroupOffsetsCall(PartitionFor(request.GroupId), request, _shareState, replyTo));
+        _drivers.Submit(new AlterShareGroupOffsetsCall(PartitionFor(request.GroupId), request, _shareState, replyTo));
 
     /// <summary>DeleteShareGroupOffsets, version 0.</summary>
     public void DeleteShareGroupOffsets(
         DeleteShareGroupOffsetsRequest request, IReplyTo<DeleteShareGroupOffsetsResponse> replyTo) =>
-        _driver.Submit(new DeleteShareGroupOffsetsCall(PartitionFor(request.GroupId), request, _shareState, replyTo));
+        _drivers.Submit(new DeleteShareGroupOffsetsCall(PartitionFor(request.GroupId), request, _shareState, replyTo));
 }

@@ -10,7 +10,7 @@ public sealed partial class GroupCoordinator
     /// </summary>
     public void StreamsGroupHeartbeat(
         StreamsGroupHeartbeatRequest request, in RequestContext context, IReplyTo<StreamsHeartbeatResult> replyTo) =>
-        _driver.Submit(new StreamsGroupHeartbeatCall(PartitionFor(request.GroupId), request, context, replyTo));
+        _drivers.Submit(new StreamsGroupHeartbeatCall(PartitionFor(request.GroupId), request, context, replyTo));
 
     /// <summary>StreamsGroupDescribe, versions 0 and 1.</summary>
     public void DescribeStreamsGroups(

@@ -8,8 +8,8 @@ namespace Barnabas.Coordination;
 /// The coordinator of groups of all kinds, and of committed offsets. Implements the group APIs for the broker.
 /// </summary>
 /// <remarks>
-/// All methods can be called from any thread and do not block; the work is done on the coordinator's mailbox. Each
-/// request is answered exactly once, on that mailbox, through its <see cref="IReplyTo{TResponse}"/>. The request object
+/// All methods can be called from any thread and do not block; the work is done on the coordinator's mailboxes. Each
+/// request is answered exactly once, on one of them, through its <see cref="IReplyTo{TResponse}"/>. The request object
 /// must not be used after the call. The caller is responsible for authorization.
 /// </remarks>
 public sealed partial class GroupCoordinator : ICoordinatorPartitions
@@ -18,12 +18,9 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     private readonly ICoordinatorLog _log;
     private readonly ICoordinatorTopics _topics;
     private readonly IShareStatePersister _shareState;
-    private readonly CoordinatorRuntime<GroupShard> _runtime;
-    private readonly CoordinatorDriver<GroupShard> _driver;
+    private readonly CoordinatorDrivers<GroupShard> _drivers;
 
-    /// <param name="mailbox">Runs the coordinator; nothing on it may block.</param>
-    /// <param name="loader">A blocking mailbox for loading partitions.</param>
-    /// <param name="jobs">A blocking mailbox for long computations, such as assignments.</param>
+    /// <summary>A coordinator on a single mailbox.</summary>
     public GroupCoordinator(
         GroupCoordinatorOptions options,
         ICoordinatorLog log,
@@ -35,27 +32,48 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         IMailbox mailbox,
         IMailbox loader,
         IMailbox jobs)
+        : this(options, log, topics, shareState, events, time, entropy, [mailbox], loader, jobs)
+    {
+    }
+
+    /// <param name="mailboxes">The partitions are spread over them; nothing on them may block.</param>
+    /// <param name="loader">A blocking mailbox for loading partitions.</param>
+    /// <param name="jobs">A blocking mailbox for long computations, such as assignments.</param>
+    public GroupCoordinator(
+        GroupCoordinatorOptions options,
+        ICoordinatorLog log,
+        ICoordinatorTopics topics,
+        IShareStatePersister shareState,
+        ICoordinatorEvents events,
+        TimeProvider time,
+        IEntropy entropy,
+        IReadOnlyList<IMailbox> mailboxes,
+        IMailbox loader,
+        IMailbox jobs)
     {
         _options = options;
         _log = log;
         _topics = topics;
         _shareState = shareState;
-        var settings = new CoordinatorSettings<GroupShard>(
-            "__consumer_offsets",
-            log,
-            context => new GroupShard(context, options, topics, entropy, Counters, events),
-            options.Codecs,
-            options.OffsetsCommitTimeout,
-            RuntimeCounters,
-            events);
-        _runtime = new CoordinatorRuntime<GroupShard>(settings, options.OffsetsTopicPartitions, time.Monotonic);
-        var loaders = new CoordinatorLoader<GroupShard>[options.ParallelLoads];
-        for (int i = 0; i < loaders.Length; i++)
+        _drivers = new(mailboxes.Select(mailbox =>
         {
-            loaders[i] = new CoordinatorLoader<GroupShard>(settings, options.OffsetsLoadBufferBytesMax);
-        }
+            var settings = new CoordinatorSettings<GroupShard>(
+                "__consumer_offsets",
+                log,
+                context => new GroupShard(context, options, topics, entropy, Counters, events),
+                options.Codecs,
+                options.OffsetsCommitTimeout,
+                RuntimeCounters,
+                events);
+            var runtime = new CoordinatorRuntime<GroupShard>(settings, options.OffsetsTopicPartitions, time.Monotonic);
+            var loaders = new CoordinatorLoader<GroupShard>[Math.Max(1, options.ParallelLoads / mailboxes.Count)];
+            for (int i = 0; i < loaders.Length; i++)
+            {
+                loaders[i] = new CoordinatorLoader<GroupShard>(settings, options.OffsetsLoadBufferBytesMax);
+            }
 
-        _driver = new CoordinatorDriver<GroupShard>(_runtime, time, mailbox, loader, jobs, loaders);
+            return new CoordinatorDriver<GroupShard>(runtime, time, mailbox, loader, jobs, loaders);
+        }));
     }
 
     public GroupCounters Counters { get; } = new();
@@ -63,15 +81,15 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     public CoordinatorCounters RuntimeCounters { get; } = new();
 
     /// <summary>The state of a loaded partition. Only from the mailbox.</summary>
-    internal GroupShard? Shard(int partition) => _runtime.Partitions[partition].Shard;
+    internal GroupShard? Shard(int partition) => _drivers.Of(partition).Shard(partition);
 
     /// <summary>
     /// Starts serving. Before that, and after <see cref="Stop"/>, requests fail with COORDINATOR_NOT_AVAILABLE.
     /// </summary>
-    public void Start() => _driver.Start();
+    public void Start() => _drivers.Start();
 
     /// <summary>Answers all waiting requests with NOT_COORDINATOR and unloads all partitions.</summary>
-    public void Stop() => _driver.Stop();
+    public void Stop() => _drivers.Stop();
 
     public int PartitionCount => _options.OffsetsTopicPartitions;
 
@@ -81,21 +99,23 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     /// <summary>The partition of <c>__consumer_offsets</c> whose leader coordinates the group.</summary>
     public int PartitionFor(string groupId) => GroupPartition.Of(groupId, _options.OffsetsTopicPartitions);
 
-    public void OnLeadershipGained(int partition, LeaderEpoch epoch) => _driver.OnLeadershipGained(partition, epoch);
+    public void OnLeadershipGained(int partition, LeaderEpoch epoch) =>
+        _drivers.Of(partition).OnLeadershipGained(partition, epoch);
 
-    public void OnLeadershipLost(int partition, LeaderEpoch epoch) => _driver.OnLeadershipLost(partition, epoch);
+    public void OnLeadershipLost(int partition, LeaderEpoch epoch) =>
+        _drivers.Of(partition).OnLeadershipLost(partition, epoch);
 
-    public void OnDeleted() => _driver.OnDeleted();
+    public void OnDeleted() => _drivers.OnDeleted();
 
     public void OnHighWatermark(int partition, LeaderEpoch epoch, Offset highWatermark) =>
-        _driver.OnHighWatermark(partition, epoch, highWatermark);
+        _drivers.Of(partition).OnHighWatermark(partition, epoch, highWatermark);
 
     /// <summary>Topics, partitions or replicas have changed: consumer groups must check their assignments.</summary>
     public void OnTopicsChanged()
     {
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
-            _driver.Submit(new TopicsChangedCall(i));
+            _drivers.Submit(new TopicsChangedCall(i));
         }
     }
 
@@ -104,21 +124,21 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     {
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
-            _driver.Submit(new DropTopicsCall(i, topics));
+            _drivers.Submit(new DropTopicsCall(i, topics));
         }
     }
 
     /// <summary>JoinGroup, versions 0 to 9. The response may have to wait for a whole rebalance.</summary>
     public void JoinGroup(JoinGroupRequest request, in RequestContext context, IReplyTo<JoinGroupResponse> replyTo) =>
-        _driver.Submit(new JoinGroupCall(PartitionFor(request.GroupId), request, context, _options, replyTo));
+        _drivers.Submit(new JoinGroupCall(PartitionFor(request.GroupId), request, context, _options, replyTo));
 
     /// <summary>SyncGroup, versions 0 to 5. The response may have to wait for the leader's assignment.</summary>
     public void SyncGroup(SyncGroupRequest request, in RequestContext context, IReplyTo<SyncGroupResponse> replyTo) =>
-        _driver.Submit(new SyncGroupCall(PartitionFor(request.GroupId), request, context, replyTo));
+        _drivers.Submit(new SyncGroupCall(PartitionFor(request.GroupId), request, context, replyTo));
 
     /// <summary>Heartbeat and OffsetCommit; <paramref name="exchange"/> contains the request.</summary>
     public void Submit(GroupExchange exchange, IReplyTo<ErrorCode> replyTo) =>
-        _driver.SubmitShort(exchange.Begin(
+        _drivers.SubmitShort(exchange.Begin(
             GroupPartition.Of(exchange.Claim.GroupId, _options.OffsetsTopicPartitions), _topics, replyTo));
 
     /// <summary>ConsumerGroupHeartbeat, versions 0 and 1.</summary>
@@ -126,7 +146,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         ConsumerGroupHeartbeatRequest request,
         in RequestContext context,
         IReplyTo<ConsumerGroupHeartbeatResponse> replyTo) =>
-        _driver.Submit(new ConsumerGroupHeartbeatCall(
+        _drivers.Submit(new ConsumerGroupHeartbeatCall(
             PartitionFor(request.GroupId), request, context, _options, replyTo));
 
     /// <summary>ConsumerGroupDescribe, versions 0 and 1.</summary>
@@ -141,7 +161,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     /// <summary>LeaveGroup, versions 0 to 5.</summary>
     public void LeaveGroup(
         LeaveGroupRequest request, in RequestContext context, IReplyTo<LeaveGroupResponse> replyTo) =>
-        _driver.Submit(new LeaveGroupCall(PartitionFor(request.GroupId), request, context, replyTo));
+        _drivers.Submit(new LeaveGroupCall(PartitionFor(request.GroupId), request, context, replyTo));
 
     /// <summary>
     /// TxnOffsetCommit, versions 0 to 6. The offsets become effective when the transaction is committed.
@@ -152,7 +172,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         in RequestContext context,
         in TransactionClaim claim,
         IReplyTo<TxnOffsetCommitResponse> replyTo) =>
-        _driver.Submit(new TxnOffsetCommitCall(
+        _drivers.Submit(new TxnOffsetCommitCall(
             PartitionFor(request.GroupId), request, context, claim, _topics, replyTo));
 
     /// <summary>The response to a TxnOffsetCommit that fails before it reaches the coordinator.</summary>
@@ -178,37 +198,37 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
             TransactionClaim.Marker(raisesEpoch),
             isCommit ? ControlRecordType.Commit : ControlRecordType.Abort,
             coordinatorEpoch);
-        _driver.Submit(new EndTransactionCall(partition, ended, replyTo));
+        _drivers.Submit(new EndTransactionCall(partition, ended, replyTo));
     }
 
     /// <summary>OffsetFetch, versions 1 to 10.</summary>
     public void FetchOffsets(
         OffsetFetchRequest request, in RequestContext context, IReplyTo<OffsetFetchResponse> replyTo) =>
-        _driver.Submit(new OffsetFetchCall(
-            _driver, _log, _options.OffsetsTopicPartitions, request, context, _topics, replyTo));
+        new OffsetFetchCall(
+            _drivers, _log, _options.OffsetsTopicPartitions, request, context, _topics, replyTo).Submit();
 
     /// <summary>The offsets for which an OffsetFetch with RequireStable waits. Calls back on the mailbox.</summary>
     public void FindPendingOffsets(string groupId, Action<IReadOnlyList<PendingOffset>> done) =>
-        _driver.Submit(new PendingOffsetsCall(PartitionFor(groupId), groupId, done));
+        _drivers.Submit(new PendingOffsetsCall(PartitionFor(groupId), groupId, done));
 
     /// <summary>OffsetDelete, version 0.</summary>
     public void DeleteOffsets(
         OffsetDeleteRequest request, in RequestContext context, IReplyTo<OffsetDeleteResponse> replyTo) =>
-        _driver.Submit(new OffsetDeleteCall(PartitionFor(request.GroupId), request, context, _topics, replyTo));
+        _drivers.Submit(new OffsetDeleteCall(PartitionFor(request.GroupId), request, context, _topics, replyTo));
 
     /// <summary>ListGroups, versions 0 to 5: the groups that this node coordinates.</summary>
     public void ListGroups(ListGroupsRequest request, IReplyTo<ListGroupsResponse> replyTo) =>
-        _driver.Submit(new ListGroupsCall(_driver, _options.OffsetsTopicPartitions, request, replyTo));
+        new ListGroupsCall(_drivers, _options.OffsetsTopicPartitions, request, replyTo).Submit();
 
     /// <summary>DescribeGroups, versions 0 to 6.</summary>
     public void DescribeGroups(
         DescribeGroupsRequest request, in RequestContext context, IReplyTo<DescribeGroupsResponse> replyTo) =>
-        _driver.Submit(new DescribeGroupsCall(
-            _driver, _options.OffsetsTopicPartitions, request, context, replyTo));
+        new DescribeGroupsCall(
+            _drivers, _options.OffsetsTopicPartitions, request, context, replyTo).Submit();
 
     /// <summary>DeleteGroups, versions 0 to 3: deletes groups without members, with their offsets.</summary>
     public void DeleteGroups(DeleteGroupsRequest request, IReplyTo<DeleteGroupsResponse> replyTo) =>
-        _driver.Submit(new DeleteGroupsCall(_driver, _options.OffsetsTopicPartitions, request, _shareState, replyTo));
+        new DeleteGroupsCall(_drivers, _options.OffsetsTopicPartitions, request, _shareState, replyTo).Submit();
 
     private void Describe<TResponse, TDescribed>(
         List<string> groupIds,
@@ -219,7 +239,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         where TResponse : new()
     {
         var response = new TResponse();
-        _driver.Submit(new DescribeEpochGroupsCall<TResponse, TDescribed>(
-            _driver, PartitionCount, groupIds, response, entries(response), describe, failed, replyTo));
+        new DescribeEpochGroupsCall<TResponse, TDescribed>(
+            _drivers, PartitionCount, groupIds, response, entries(response), describe, failed, replyTo).Submit();
     }
 }

@@ -13,11 +13,9 @@ public sealed class TransactionCoordinator : ICoordinatorPartitions
 {
     private readonly TransactionCoordinatorOptions _options;
     private readonly ICoordinatorTopics _topics;
-    private readonly CoordinatorRuntime<TransactionShard> _runtime;
-    private readonly CoordinatorDriver<TransactionShard> _driver;
+    private readonly CoordinatorDrivers<TransactionShard> _drivers;
 
-    /// <param name="mailbox">Runs the coordinator; nothing on it may block.</param>
-    /// <param name="loader">A blocking mailbox with one thread, for reading logs.</param>
+    /// <summary>A coordinator on a single mailbox.</summary>
     public TransactionCoordinator(
         TransactionCoordinatorOptions options,
         ICoordinatorLog log,
@@ -27,26 +25,43 @@ public sealed class TransactionCoordinator : ICoordinatorPartitions
         TimeProvider time,
         IMailbox mailbox,
         IMailbox loader)
+        : this(options, log, topics, cluster, events, time, [mailbox], loader)
+    {
+    }
+
+    /// <param name="mailboxes">The partitions are spread over them; nothing on them may block.</param>
+    /// <param name="loader">A blocking mailbox with one thread, for reading logs.</param>
+    public TransactionCoordinator(
+        TransactionCoordinatorOptions options,
+        ICoordinatorLog log,
+        ICoordinatorTopics topics,
+        ITransactionCluster cluster,
+        ICoordinatorEvents events,
+        TimeProvider time,
+        IReadOnlyList<IMailbox> mailboxes,
+        IMailbox loader)
     {
         _options = options;
         _topics = topics;
-        var settings = new CoordinatorSettings<TransactionShard>(
-            "__transaction_state",
-            log,
-            context => new TransactionShard(context, options, cluster, Counters, Submit),
-            options.Codecs,
-            options.CommitTimeout,
-            RuntimeCounters,
-            events);
-        _runtime = new CoordinatorRuntime<TransactionShard>(settings, options.StateTopicPartitions, time.Monotonic);
-        // Its shards start no jobs.
-        _driver = new CoordinatorDriver<TransactionShard>(
-            _runtime,
-            time,
-            mailbox,
-            loader,
-            jobs: loader,
-            new CoordinatorLoader<TransactionShard>(settings, options.LoadBufferBytesMax));
+        _drivers = new(mailboxes.Select(mailbox =>
+        {
+            var settings = new CoordinatorSettings<TransactionShard>(
+                "__transaction_state",
+                log,
+                context => new TransactionShard(context, options, cluster, Counters, Submit),
+                options.Codecs,
+                options.CommitTimeout,
+                RuntimeCounters,
+                events);
+            // Its shards start no jobs.
+            return new CoordinatorDriver<TransactionShard>(
+                new CoordinatorRuntime<TransactionShard>(settings, options.StateTopicPartitions, time.Monotonic),
+                time,
+                mailbox,
+                loader,
+                jobs: loader,
+                new CoordinatorLoader<TransactionShard>(settings, options.LoadBufferBytesMax));
+        }));
     }
 
     public CoordinatorCounters RuntimeCounters { get; } = new();
@@ -56,28 +71,30 @@ public sealed class TransactionCoordinator : ICoordinatorPartitions
     public int PartitionCount => _options.StateTopicPartitions;
 
     /// <summary>The state of a loaded partition. Only from the mailbox.</summary>
-    internal TransactionShard? Shard(int partition) => _runtime.Partitions[partition].Shard;
+    internal TransactionShard? Shard(int partition) => _drivers.Of(partition).Shard(partition);
 
     /// <summary>
     /// Starts serving. Before that, and after <see cref="Stop"/>, requests fail with COORDINATOR_NOT_AVAILABLE.
     /// </summary>
-    public void Start() => _driver.Start();
+    public void Start() => _drivers.Start();
 
     /// <summary>Answers all waiting requests with NOT_COORDINATOR and unloads all partitions.</summary>
-    public void Stop() => _driver.Stop();
+    public void Stop() => _drivers.Stop();
 
     /// <summary>The partition of <c>__transaction_state</c> whose leader coordinates the transactional id.</summary>
     public int PartitionFor(string transactionalId) =>
         GroupPartition.Of(transactionalId, _options.StateTopicPartitions);
 
-    public void OnLeadershipGained(int partition, LeaderEpoch epoch) => _driver.OnLeadershipGained(partition, epoch);
+    public void OnLeadershipGained(int partition, LeaderEpoch epoch) =>
+        _drivers.Of(partition).OnLeadershipGained(partition, epoch);
 
-    public void OnLeadershipLost(int partition, LeaderEpoch epoch) => _driver.OnLeadershipLost(partition, epoch);
+    public void OnLeadershipLost(int partition, LeaderEpoch epoch) =>
+        _drivers.Of(partition).OnLeadershipLost(partition, epoch);
 
-    public void OnDeleted() => _driver.OnDeleted();
+    public void OnDeleted() => _drivers.OnDeleted();
 
     public void OnHighWatermark(int partition, LeaderEpoch epoch, Offset highWatermark) =>
-        _driver.OnHighWatermark(partition, epoch, highWatermark);
+        _drivers.Of(partition).OnHighWatermark(partition, epoch, highWatermark);
 
     /// <summary>
     /// InitProducerId, versions 0 to 6, with a transactional id. The response may wait until the previous transaction
@@ -85,16 +102,16 @@ public sealed class TransactionCoordinator : ICoordinatorPartitions
     /// </summary>
     public void InitProducerId(
         InitProducerIdRequest request, in RequestContext context, IReplyTo<InitProducerIdResponse> replyTo) =>
-        _driver.Submit(new InitProducerIdCall(PartitionFor(request.TransactionalId!), request, context, replyTo));
+        _drivers.Submit(new InitProducerIdCall(PartitionFor(request.TransactionalId!), request, context, replyTo));
 
     /// <summary>AddPartitionsToTxn, versions 0 to 5.</summary>
     public void AddPartitions(
         AddPartitionsToTxnRequest request, in RequestContext context, IReplyTo<AddPartitionsToTxnResponse> replyTo)
     {
         var call = new AddPartitionsToTxnCall(
-            _driver, _options.StateTopicPartitions, request, context, _topics, replyTo);
+            _drivers, _options.StateTopicPartitions, request, context, _topics, replyTo);
         call.Prepare();
-        _driver.Submit(call);
+        call.Submit();
     }
 
     /// <summary>AddOffsetsToTxn, versions 0 to 4.</summary>
@@ -104,20 +121,20 @@ public sealed class TransactionCoordinator : ICoordinatorPartitions
         TopicPartition offsets,
         in RequestContext context,
         IReplyTo<AddOffsetsToTxnResponse> replyTo) =>
-        _driver.Submit(new AddOffsetsToTxnCall(
+        _drivers.Submit(new AddOffsetsToTxnCall(
             PartitionFor(request.TransactionalId), request, offsets, context, replyTo));
 
     /// <summary>EndTxn, versions 0 to 5. Answered when the decision is committed.</summary>
     public void End(EndTxnRequest request, in RequestContext context, IReplyTo<EndTxnResponse> replyTo) =>
-        _driver.Submit(new EndTxnCall(PartitionFor(request.TransactionalId), request, context, replyTo));
+        _drivers.Submit(new EndTxnCall(PartitionFor(request.TransactionalId), request, context, replyTo));
 
     /// <summary>ListTransactions, versions 0 to 2: the transactional ids that this node coordinates.</summary>
     public void List(ListTransactionsRequest request, IReplyTo<ListTransactionsResponse> replyTo) =>
-        _driver.Submit(new ListTransactionsCall(_driver, _options.StateTopicPartitions, request, replyTo));
+        new ListTransactionsCall(_drivers, _options.StateTopicPartitions, request, replyTo).Submit();
 
     /// <summary>DescribeTransactions, version 0.</summary>
     public void Describe(DescribeTransactionsRequest request, IReplyTo<DescribeTransactionsResponse> replyTo) =>
-        _driver.Submit(new DescribeTransactionsCall(_driver, _options.StateTopicPartitions, request, replyTo));
+        new DescribeTransactionsCall(_drivers, _options.StateTopicPartitions, request, replyTo).Submit();
 
-    private void Submit(CoordinatorCall<TransactionShard> call) => _driver.Submit(call);
+    private void Submit(CoordinatorCall<TransactionShard> call) => _drivers.Submit(call);
 }

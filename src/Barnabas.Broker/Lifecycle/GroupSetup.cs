@@ -46,7 +46,7 @@ internal static class GroupSetup
             node.Events,
             node.Seams.Time,
             node.Seams.Entropy,
-            node.Control,
+            node.Coordinators,
             node.Seams.Scheduler.CreateBlockingMailbox("group-loader", loaders),
             // Two, so that one long assignment does not delay those of all other groups.
             node.Seams.Scheduler.CreateBlockingMailbox("group-assignor", threads: 2));

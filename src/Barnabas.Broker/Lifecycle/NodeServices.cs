@@ -5,7 +5,7 @@ using Barnabas.Security;
 namespace Barnabas.Broker;
 
 /// <summary>What a node has before it opens. Only the classes that assemble the node see it.</summary>
-/// <param name="Control">The mailbox of the coordinators and of everything that need not run on a reactor.</param>
+/// <param name="Control">For the cluster's own duties, such as ISR changes and failure detection.</param>
 internal sealed record NodeServices(
     NodeConfiguration Configuration,
     NodeSeams Seams,
@@ -15,10 +15,19 @@ internal sealed record NodeServices(
     PeerNetwork Peers,
     ReactorWorkspaces Workspaces)
 {
+    private const int CoordinatorThreadsMax = 16;
+
     public BrokerId Self => new(Configuration.NodeId);
 
     /// <summary>Identifies this start of the broker.</summary>
     public Uuid Incarnation { get; } = Uuid.Random(Seams.Entropy);
+
+    /// <summary>The partitions of the group and transaction coordinators are spread over these.</summary>
+    public IReadOnlyList<IMailbox> Coordinators { get; } =
+    [
+        .. Enumerable.Range(0, Math.Min(Seams.Network.Reactors.Count, CoordinatorThreadsMax))
+            .Select(number => Seams.Scheduler.CreateMailbox($"coordinator-{number}")),
+    ];
 
     public ConnectionCounters Connections { get; } = new(Seams.Time);
 

@@ -19,8 +19,9 @@ internal sealed class TransactionServices
         ClusterView cluster = shared.Cluster;
         TimeSpan timeout = configuration.Network.RequestTimeout;
         ProducerIds = new ProducerIds(cluster, controller, node.Control);
-        Markers = new EndTxnMarkerAppender(replicas.Topics, replicas.Appender, groups, time, node.Control, timeout);
-        TransactionMarkerChannel markerChannel = new(cluster, Markers, ChannelsFor("markers"), node.Control);
+        IMailbox mailbox = node.Coordinators[^1];
+        Markers = new EndTxnMarkerAppender(replicas.Topics, replicas.Appender, groups, time, mailbox, timeout);
+        TransactionMarkerChannel markerChannel = new(cluster, Markers, ChannelsFor("markers"), mailbox);
         Coordinator = new TransactionCoordinator(
             Options(cluster.Image, configuration, node.Codecs),
             CoordinatorLogSetup.Make(InternalTopics.TransactionState, node, replicas),
@@ -28,12 +29,12 @@ internal sealed class TransactionServices
             new TransactionCluster(cluster, ProducerIds, markerChannel),
             node.Events,
             time,
-            node.Control,
+            node.Coordinators,
             node.Seams.Scheduler.CreateBlockingMailbox("transaction-loader", threads: 1));
         Verifier = new TransactionVerifier(cluster, shared.Configs, Coordinator, ChannelsFor("transactions"), time);
 
         InterBrokerChannels ChannelsFor(string purpose) =>
-            new(purpose, cluster, node.Peers, configuration.InterBrokerListenerName, timeout, node.Control);
+            new(purpose, cluster, node.Peers, configuration.InterBrokerListenerName, timeout, mailbox);
     }
 
     public ProducerIds ProducerIds { get; }

@@ -8,13 +8,13 @@ namespace Barnabas.Coordination;
 /// also just verify that partitions were added (KIP-890).
 /// </summary>
 internal sealed class AddPartitionsToTxnCall(
-    CoordinatorDriver<TransactionShard> driver,
+    CoordinatorDrivers<TransactionShard> drivers,
     int partitions,
     AddPartitionsToTxnRequest request,
     RequestContext context,
     ICoordinatorTopics topics,
     IReplyTo<AddPartitionsToTxnResponse> receiver)
-    : GatheringCall<TransactionShard, AddPartitionsToTxnResponse>(driver, receiver, new AddPartitionsToTxnResponse())
+    : GatheringCall<TransactionShard, AddPartitionsToTxnResponse>(drivers, receiver, new AddPartitionsToTxnResponse())
 {
     private const short FirstVersionWithProducerFenced = 2;
     private const short FirstVersionOfBrokers = 4;
@@ -119,7 +119,7 @@ internal sealed class AddPartitionsToTxnCall(
         public override ErrorCode Check() =>
             _transaction.TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
 
-        public override CoordinatorResult Execute(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
         {
             var producer = new ProducerIdAndEpoch(_transaction.ProducerId, _transaction.ProducerEpoch);
             if (_transaction.VerifyOnly)

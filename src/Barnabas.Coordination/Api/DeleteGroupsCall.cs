@@ -4,15 +4,13 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 internal sealed class DeleteGroupsCall(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     int partitions,
     DeleteGroupsRequest request,
     IShareStatePersister persister,
     IReplyTo<DeleteGroupsResponse> receiver)
-    : GatheringCall<GroupShard, DeleteGroupsResponse>(driver, receiver, new DeleteGroupsResponse())
+    : GatheringCall<GroupShard, DeleteGroupsResponse>(drivers, receiver, new DeleteGroupsResponse())
 {
-    private CoordinatorDriver<GroupShard> Driver { get; } = driver;
-
     protected override IEnumerable<CoordinatorCall<GroupShard>> Parts()
     {
         // A group that is named twice is deleted once.
@@ -35,7 +33,7 @@ internal sealed class DeleteGroupsCall(
         DeleteGroupsResponse.DeletableGroupResult result)
         : Part(whole, partition)
     {
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             var records = new List<CoordinatorRecord>();
             if (!shard.Groups.TryFind(result.GroupId, out ShareGroup? group))
@@ -49,7 +47,7 @@ internal sealed class DeleteGroupsCall(
             else
             {
                 // The group is deleted last, so that a failed deletion of its state can be repeated.
-                var call = new ShareStateChangeCall(whole.Driver, Partition, persister, change!, Ended)
+                var call = new ShareStateChangeCall(Driver!, Partition, persister, change!, Ended)
                 {
                     Then = Delete,
                 };

@@ -6,7 +6,7 @@ namespace Barnabas.Coordination;
 /// <param name="described">The list of groups in <paramref name="response"/>.</param>
 /// <param name="failed">The entry for a group whose partition cannot answer.</param>
 internal sealed class DescribeEpochGroupsCall<TResponse, TDescribed>(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     int partitions,
     List<string> groupIds,
     TResponse response,
@@ -14,7 +14,7 @@ internal sealed class DescribeEpochGroupsCall<TResponse, TDescribed>(
     Func<GroupShard, string, TDescribed> describe,
     Func<string, ErrorCode, TDescribed> failed,
     IReplyTo<TResponse> receiver)
-    : GatheringCall<GroupShard, TResponse>(driver, receiver, response)
+    : GatheringCall<GroupShard, TResponse>(drivers, receiver, response)
 {
     protected override IEnumerable<CoordinatorCall<GroupShard>> Parts()
     {
@@ -36,7 +36,7 @@ internal sealed class DescribeEpochGroupsCall<TResponse, TDescribed>(
     {
         public override ErrorCode Check() => groupId.Length == 0 ? ErrorCode.InvalidGroupId : ErrorCode.None;
 
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             // The described state may not be committed yet, so the response waits until it is.
             whole.Describe(shard, place);

@@ -4,12 +4,12 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 internal sealed class DescribeGroupsCall(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     int partitions,
     DescribeGroupsRequest request,
     RequestContext context,
     IReplyTo<DescribeGroupsResponse> receiver)
-    : GatheringCall<GroupShard, DescribeGroupsResponse>(driver, receiver, new DescribeGroupsResponse())
+    : GatheringCall<GroupShard, DescribeGroupsResponse>(drivers, receiver, new DescribeGroupsResponse())
 {
     protected override IEnumerable<CoordinatorCall<GroupShard>> Parts()
     {
@@ -25,7 +25,7 @@ internal sealed class DescribeGroupsCall(
     private sealed class DescribePart(DescribeGroupsCall whole, int partition, int place, short apiVersion)
         : Part(whole, partition)
     {
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             string groupId = whole.Response.Groups[place].GroupId;
             whole.Response.Groups[place] = shard.Queries.Describe(groupId, apiVersion, committed);

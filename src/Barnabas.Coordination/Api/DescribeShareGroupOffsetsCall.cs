@@ -9,12 +9,12 @@ namespace Barnabas.Coordination;
 /// Only a request for all partitions of a group needs its shard.
 /// </summary>
 internal sealed class DescribeShareGroupOffsetsCall(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     int partitions,
     DescribeShareGroupOffsetsRequest request,
     ICoordinatorTopics topics,
     IReplyTo<DescribeShareGroupOffsetsResponse> receiver)
-    : GatheringCall<GroupShard, DescribeShareGroupOffsetsResponse>(driver, receiver, new())
+    : GatheringCall<GroupShard, DescribeShareGroupOffsetsResponse>(drivers, receiver, new())
 {
     private ICoordinatorTopics Topics => topics;
 
@@ -57,7 +57,7 @@ internal sealed class DescribeShareGroupOffsetsCall(
     private sealed class AllPart(DescribeShareGroupOffsetsCall whole, int partition, DescribedGroup described)
         : Part(whole, partition)
     {
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             shard.Groups.TryFind(described.GroupId, out ShareGroup? group);
             foreach ((Uuid topicId, ShareTopic topic) in (group?.Topics ?? ShareTopics.None).Initialized)

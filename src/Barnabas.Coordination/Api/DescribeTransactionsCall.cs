@@ -4,12 +4,12 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 internal sealed class DescribeTransactionsCall(
-    CoordinatorDriver<TransactionShard> driver,
+    CoordinatorDrivers<TransactionShard> drivers,
     int partitions,
     DescribeTransactionsRequest request,
     IReplyTo<DescribeTransactionsResponse> receiver)
     : GatheringCall<TransactionShard, DescribeTransactionsResponse>(
-        driver, receiver, new DescribeTransactionsResponse())
+        drivers, receiver, new DescribeTransactionsResponse())
 {
     protected override IEnumerable<CoordinatorCall<TransactionShard>> Parts()
     {
@@ -27,7 +27,7 @@ internal sealed class DescribeTransactionsCall(
 
         public override ErrorCode Check() => TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
 
-        public override CoordinatorResult Execute(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
         {
             whole.Response.TransactionStates[place] = shard.Queries.Describe(TransactionalId, committed);
             Complete(ErrorCode.None);

@@ -6,11 +6,18 @@ namespace Barnabas.Coordination;
 /// A request that is answered in parts by several shards. The response is sent when all parts are complete. A request
 /// with many parts lets others run in between.
 /// </summary>
+/// <remarks>
+/// It moves to the mailbox of each part, while earlier parts may complete on others. A lock guards the response. It is
+/// not held while a driver runs, whose timers may complete parts of other requests.
+/// </remarks>
 internal abstract class GatheringCall<TShard, TResponse>(
-    CoordinatorDriver<TShard> driver, IReplyTo<TResponse> receiver, TResponse response) : WorkItem
+    CoordinatorDrivers<TShard> drivers, IReplyTo<TResponse> receiver, TResponse response) : WorkItem
     where TShard : class, ICoordinatorShard
 {
+    private readonly Lock _gate = new();
     private IEnumerator<CoordinatorCall<TShard>>? _parts;
+    private CoordinatorCall<TShard>? _next;
+    private CoordinatorDriver<TShard> _driver = drivers.Next();
 
     // Starts at 1 for the request itself, so that it is not completed while parts are still being requested.
     private int _open = 1;
@@ -20,25 +27,33 @@ internal abstract class GatheringCall<TShard, TResponse>(
     /// <summary>How many parts are requested in one turn of the mailbox, which then takes about 1 ms.</summary>
     protected virtual int WeightPerTurn => 256;
 
+    public void Submit() => _driver.Submit(this);
+
     public sealed override void Run()
     {
-        _parts ??= Parts().GetEnumerator();
         for (int weight = 0; weight < WeightPerTurn;)
         {
-            if (!_parts.MoveNext())
+            if ((_next ??= NextPart()) is not { } next)
             {
-                _parts.Dispose();
+                _parts!.Dispose();
                 Close();
                 return;
             }
 
-            _open++;
-            CoordinatorCall<TShard> next = _parts.Current;
-            driver.Execute(next);
+            next.Driver = drivers.Of(next.Partition);
+            if (next.Driver != _driver)
+            {
+                _driver = next.Driver;
+                break;
+            }
+
+            _next = null;
+            Interlocked.Increment(ref _open);
+            _driver.Execute(next);
             weight += next is Part part ? part.Weight : 1;
         }
 
-        driver.Submit(this);
+        Submit();
     }
 
     /// <summary>The parts, each created when it is its turn.</summary>
@@ -49,11 +64,20 @@ internal abstract class GatheringCall<TShard, TResponse>(
     {
     }
 
+    private CoordinatorCall<TShard>? NextPart()
+    {
+        lock (_gate)
+        {
+            _parts ??= Parts().GetEnumerator();
+            return _parts.MoveNext() ? _parts.Current : null;
+        }
+    }
+
     private void Close()
     {
-        Invariant.That(_open > 0);
-        _open--;
-        if (_open == 0)
+        int open = Interlocked.Decrement(ref _open);
+        Invariant.That(open >= 0);
+        if (open == 0)
         {
             Finish();
             receiver.Reply(Response);
@@ -69,6 +93,14 @@ internal abstract class GatheringCall<TShard, TResponse>(
         /// <summary>How much more than a simple part it costs; some parts know only afterwards.</summary>
         public int Weight { get; set; } = 1;
 
+        public sealed override CoordinatorResult Execute(TShard shard, CoordinatorTime now, long committed)
+        {
+            lock (whole._gate)
+            {
+                return Answer(shard, now, committed);
+            }
+        }
+
         public sealed override void Refuse(ErrorCode error)
         {
             if (!_isClosed)
@@ -79,6 +111,9 @@ internal abstract class GatheringCall<TShard, TResponse>(
 
         void ICoordinatorCompletion.Complete(ErrorCode error, CoordinatorTime now) => Complete(error);
 
+        /// <inheritdoc cref="CoordinatorCall{TShard}.Execute"/>
+        protected abstract CoordinatorResult Answer(TShard shard, CoordinatorTime now, long committed);
+
         /// <summary>
         /// Adds an error to the response; without an error, this part of the response is complete already.
         /// </summary>
@@ -88,7 +123,11 @@ internal abstract class GatheringCall<TShard, TResponse>(
         {
             Invariant.That(!_isClosed);
             _isClosed = true;
-            Fill(error);
+            lock (whole._gate)
+            {
+                Fill(error);
+            }
+
             whole.Close();
         }
     }

@@ -4,11 +4,11 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 internal sealed class ListGroupsCall(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     int partitions,
     ListGroupsRequest request,
     IReplyTo<ListGroupsResponse> receiver)
-    : GatheringCall<GroupShard, ListGroupsResponse>(driver, receiver, new ListGroupsResponse())
+    : GatheringCall<GroupShard, ListGroupsResponse>(drivers, receiver, new ListGroupsResponse())
 {
     private ListGroupsRequest Request => request;
 
@@ -33,7 +33,7 @@ internal sealed class ListGroupsCall(
 
     private sealed class ListPart(ListGroupsCall whole, int partition) : Part(whole, partition)
     {
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             shard.Queries.List(whole.Request, whole.Response, committed);
             Complete(ErrorCode.None);

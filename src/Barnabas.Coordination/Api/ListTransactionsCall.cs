@@ -5,11 +5,11 @@ using Barnabas.Protocol;
 namespace Barnabas.Coordination;
 
 internal sealed class ListTransactionsCall(
-    CoordinatorDriver<TransactionShard> driver,
+    CoordinatorDrivers<TransactionShard> drivers,
     int partitions,
     ListTransactionsRequest request,
     IReplyTo<ListTransactionsResponse> receiver)
-    : GatheringCall<TransactionShard, ListTransactionsResponse>(driver, receiver, new ListTransactionsResponse())
+    : GatheringCall<TransactionShard, ListTransactionsResponse>(drivers, receiver, new ListTransactionsResponse())
 {
     private static readonly string[] StateNames = Enum.GetNames<TransactionState>();
 
@@ -71,7 +71,7 @@ internal sealed class ListTransactionsCall(
 
     private sealed class ListPart(ListTransactionsCall whole, int partition) : Part(whole, partition)
     {
-        public override CoordinatorResult Execute(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
         {
             shard.Queries.List(whole.Request, whole._pattern, whole.Response, now.UnixMilliseconds, committed);
             Complete(ErrorCode.None);

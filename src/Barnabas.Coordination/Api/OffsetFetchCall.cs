@@ -9,14 +9,14 @@ namespace Barnabas.Coordination;
 /// 8.
 /// </summary>
 internal sealed class OffsetFetchCall(
-    CoordinatorDriver<GroupShard> driver,
+    CoordinatorDrivers<GroupShard> drivers,
     ICoordinatorLog log,
     int partitions,
     OffsetFetchRequest request,
     RequestContext context,
     ICoordinatorTopics topics,
     IReplyTo<OffsetFetchResponse> receiver)
-    : GatheringCall<GroupShard, OffsetFetchResponse>(driver, receiver, new OffsetFetchResponse())
+    : GatheringCall<GroupShard, OffsetFetchResponse>(drivers, receiver, new OffsetFetchResponse())
 {
     private const short FirstVersionWithTopLevelError = 2;
     private const short FirstVersionWithGroups = 8;
@@ -240,7 +240,7 @@ internal sealed class OffsetFetchCall(
         OffsetWalk? all = null)
         : Part(whole, GroupPartition.Of(group.GroupId, partitions))
     {
-        public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
         {
             // With RequireStable the response waits until everything written is committed; otherwise the committed
             // offsets are returned immediately.

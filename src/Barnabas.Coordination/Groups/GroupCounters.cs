@@ -2,7 +2,7 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// Counters of groups for metrics, with the names of Kafka's (<c>kafka.server:type=group-coordinator-metrics</c>).
-/// Written on the coordinator's mailbox, readable from any thread.
+/// Thread-safe.
 /// </summary>
 public sealed class GroupCounters
 {
@@ -105,11 +105,9 @@ public sealed class GroupCounters
         return sum;
     }
 
-    // There is only one writer, so the addition need not be atomic.
     private void Add(Count counter, long count)
     {
-        ref long own = ref _counts[(int)counter];
-        Volatile.Write(ref own, own + count);
+        Interlocked.Add(ref _counts[(int)counter], count);
         _total?.Add(counter, count);
     }
 }

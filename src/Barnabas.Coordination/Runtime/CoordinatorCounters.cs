@@ -5,6 +5,7 @@ namespace Barnabas.Coordination;
 /// </summary>
 public sealed class CoordinatorCounters
 {
+    private readonly Lock _loading = new();
     private long _recordsReplayed;
     private long _recordsUnserved;
     private long _transactionalRecords;
@@ -29,12 +30,15 @@ public sealed class CoordinatorCounters
     /// <summary><c>partition-load-time-avg</c>; zero before the first load.</summary>
     public TimeSpan AverageLoad => new(Volatile.Read(ref _loadTicks) / Math.Max(1, Volatile.Read(ref _loads)));
 
-    /// <summary>A partition was loaded in this time. Only from the coordinator's mailbox.</summary>
+    /// <summary>A partition was loaded in this time.</summary>
     internal void CountLoad(TimeSpan taken)
     {
-        Volatile.Write(ref _loadTicks, _loadTicks + taken.Ticks);
-        Volatile.Write(ref _longestLoadTicks, Math.Max(_longestLoadTicks, taken.Ticks));
-        Volatile.Write(ref _loads, _loads + 1);
+        lock (_loading)
+        {
+            Volatile.Write(ref _loadTicks, _loadTicks + taken.Ticks);
+            Volatile.Write(ref _longestLoadTicks, Math.Max(_longestLoadTicks, taken.Ticks));
+            Volatile.Write(ref _loads, _loads + 1);
+        }
     }
 
     internal void CountBatch(int replayed, int unserved, int transactional)

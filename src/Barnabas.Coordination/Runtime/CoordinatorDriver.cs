@@ -52,6 +52,9 @@ internal sealed class CoordinatorDriver<TShard>
 
     private CoordinatorTime Now => new(_mailbox.Now, _time.UnixMilliseconds);
 
+    /// <summary>The state of a loaded partition. Only from the mailbox.</summary>
+    internal TShard? Shard(int partition) => _runtime.Partitions[partition].Shard;
+
     /// <summary>Starts serving; before that, all requests fail with COORDINATOR_NOT_AVAILABLE.</summary>
     public void Start() => _mailbox.Post(new SwitchItem(this, on: true));
 

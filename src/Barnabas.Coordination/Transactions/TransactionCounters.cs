@@ -2,8 +2,7 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// What keeps ended transactions from being complete, for metrics
-/// (<c>kafka.coordinator.transaction:type=TransactionMarkerChannelManager</c>). Written on the coordinator's mailbox,
-/// readable from any thread.
+/// (<c>kafka.coordinator.transaction:type=TransactionMarkerChannelManager</c>). Thread-safe.
 /// </summary>
 public sealed class TransactionCounters
 {
@@ -24,8 +23,7 @@ public sealed class TransactionCounters
 
     internal void Count(PendingWrite pending, int change)
     {
-        // There is only one writer, so the addition need not be atomic.
         ref long count = ref pending == PendingWrite.Markers ? ref _withoutMarkers : ref _withoutRecord;
-        Volatile.Write(ref count, count + change);
+        Interlocked.Add(ref count, change);
     }
 }

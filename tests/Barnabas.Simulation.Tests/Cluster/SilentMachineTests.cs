@@ -44,6 +44,42 @@ public sealed class SilentMachineTests
     }
 
     [Fact]
+    public void A_transaction_completes_without_waiting_for_a_silent_leader()
+    {
+        Start(new(0, 1, 3));
+        (string id, SimulatedBroker coordinator) = Enumerable.Range(0, 50)
+            .Select(number => (Id: $"id-{number}", Node: CoordinatorOf($"id-{number}")))
+            .First(found => found.Node != _leader);
+        InitProducerIdRequest init = new() { TransactionalId = id, TransactionTimeoutMs = 60_000 };
+        InitProducerIdResponse producer = null!;
+        Await(() => (producer = _client.Ask<InitProducerIdResponse>(coordinator, init, 4)).ErrorCode == 0);
+        AddPartitionsToTxnRequest add = new()
+        {
+            V3AndBelowTransactionalId = id,
+            V3AndBelowProducerId = producer.ProducerId,
+            V3AndBelowProducerEpoch = producer.ProducerEpoch,
+            V3AndBelowTopics = [new() { Name = Topic, Partitions = [0] }],
+        };
+        bool Begins() => _client.Ask<AddPartitionsToTxnResponse>(coordinator, add, 3)
+            .ResultsByTopicV3AndBelow[0].ResultsByPartition[0].PartitionErrorCode == 0;
+        Assert.True(Begins());
+        EndTxnRequest end = new()
+        {
+            TransactionalId = id,
+            ProducerId = producer.ProducerId,
+            ProducerEpoch = producer.ProducerEpoch,
+            Committed = true,
+        };
+        Assert.Equal(0, _client.Ask<EndTxnResponse>(coordinator, end, 3).ErrorCode);
+
+        // The marker is on its way.
+        MonotonicTime start = _world.Now;
+        _leader.Node.Pause();
+        Await(Begins);
+        Assert.InRange((_world.Now - start).TotalMilliseconds, 400, 1500);
+    }
+
+    [Fact]
     public void A_silent_follower_delays_writes_for_less_than_a_second()
     {
         Start(new(0, 1, 3));
@@ -203,6 +239,14 @@ public sealed class SilentMachineTests
         _client.CreateTopic(_leader, Topic, [_leader.Id, .. _followers.Select(static node => node.Id)]);
         Run(7000);
         Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic).Error);
+    }
+
+    private SimulatedBroker CoordinatorOf(string transactionalId)
+    {
+        FindCoordinatorRequest find = new() { Key = transactionalId, KeyType = 1 };
+        FindCoordinatorResponse found = null!;
+        Await(() => (found = _client.Ask<FindCoordinatorResponse>(_leader, find, 3)).ErrorCode == 0);
+        return _cluster.Brokers.Single(node => node.Id == found.NodeId);
     }
 
     private void Pause(int milliseconds, params SimulatedBroker[] nodes)

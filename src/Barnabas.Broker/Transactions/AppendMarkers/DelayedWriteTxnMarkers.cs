@@ -37,6 +37,13 @@ internal sealed class DelayedWriteTxnMarkers : WorkItem
     /// <summary>From any thread.</summary>
     public void CheckAgain() => _appender.Mailbox.Post(this);
 
+    /// <summary>The group coordinator has written a marker. From any thread.</summary>
+    public void OnResult(ReplicationWait wait, ErrorCode error) => _appender.Mailbox.Post(new ActionItem(() =>
+    {
+        wait.End(error);
+        CheckAgain();
+    }));
+
     public override void Run()
     {
         if (_replyTo is null)

@@ -72,10 +72,8 @@ internal sealed class ReplicationWait(DelayedWriteTxnMarkers request, TopicParti
     public void Reply(ErrorCode response)
     {
         // For the sender this means that the partition has no leader yet that can append the marker.
-        End(response is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress
-            or ErrorCode.NotCoordinator
-            ? ErrorCode.NotLeaderOrFollower
-            : response);
-        request.CheckAgain();
+        bool hasNoLeader = response
+            is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator;
+        request.OnResult(this, hasNoLeader ? ErrorCode.NotLeaderOrFollower : response);
     }
 }

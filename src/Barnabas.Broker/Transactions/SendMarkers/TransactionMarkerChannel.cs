@@ -17,9 +17,12 @@ internal sealed class TransactionMarkerChannel(
 
     /// <summary>
     /// The result contains an error code per partition, in their order. Partitions that no longer exist need no marker;
-    /// those without a leader must be retried later.
+    /// those without a leader must be retried later. From any thread.
     /// </summary>
-    public void Send(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo)
+    public void Send(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo) =>
+        mailbox.Post(new ActionItem(() => Enqueue(transaction, replyTo)));
+
+    private void Enqueue(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo)
     {
         MetadataImage image = cluster.Image;
         PendingCompleteTxn pending = new(transaction, replyTo);
@@ -73,7 +76,10 @@ internal sealed class TransactionMarkerChannel(
         }
         else
         {
-            brokers.Send(leader, request, replyTo);
+            IEnumerable<TopicPartition> partitions = request.Markers
+                .SelectMany(static marker => marker.Topics)
+                .SelectMany(static topic => topic.PartitionIndexes.Select(i => new TopicPartition(topic.Name, i)));
+            brokers.Send(leader, request, replyTo, partitions);
         }
     }
 }
