@@ -25,21 +25,37 @@ public sealed class MessageGenerator : IIncrementalGenerator
         IncrementalValuesProvider<CompiledSchema> compiled = context.AdditionalTextsProvider
             .Where(static file => file.Path.EndsWith(".message", StringComparison.Ordinal))
             .Select(static (file, stop) => CompiledSchema.From(file.Path, file.GetText(stop)?.ToString() ?? ""));
-        context.RegisterSourceOutput(compiled, static (output, schema) => Publish(output, schema));
+        IncrementalValueProvider<MessagePlacement> placement = context.AdditionalTextsProvider
+            .Where(static file => file.Path.EndsWith(MessagePlacement.ListName, StringComparison.Ordinal))
+            .Select(static (file, stop) => file.GetText(stop)?.ToString() ?? "")
+            .Collect()
+            .Combine(context.CompilationProvider)
+            .Select(static (pair, _) => new MessagePlacement(pair.Right.AssemblyName, string.Concat(pair.Left)));
+        IncrementalValuesProvider<CompiledSchema> defined = compiled.Combine(placement)
+            .Where(static pair => pair.Left.Heading is not { } heading || pair.Right.Defines(heading))
+            .Select(static (pair, _) => pair.Left);
+        context.RegisterSourceOutput(defined, static (output, schema) => Publish(output, schema));
 
         IncrementalValueProvider<ImmutableArray<MessageHeading>> headings = compiled
             .Where(static schema => schema.Heading is not null)
             .Select(static (schema, _) => schema.Heading!)
             .Collect();
-        context.RegisterSourceOutput(headings, static (output, all) =>
-        {
-            if (all.Any(heading => heading.Kind == "request"))
-            {
-                output.AddSource("ApiKeys.g.cs", ApiTableEmitter.EmitApis(all));
-            }
+        context.RegisterSourceOutput(
+            headings.Combine(placement), static (output, pair) => PublishTables(output, pair.Left, pair.Right));
+    }
 
-            output.AddSource("Records.g.cs", ApiTableEmitter.EmitRecords(all));
-        });
+    private static void PublishTables(
+        SourceProductionContext output, ImmutableArray<MessageHeading> all, MessagePlacement placement)
+    {
+        if (placement.IsCommon)
+        {
+            output.AddSource("ApiKeys.g.cs", ApiTableEmitter.EmitApis(all));
+            return;
+        }
+
+        output.AddSource("ApiMessages.g.cs", ApiTableEmitter.EmitFactory(all));
+        output.AddSource("Records.g.cs", ApiTableEmitter.EmitRecords(all));
+        output.AddSource("TypeForwards.g.cs", ApiTableEmitter.EmitForwards(all.Where(h => !placement.Defines(h))));
     }
 
     private static void Publish(SourceProductionContext output, CompiledSchema schema)

@@ -12,7 +12,7 @@ public class ProjectTests
     [
         "Barnabas.Kernel", "Barnabas.Configuration", "Barnabas.Protocol", "Barnabas.Records", "Barnabas.Storage",
         "Barnabas.Raft", "Barnabas.Metadata", "Barnabas.Replication", "Barnabas.Coordination", "Barnabas.Broker",
-        "Barnabas.Simulation",
+        "Barnabas.Simulation", "Barnabas.Protocol.Common",
     ];
 
     [Fact]

@@ -118,6 +118,8 @@ public partial class TidyTests
         .Where(file => file.IsProduct)
         .SelectMany(file => Checkout.Parse(file).DescendantNodes().OfType<BaseNamespaceDeclarationSyntax>()
             .Where(space => space.Name.ToString() != file.Project
+                // A forwarded type keeps its namespace.
+                && $"{space.Name}.Common" != file.Project
                 // The compiler looks for this one type of the framework by its full name.
                 && space.Name.ToString() != "System.Runtime.CompilerServices")
             .Select(space => $"{file.Path}: {space.Name}")));
@@ -130,6 +132,7 @@ public partial class TidyTests
         [
             "Barnabas.Kernel", "Barnabas.Records", "Barnabas.Raft", "Barnabas.Metadata", "Barnabas.Coordination",
             "Barnabas.Storage", "Barnabas.Replication", "Barnabas.Configuration", "Barnabas.Protocol",
+            "Barnabas.Protocol.Common",
         ];
         AssertNone(Checkout.Sources
             .Where(file => file.IsProduct && cores.Contains(file.Project))

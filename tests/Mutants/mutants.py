@@ -11,7 +11,7 @@ REPLICATION = "src/Barnabas.Replication/"
 RAFT = "src/Barnabas.Raft/"
 METADATA = "src/Barnabas.Metadata/"
 RECORDS = "src/Barnabas.Records/"
-PROTOCOL = "src/Barnabas.Protocol/"
+PROTOCOL = "src/Barnabas.Protocol.Common/"
 CLIENT = "src/Barnabas.Client/"
 ZOOKEEPER = "src/Barnabas.ZooKeeper/"
 
@@ -526,7 +526,7 @@ MUTANTS = [
            PROTOCOL + "Codec/KafkaReader.Lists.cs",
            "(long)count * minimumSize > Remaining", "(!ON && (long)count * minimumSize > Remaining)", NONE),
     Mutant("nonce-unchecked", "the challenge of SCRAM begins with the client's nonce",
-           "src/Barnabas.Security/Sasl/ScramClient.cs",
+           "src/Barnabas.Security.Common/Sasl/ScramClient.cs",
            "if (!joined.StartsWith(nonce, StringComparison.Ordinal)",
            "if ((!ON && !joined.StartsWith(nonce, StringComparison.Ordinal))", NONE,
            project="Barnabas.Client.Tests", tests="ScramExchangeTests"),

@@ -3,6 +3,10 @@ namespace Barnabas.Protocol.Generator;
 /// <summary>Emits the class of a message, with nested classes for its structs.</summary>
 internal sealed class MessageEmitter
 {
+    /// <summary>Keeps a type out of the completion lists of applications.</summary>
+    public const string Hidden =
+        "[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]";
+
     private readonly MessageSchema _message;
     private readonly CodeWriter _code = new();
     private readonly CSharpTypes _types;
@@ -30,8 +34,7 @@ internal sealed class MessageEmitter
         _code.Line("namespace Barnabas.Protocol;");
         _code.Line();
         _code.Summary(Describe(), _message.Comment);
-        // Every user of the client references this assembly, and none needs its messages in completion lists.
-        _code.Line("[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]");
+        _code.Line(Hidden);
         _code.Open($"public sealed class {_message.Name} : {Interfaces()}");
         EmitFacts();
         EmitProperties(_message.Body);

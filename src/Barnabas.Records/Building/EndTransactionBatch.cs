@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>The control batch that commits or aborts a producer's transaction in one partition (KIP-98).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EndTransactionBatch
 {
     /// <summary>

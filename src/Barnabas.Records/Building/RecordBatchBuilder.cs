@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -11,6 +12,7 @@ namespace Barnabas.Records;
 /// <param name="maxSize">
 /// The maximum size of a batch, header included. Memory grows by doubling as records are added.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecordBatchBuilder(CompressionCodecs codecs, int maxSize)
 {
     private const int FirstSize = 1024;

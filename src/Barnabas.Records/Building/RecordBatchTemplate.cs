@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>The header fields of a batch to be built. The default is that of a producer without idempotence.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RecordBatchTemplate()
 {
     public Offset BaseOffset { get; init; } = Offset.Zero;

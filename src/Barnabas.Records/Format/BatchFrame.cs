@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>The result of examining the first bytes of a batch.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum BatchFrame : byte
 {
     /// <summary>The batch is complete.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Barnabas.Records;
 
@@ -6,6 +7,7 @@ namespace Barnabas.Records;
 /// Keys of control records: a version and a <see cref="ControlRecordType"/>, sixteen bits each. Their values are
 /// messages of the protocol, except the small one that ends a transaction, which is here.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ControlRecord
 {
     /// <summary>Bytes of a key.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>The type of a control record: the second number of its key.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ControlRecordType : short
 {
     /// <summary>A type of a later release; readers ignore it.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
 /// CRC-32 (as in zip and Ethernet), the checksum of magic 0 and 1. Only segments of upgraded clusters still contain it,
 /// so processing four bytes per step is fast enough. librdkafka also chooses partitions by it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Crc32
 {
     private const uint Polynomial = 0xEDB88320;

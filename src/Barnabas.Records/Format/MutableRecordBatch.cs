@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -7,6 +8,7 @@ namespace Barnabas.Records;
 /// Modifies a batch of magic 2 in place. Base offset and leader epoch are not covered by the checksum; changing
 /// anything else recomputes it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct MutableRecordBatch
 {
     private readonly Span<byte> _bytes;

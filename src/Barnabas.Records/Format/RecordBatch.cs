@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -8,6 +9,7 @@ namespace Barnabas.Records;
 /// that its format lacks are "none": producer, leader epoch, record count. Members that do not read the records need
 /// the header only.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct RecordBatch
 {
     /// <summary>The size of the offset and length fields, which the length does not include.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Barnabas.Records;
 /// incomplete or malformed; <see cref="End"/> then says why. Does not check checksums. A <c>foreach</c> works on a
 /// copy: to learn how the iteration ended, call <see cref="MoveNext"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct RecordBatchIterator(ReadOnlySpan<byte> buffer)
 {
     private readonly ReadOnlySpan<byte> _buffer = buffer;

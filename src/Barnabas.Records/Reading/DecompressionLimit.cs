@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Barnabas.Records;
 /// </summary>
 /// <param name="Bytes">A batch may always have this size.</param>
 /// <param name="Ratio">A batch may always have this multiple of its compressed size.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct DecompressionLimit(int Bytes, int Ratio)
 {
     /// <summary>64 MiB, or 100 times the compressed size if that is more.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>A view of one record. Valid as long as the bytes it was read from.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct Record
 {
     private readonly ReadOnlySpan<byte> _headers;

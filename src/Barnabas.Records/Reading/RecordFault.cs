@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>Why reading the records of a batch failed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RecordFault : byte
 {
     None,

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>Iterates over the headers of a record, in order and without copying (KIP-82).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct RecordHeaderReader
 {
     private readonly ReadOnlySpan<byte> _source;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Barnabas.Kernel;
 
@@ -9,6 +10,7 @@ namespace Barnabas.Records;
 /// batch contains exactly as many records as its header says. A <c>foreach</c> works on a copy: to learn of faults,
 /// call <see cref="MoveNext"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct RecordReader
 {
     private readonly ReadOnlySpan<byte> _source;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -8,6 +9,7 @@ namespace Barnabas.Records;
 /// next call.
 /// </summary>
 /// <param name="retainedBytes">How much memory is kept for the next batch; more than that is released.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecordScratch(int retainedBytes = RecordScratch.DefaultRetainedBytes)
 {
     /// <summary>A batch of 1 MB (the default of <c>max.message.bytes</c>) that was compressed to a quarter.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
@@ -5,6 +6,7 @@ namespace Barnabas.Records;
 /// <summary>The circumstances of an append.</summary>
 /// <param name="NextOffset">The log end offset: the offset of the first record.</param>
 /// <param name="NowMs">The leader's wall clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AppendContext(
     AppendOrigin Origin, Offset NextOffset, LeaderEpoch LeaderEpoch, long NowMs)
 {

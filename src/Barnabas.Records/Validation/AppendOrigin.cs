@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>Who appends. Determines what is checked.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AppendOrigin : byte
 {
     /// <summary>A producer: everything is checked.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>The topic settings that apply to appended batches.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AppendRules
 {
     /// <summary><c>message.timestamp.type</c></summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Barnabas.Records;
 /// before anything of it has changed, and so are all compressed ones after it: the caller appends them elsewhere,
 /// without a budget. Not thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ExpansionBudget
 {
     private bool _hasRefused;

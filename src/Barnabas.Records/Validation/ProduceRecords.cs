@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>Checks the records of one partition in a Produce request, before the log is involved.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProduceRecords
 {
     /// <summary>The first version that may carry Zstandard (KIP-110).</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 using Barnabas.Kernel;
@@ -8,6 +9,7 @@ namespace Barnabas.Records;
 /// Validates a batch before the leader appends it, and sets its offsets, epoch and timestamps in place. Does not
 /// allocate unless the batch is refused or must be recompressed. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecordBatchValidator(CompressionCodecs codecs, RecordScratchPool scratchPool)
 {
     /// <summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Barnabas.Records;
 /// Thread-safe.
 /// </summary>
 /// <param name="capacity">How many are kept: the number of threads that append.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RecordScratchPool(int capacity, int retainedBytes = RecordScratch.DefaultRetainedBytes)
 {
     private readonly RecordScratch?[] _idle = new RecordScratch?[capacity];

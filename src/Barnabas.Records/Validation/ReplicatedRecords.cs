@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>The result of examining the batches that a follower has fetched from its leader.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ReplicatedRecords
 {
     public ErrorCode Error { get; private init; }

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
@@ -13,6 +15,7 @@ namespace Barnabas.Records;
 /// For markers: true if the coordinator raised the producer's epoch to end the transaction (transaction.version 2).
 /// Then a marker that does not exceed the epoch known to the log belongs to an earlier transaction.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TransactionClaim(long Verification, bool RaisesEpoch)
 {
     private const long NotRequested = -1;

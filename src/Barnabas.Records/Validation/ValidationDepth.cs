@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Barnabas.Records;
 
 /// <summary>
 /// How thoroughly a leader checks a compressed batch that it can store unchanged. The records of uncompressed batches
 /// are always checked, which costs next to nothing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ValidationDepth : byte
 {
     /// <summary>As in Apache Kafka: every record is decompressed and checked.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Barnabas.Kernel;
 
 namespace Barnabas.Records;
 
 /// <summary>The result of a validation: the assigned offsets and timestamps, or the error.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ValidationResult
 {
     public ErrorCode Error { get; private init; }

@@ -97,7 +97,7 @@ public sealed class SaslListenerTests(SaslNode node) : IClassFixture<SaslNode>
             && api.Key is not (ApiKey.ApiVersions or ApiKey.SaslHandshake)
             && !(afterHandshake && api.Key == ApiKey.SaslAuthenticate)))
         {
-            Type type = typeof(ApiKeys).Assembly.GetType($"Barnabas.Protocol.{api.Key}Request", throwOnError: true)!;
+            Type type = ApiMessages.CreateRequest(api.Key)!.GetType();
             connections.Add(node.Connect());
             Assert.True(!afterHandshake || connections[^1].Shake("PLAIN").ErrorCode == 0);
             connections[^1].Send(Wire.Frame((IApiMessage)Activator.CreateInstance(type)!, api.HighestVersion));

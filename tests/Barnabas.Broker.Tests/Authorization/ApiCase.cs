@@ -52,7 +52,7 @@ internal sealed record ApiCase(string Name, Func<short, IApiMessage> Make)
         }
 
         var response = (IApiMessage)Activator.CreateInstance(
-            typeof(ApiKey).Assembly.GetType($"Barnabas.Protocol.{Api}Response")!)!;
+            typeof(ApiMessages).Assembly.GetType($"Barnabas.Protocol.{Api}Response")!)!;
         KafkaReader reader = new(reply.AsSpan(sizeof(int)));
         if (ApiKeys.Get(Api).ResponseHeaderVersion(version) >= 1)
         {

@@ -34,7 +34,7 @@ public sealed class SecurityTests : OneNodeTests
 
         static bool IsRefused(ApiKeyFacts api, int port)
         {
-            Type type = typeof(ApiKeys).Assembly.GetType($"Barnabas.Protocol.{api.Key}Request", throwOnError: true)!;
+            Type type = ApiMessages.CreateRequest(api.Key)!.GetType();
             using RawConnection connection = RawConnection.To(port);
             connection.Send(Wire.Frame((IApiMessage)Activator.CreateInstance(type)!, api.LowestVersion));
             return connection.IsClosedByNode();

@@ -11,7 +11,8 @@ public sealed class SharedTypesTests
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Foundations = ["Barnabas.Kernel", "Barnabas.Protocol", "Barnabas.Records"];
+    private static readonly string[] Foundations =
+        ["Barnabas.Kernel", "Barnabas.Protocol", "Barnabas.Protocol.Common", "Barnabas.Records"];
 
     private static readonly string[] Packages =
     [

@@ -5,13 +5,13 @@ internal static class Messages
 {
     public static IReadOnlyList<IMessage> All { get; } =
     [
-        .. typeof(IMessage).Assembly.GetTypes()
+        .. typeof(IMessage).Assembly.GetTypes().Concat(typeof(ApiMessages).Assembly.GetTypes())
             .Where(type => type.IsClass && type.IsAssignableTo(typeof(IMessage)))
             .OrderBy(type => type.Name, StringComparer.Ordinal)
             .Select(New),
     ];
 
-    public static IMessage New(string name) => New(typeof(IMessage).Assembly.GetType("Barnabas.Protocol." + name)!);
+    public static IMessage New(string name) => New(typeof(ApiMessages).Assembly.GetType("Barnabas.Protocol." + name)!);
 
     public static IMessage New(Type type) => (IMessage)Activator.CreateInstance(type)!;
 

@@ -1,4 +1,0 @@
-namespace Barnabas.Security;
-
-/// <summary>A JAAS configuration cannot be read. The message quotes none of it, because it contains secrets.</summary>
-public sealed class JaasException(string message) : Exception(message);

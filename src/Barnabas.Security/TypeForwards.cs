@@ -1,0 +1,25 @@
+using System.Runtime.CompilerServices;
+using Barnabas.Security;
+
+// For programs that were compiled when these types were in this assembly.
+[assembly: TypeForwardedTo(typeof(CertifiedKey))]
+[assembly: TypeForwardedTo(typeof(GssapiClient))]
+[assembly: TypeForwardedTo(typeof(ISaslClient))]
+[assembly: TypeForwardedTo(typeof(IdentityProvider))]
+[assembly: TypeForwardedTo(typeof(JaasEntry))]
+[assembly: TypeForwardedTo(typeof(JaasException))]
+[assembly: TypeForwardedTo(typeof(JaasParser))]
+[assembly: TypeForwardedTo(typeof(KerberosJaas))]
+[assembly: TypeForwardedTo(typeof(KeyStore))]
+[assembly: TypeForwardedTo(typeof(OAuthBearerClient))]
+[assembly: TypeForwardedTo(typeof(PlainClient))]
+[assembly: TypeForwardedTo(typeof(SaslException))]
+[assembly: TypeForwardedTo(typeof(SaslMechanisms))]
+[assembly: TypeForwardedTo(typeof(SaslText))]
+[assembly: TypeForwardedTo(typeof(ScramAlgorithm))]
+[assembly: TypeForwardedTo(typeof(ScramClient))]
+[assembly: TypeForwardedTo(typeof(SmallFile))]
+[assembly: TypeForwardedTo(typeof(StoreException))]
+[assembly: TypeForwardedTo(typeof(StoreFile))]
+[assembly: TypeForwardedTo(typeof(TokenEndpoint))]
+[assembly: TypeForwardedTo(typeof(TrustStore))]
