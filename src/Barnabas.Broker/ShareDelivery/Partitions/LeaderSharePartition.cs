@@ -10,65 +10,31 @@ namespace Barnabas.Broker;
 /// stores its changes and wakes those who wait. From any thread: requests use it on their reactors, under its lock.
 /// </summary>
 /// <remarks>
-/// States: loading → open → closed. It is closed when the leadership ends, when the coordinator fences it, and when
-/// no session uses it and it is idle. A closed one delivers and confirms nothing (I-107), and is replaced by the next
-/// fetch. Nothing is called under the lock but the core and the log; <see cref="Plan"/> decides what follows.
+/// States: loading → (open →) closing → closed. It closes when the leadership ends, when the coordinator fences it, and
+/// when no session uses it and it is idle. A closed one delivers and confirms nothing (I-107), and is replaced by the
+/// next fetch. Every change is <see cref="Refresh"/> (except after a write), the change itself and <see cref="Plan"/>
+/// under the lock, and then <see cref="Execute"/> outside it, which calls the persister and the requests.
 /// </remarks>
 internal sealed class LeaderSharePartition : PartitionWaiter
 {
-    /// <summary>The pause after a failed load, write or dead letter.</summary>
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>How often the state is read again while dead letters wait and no session uses it.</summary>
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
-
-    /// <summary>A state that is not read or written within this time is reported.</summary>
-    private static readonly TimeSpan SlowState = TimeSpan.FromSeconds(3);
-
     private readonly Lock _lock = new();
     private readonly SharePartitionContext _context;
-    private readonly IMailbox _mailbox;
     private readonly Action<LeaderSharePartition> _whenClosed;
     private readonly Action<ShareStateResult> _onWritten;
-    private readonly ActionItem _turn;
-    private readonly ActionTimer _timer;
     private readonly MonotonicTime _createdAt;
+    private readonly SharePartitionTimer _timer;
+    private readonly ShareStateTracker _stored;
+    private readonly LeadershipProof _proof;
+    private readonly ShareFetchPosition _position = new();
     private readonly ShareConfirmations _confirmations = new();
-    private readonly DeadLetterOrder _deadLetterOrder = new(RetryDelay);
+    private readonly DeadLetterAttempts _deadLetters = new(SharePartitionTimer.RetryDelay);
 
     private SharePartition? _core;
     private ShareDeliveryConfig _config;
     private volatile PartitionLeadership _leadership;
+    private volatile Stage _stage;
     private volatile ErrorCode _error;
-    private int _stateEpoch;
-    private DeadLetterDelay? _deadLetterDelay;
     private int _users = 1;
-    private bool _isLoading;
-    private bool _isSendingDeadLetters;
-    private MonotonicTime _sendingSince;
-
-    // The first attempt to read or write the state since the last success; Never if there was none.
-    private MonotonicTime _stateRequestedAt;
-
-    // The epoch with which the state was read. If this broker leads the next one too, the state is read again before
-    // any further delivery, because the coordinator has to know the epochs of all delivered records (I-140).
-    private LeaderEpoch _epoch;
-
-    // A group without members can be reset or deleted, and only the coordinator knows of that.
-    private StateCheck _check;
-    private MonotonicTime _checkedAt;
-
-    // A write that succeeds proves that no later leader had loaded the state when it began.
-    private bool _needsProof;
-    private MonotonicTime _writeBeganAt;
-    private MonotonicTime _provenAt;
-
-    private MonotonicTime _retryAt;
-    private MonotonicTime _dueAt = MonotonicTime.Never;
-
-    // The last read that has found nothing, although the log seemed to have more.
-    private (long From, long Limit) _emptyRead = (-1, -1);
-    private long _wakeAbove = long.MaxValue;
     private long _lockTimeouts;
 
     /// <summary>It begins with one user.</summary>
@@ -82,20 +48,23 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         IMailbox mailbox,
         Action<LeaderSharePartition> whenClosed)
     {
-        (_context, Key, Partition, _mailbox, _whenClosed) = (context, key, partition, mailbox, whenClosed);
-        (_leadership, _epoch) = (leadership, leadership.Epoch);
+        (_context, Key, Partition, _leadership, _whenClosed) = (context, key, partition, leadership, whenClosed);
         _config = context.Configs.Of(key.GroupId);
-        _createdAt = _checkedAt = _stateRequestedAt = context.Time.Monotonic;
+        _createdAt = context.Time.Monotonic;
         _onWritten = OnWritten;
-        _turn = new ActionItem(OnTurn);
-        _timer = new ActionTimer(OnTurn);
+        _timer = new SharePartitionTimer(mailbox, OnTurn);
+        _stored = new ShareStateTracker(leadership.Epoch, _createdAt);
+        _proof = new LeadershipProof(partition);
     }
 
-    private enum StateCheck
+    private enum Stage
     {
-        Done,
-        Due,
-        Reading,
+        Loading,
+        Open,
+
+        /// <summary>Lasts until the <see cref="Plan"/> of the same change, which fails the waiting requests.</summary>
+        Closing,
+        Closed,
     }
 
     public SharePartitionKey Key { get; }
@@ -107,14 +76,13 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     /// <summary>Why it was closed; None before.</summary>
     public ErrorCode Error => _error;
 
-    public bool IsLoading => Volatile.Read(ref _core) is null && Error == ErrorCode.None;
+    public bool IsLoading => _stage == Stage.Loading;
 
     /// <summary>True if a fetch would probably find something. Takes no lock.</summary>
-    public bool HasRecords => Partition.ReadLimit(_config.Isolation).Value > Volatile.Read(ref _wakeAbove);
+    public bool HasRecords => _position.IsBelow(Partition.ReadLimit(_config.Isolation));
 
     /// <summary>Where the next fetch reads; None if it would not.</summary>
-    public Offset NextFetchOffset =>
-        Volatile.Read(ref _wakeAbove) is var next and < long.MaxValue ? new Offset(next) : Offset.None;
+    public Offset NextFetchOffset => _position.Next;
 
     public SharePartitionFigures Figures
     {
@@ -125,19 +93,15 @@ internal sealed class LeaderSharePartition : PartitionWaiter
                 long inFlight = _core is null ? 0 : _core.EndOffset - _core.StartOffset;
                 return new(Key.GroupId, Partition.Id, inFlight, _core?.RangeCount ?? 0, _lockTimeouts)
                 {
-                    DeadLetterDelay = _deadLetterDelay is null ? null : _deadLetterDelay with
-                    {
-                        Records = DeadLetterWriter.Count(_core!.ListDeadLetters()),
-                        StopsDelivery = _core.IsBlockedByDeadLetters,
-                    },
+                    DeadLetterDelay = _core is null ? null : _deadLetters.DelayOf(_core),
                 };
             }
         }
     }
 
-    private bool HasNewEpoch => _leadership.Epoch != _epoch;
+    private bool IsClosed => _stage is Stage.Closing or Stage.Closed;
 
-    private bool MayBeOutdated => HasNewEpoch || _check != StateCheck.Done;
+    private bool MayBeOutdated => _stored.MayBeOutdated(_leadership.Epoch);
 
     /// <summary>What it waits for, other than the members of the group.</summary>
     public List<NodeReason> Reasons()
@@ -146,24 +110,14 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         lock (_lock)
         {
             MonotonicTime now = _context.Time.Monotonic;
-            if (_stateRequestedAt <= now && now - _stateRequestedAt >= SlowState)
+            if (_stored.IsCoordinatorSlow(now))
             {
                 reasons.Add(new(GroupReasonCodes.StateWaiting, "its share coordinator fails or does not respond"));
             }
 
             if (_core is { HasDeadLetters: true } core)
             {
-                long ageMs = _isSendingDeadLetters ? (long)(now - _sendingSince).TotalMilliseconds : 0;
-                reasons.Add(new(
-                    core.IsBlockedByDeadLetters ? GroupReasonCodes.DeadLettersBlocking
-                        : GroupReasonCodes.DeadLettersWaiting,
-                    _deadLetterDelay is null ? "the write has not been acknowledged yet" : "the last write has failed")
-                {
-                    Detail = _deadLetterDelay?.Reason,
-                    OtherTopic = _deadLetterDelay?.Topic ?? _config.DeadLetterTopic,
-                    Count = DeadLetterWriter.Count(core.ListDeadLetters()),
-                    AgeMs = _deadLetterDelay is null ? ageMs : -1,
-                });
+                reasons.Add(_deadLetters.ReasonOf(core, _config, now));
             }
         }
 
@@ -174,7 +128,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     public void Start()
     {
         Partition.Add(this);
-        _mailbox.Post(_turn);
+        _timer.RunNow();
     }
 
     /// <summary>A session begins to use it. False if it is closed.</summary>
@@ -184,11 +138,11 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         {
             if (_users++ == 0)
             {
-                _check = StateCheck.Due;
-                _mailbox.Post(_turn);
+                _stored.RequireCheck();
+                _timer.RunNow();
             }
 
-            return Error == ErrorCode.None;
+            return !IsClosed;
         }
     }
 
@@ -216,12 +170,11 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         Steps steps;
         lock (_lock)
         {
-            bool wasOpen = Error == ErrorCode.None;
-            if (Open(config) is { CanAcquire: true } core
+            if (Refresh(config) is { CanAcquire: true } core
                 && !MayBeOutdated
                 && Partition.ReadLimit(config.Isolation) is var limit
                 && limit.Value > core.NextFetchOffset
-                && MayDeliver(requestedAt, now))
+                && _proof.TryAdmit(requestedAt, now))
             {
                 long from = core.NextFetchOffset;
                 ShareAcquisition taking = core.BeginAcquisition(in terms, now, acquired);
@@ -230,20 +183,20 @@ internal sealed class LeaderSharePartition : PartitionWaiter
                 _context.Log.Stalls.OnRead(Key.GroupId, Partition, read.Error, read.IsCold, core.NextFetchOffset);
                 if (read.Count > 0)
                 {
-                    RunAt(taking.LockExpiry);
+                    _timer.RunAt(taking.LockExpiry);
                 }
                 else if (core.NextFetchOffset == from && read == default && limits.AtLeastOneBatch
                     && from >= Partition.Log.LogStartOffset.Value)
                 {
-                    _emptyRead = (from, limit.Value);
+                    _position.OnEmptyRead(from, limit);
                 }
             }
 
-            steps = Plan(wasOpen, now);
-            read = Error == ErrorCode.None ? read : new ShareRead(Error);
+            steps = Plan(now);
+            read = IsClosed ? new ShareRead(Error) : read;
         }
 
-        Take(steps, wakes: read.Count > 0);
+        Execute(steps, wakes: read.Count > 0);
         return read;
     }
 
@@ -259,9 +212,8 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         Steps steps;
         lock (_lock)
         {
-            bool wasOpen = Error == ErrorCode.None;
-            result = Open(config)?.Acknowledge(member, ranges, now)
-                ?? (Error == ErrorCode.None ? LeaderSharePartitions.NothingHeld : new AcknowledgeResult(Error, null));
+            result = Refresh(config)?.Acknowledge(member, ranges, now)
+                ?? (IsClosed ? new AcknowledgeResult(Error, null) : LeaderSharePartitions.NothingHeld);
             if (result.AwaitsWrite)
             {
                 _confirmations.Add(waiter);
@@ -270,13 +222,13 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             if (result.Error == ErrorCode.None)
             {
                 // A renewed lock ends earlier than before if the group's lock duration was lowered.
-                RunAt(now + config.Partitions.LockDuration);
+                _timer.RunAt(now + config.Partitions.LockDuration);
             }
 
-            steps = Plan(wasOpen, now);
+            steps = Plan(now);
         }
 
-        Take(steps, wakes: false);
+        Execute(steps, wakes: false);
         return result;
     }
 
@@ -293,7 +245,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     {
         if (!ReferenceEquals(Partition.Leadership, _leadership) || Partition.HasFailed)
         {
-            _mailbox.Post(_turn);
+            _timer.RunNow();
         }
         else
         {
@@ -301,55 +253,43 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         }
     }
 
-    /// <summary>The client's error if the state cannot be read or written; None if it is retried.</summary>
-    private static ErrorCode FinalErrorOf(ErrorCode error) => error switch
+    /// <summary>The client's error if the state cannot be read or written; null if it is retried.</summary>
+    private static ErrorCode? FinalErrorOf(ErrorCode error) => error switch
     {
         ErrorCode.FencedLeaderEpoch or ErrorCode.FencedStateEpoch => ErrorCode.NotLeaderOrFollower,
         ErrorCode.UnknownTopicOrPartition => error,
         // The state was deleted, or the group has not initialized it.
         ErrorCode.InvalidRequest or ErrorCode.GroupIdNotFound => ErrorCode.UnknownServerError,
-        _ => ErrorCode.None,
+        _ => null,
     };
 
-    /// <summary>The core, unless it is not loaded or the leadership has ended. Under the lock.</summary>
-    private SharePartition? Open(ShareDeliveryConfig config)
+    /// <summary>Applies the current leadership and configuration. Returns the core if it is open.</summary>
+    private SharePartition? Refresh(ShareDeliveryConfig config)
     {
         PartitionLeadership current = Partition.Leadership;
-        if (Error == ErrorCode.None)
+        // If an epoch was missed, another broker may have led in between.
+        bool isStillLeader = current.IsLocal && current.Epoch.Value <= _leadership.Epoch.Value + 1;
+        if (Partition.HasFailed && !Partition.IsRetired)
         {
-            // If an epoch was missed, another broker may have led in between.
-            _error = Partition.IsRetired ? ErrorCode.NotLeaderOrFollower
-                : Partition.HasFailed ? ErrorCode.KafkaStorageError
-                : !current.IsLocal || current.Epoch.Value > _leadership.Epoch.Value + 1 ? ErrorCode.NotLeaderOrFollower
-                : ErrorCode.None;
+            Close(ErrorCode.KafkaStorageError);
+        }
+        else if (Partition.IsRetired || !isStillLeader)
+        {
+            Close(ErrorCode.NotLeaderOrFollower);
         }
 
         (_leadership, _config) = (current, config);
         _core?.Config = config.Partitions;
-        return Error == ErrorCode.None ? _core : null;
+        return _stage == Stage.Open ? _core : null;
     }
 
-    /// <summary>A broker that may have been replaced without knowing it asks the coordinator first (I-108).</summary>
-    private bool MayDeliver(MonotonicTime requestedAt, MonotonicTime now)
+    private void Close(ErrorCode error)
     {
-        bool may = requestedAt <= _provenAt || Partition.IsConfirmed(now);
-        _needsProof |= !may;
-        return may;
-    }
-
-    private void RunAt(MonotonicTime time)
-    {
-        if (time < _dueAt)
+        if (!IsClosed)
         {
-            _dueAt = time;
-            _mailbox.Post(_turn);
+            _error = error;
+            _stage = Stage.Closing;
         }
-    }
-
-    private void RetryLater()
-    {
-        _retryAt = _context.Time.Monotonic + RetryDelay;
-        RunAt(_retryAt);
     }
 
     /// <summary>On the mailbox: does what is due, and arms the timer.</summary>
@@ -360,30 +300,21 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         LeaderEpoch? loadWith = null;
         Change(core =>
         {
-            if (_dueAt <= now)
+            if (_timer.DueAt <= now)
             {
                 _lockTimeouts += core?.ExpireLocks(now) ?? 0;
-                _dueAt = core?.NextLockExpiry ?? MonotonicTime.Never;
-                _dueAt = _retryAt > now && _retryAt < _dueAt ? _retryAt : _dueAt;
+                _timer.Advance(core?.NextLockExpiry ?? MonotonicTime.Never, now);
             }
 
-            if (IsLoading && !_isLoading && _retryAt <= now)
+            if (IsLoading && !_stored.IsReading && !_timer.IsBackingOff(now))
             {
-                _isLoading = true;
-                loadWith = _epoch = _leadership.Epoch;
+                loadWith = _leadership.Epoch;
+                _stored.BeginLoad(_leadership.Epoch);
             }
 
-            dueAt = _dueAt;
+            dueAt = _timer.DueAt;
         });
-        if (dueAt == MonotonicTime.Never || Error != ErrorCode.None)
-        {
-            _mailbox.Disarm(_timer);
-        }
-        else
-        {
-            _mailbox.Arm(_timer, dueAt - now);
-        }
-
+        _timer.Arm(IsClosed ? MonotonicTime.Never : dueAt, now);
         if (loadWith is { } epoch)
         {
             new SharePartitionLoad(_context, Key, Partition, OnLoaded).Start(epoch);
@@ -405,7 +336,13 @@ internal sealed class LeaderSharePartition : PartitionWaiter
 
         Change(_ =>
         {
-            (_isLoading, _stateEpoch, _core) = (false, state.StateEpoch, loaded);
+            _stored.EndLoad(state.StateEpoch);
+            _core = loaded;
+            if (IsLoading && loaded is not null)
+            {
+                _stage = Stage.Open;
+            }
+
             OnStateResult(state);
         });
     }
@@ -413,18 +350,13 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     private void OnReadAgain(LeaderEpoch epoch, ShareStateResult state) => Change(_ =>
     {
         // Without a session, nothing would load it again and retry its dead letters.
-        bool outlastsError = _users == 0 && epoch == _epoch && FinalErrorOf(state.Error) == ErrorCode.None;
-        // A group that was deleted and created again can have the same state epoch.
-        bool isCurrent = state.Error != ErrorCode.None
-            ? outlastsError
-            : state.TruncatedAt < 0 && (state.StateEpoch, state.StartOffset) == (_stateEpoch, _core!.StoredStartOffset);
-        (_isLoading, _epoch, _checkedAt) = (false, epoch, _context.Time.Monotonic);
-        _check = _check == StateCheck.Reading ? StateCheck.Done : _check;
-        _stateRequestedAt = MonotonicTime.Never;
-        if (Error == ErrorCode.None && !isCurrent)
+        bool outlastsError = _users == 0 && epoch == _stored.LeaderEpoch && FinalErrorOf(state.Error) is null;
+        bool isCurrent = state.Error == ErrorCode.None ? _stored.Matches(state, _core!) : outlastsError;
+        _stored.EndCheck(epoch, _context.Time.Monotonic);
+        if (!isCurrent)
         {
             // The stored state may no longer be that of the core; the next fetch loads it.
-            _error = ErrorCode.NotLeaderOrFollower;
+            Close(ErrorCode.NotLeaderOrFollower);
         }
     });
 
@@ -432,11 +364,11 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     {
         Steps steps;
         (IShareRequest Request, int Number)[] waiting;
-        ErrorCode error;
+        ErrorCode error = ErrorCode.None;
         MonotonicTime now = _context.Time.Monotonic;
         lock (_lock)
         {
-            if (Error != ErrorCode.None)
+            if (IsClosed)
             {
                 return;
             }
@@ -445,18 +377,20 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             OnStateResult(result);
             if (result.Error == ErrorCode.None)
             {
-                (_needsProof, _provenAt) = (false, _writeBeganAt);
+                _proof.OnWritten();
+            }
+            else
+            {
+                error = IsClosed ? Error : ErrorCode.CoordinatorNotAvailable;
             }
 
-            error = Error != ErrorCode.None || result.Error == ErrorCode.None ? Error
-                : ErrorCode.CoordinatorNotAvailable;
             waiting = _confirmations.EndWrite();
-            steps = Plan(wasOpen: true, now);
+            steps = Plan(now);
         }
 
         // Before others are woken, so that the member whose acknowledgements have made room need not wait for it.
         ShareConfirmations.Complete(waiting, error, result.Message);
-        Take(steps, wakes: true);
+        Execute(steps, wakes: true);
         if (result.Error != ErrorCode.None)
         {
             _context.Log.Problem(
@@ -470,100 +404,108 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     {
         if (result.Error == ErrorCode.None)
         {
-            _stateRequestedAt = MonotonicTime.Never;
+            _stored.EndWait();
         }
-        else if (Error == ErrorCode.None)
+        else if (!IsClosed)
         {
-            _error = FinalErrorOf(result.Error);
-            RetryLater();
+            if (FinalErrorOf(result.Error) is { } error)
+            {
+                Close(error);
+            }
+
+            _timer.BackOff(_context.Time.Monotonic);
         }
     }
 
     private void OnDeadLettersSent(DeadLetterResult result) => Change(core =>
     {
-        core?.Archive(result.Done);
-        if (result.Done.Count > 0)
+        MonotonicTime now = _context.Time.Monotonic;
+        if (!_deadLetters.End(result, core, now))
         {
-            _deadLetterOrder.OnWritten();
-        }
+            if (_users == 0)
+            {
+                _stored.RequirePeriodicCheck(now);
+            }
 
-        bool keepsDelay =
-            result.Delay is null && core is not null && _deadLetterOrder.HasRefused(core.ListDeadLetters());
-        (_isSendingDeadLetters, _deadLetterDelay) = (false, keepsDelay ? _deadLetterDelay : result.Delay);
-        bool goesOn = result.Refused is { } refused
-            ? _deadLetterOrder.OnRefused(refused, _context.Time.Monotonic)
-            : result.Done.Count > 0;
-        if (!goesOn)
-        {
-            _check = _users == 0 && _context.Time.Monotonic >= _checkedAt + CheckInterval && !_isLoading
-                ? StateCheck.Due
-                : _check;
-            RetryLater();
+            _timer.BackOff(now);
         }
     });
 
-    /// <summary>For what is rare. The action gets the result of <see cref="Open"/>, under the lock.</summary>
+    /// <summary>For rare changes, because it allocates. The action gets the result of <see cref="Refresh"/>.</summary>
     private void Change(Action<SharePartition?> change)
     {
         ShareDeliveryConfig config = _context.Configs.Of(Key.GroupId);
         Steps steps;
         lock (_lock)
         {
-            bool wasOpen = Error == ErrorCode.None;
-            change(Open(config));
-            steps = Plan(wasOpen, _context.Time.Monotonic);
+            change(Refresh(config));
+            steps = Plan(_context.Time.Monotonic);
         }
 
-        Take(steps, wakes: true);
+        Execute(steps, wakes: true);
     }
 
     /// <summary>Ends every change, under the lock.</summary>
-    private Steps Plan(bool wasOpen, MonotonicTime now)
+    private Steps Plan(MonotonicTime now)
     {
-        if (Error == ErrorCode.None && _users == 0 && (_core?.IsIdle ?? !_isLoading))
+        if (!IsClosed && _users == 0 && (_core?.IsIdle ?? !_stored.IsReading))
         {
-            _error = ErrorCode.NotLeaderOrFollower;
+            Close(ErrorCode.NotLeaderOrFollower);
         }
 
-        if (Error != ErrorCode.None || _core is not { } core)
+        switch (_stage)
         {
-            Volatile.Write(ref _wakeAbove, long.MaxValue);
-            return wasOpen && Error != ErrorCode.None ? new Steps { Abandoned = _confirmations.TakeAll() } : default;
+            case Stage.Open:
+                return PlanWhileOpen(_core!, now);
+            case Stage.Closing:
+                _stage = Stage.Closed;
+                _position.Pause();
+                return new Steps { Abandoned = _confirmations.TakeAll() };
+            default:
+                return default;
+        }
+    }
+
+    private Steps PlanWhileOpen(SharePartition core, MonotonicTime now)
+    {
+        if (core.CanAcquire && !_proof.NeedsWrite && !MayBeOutdated)
+        {
+            _position.MoveTo(core.NextFetchOffset);
+        }
+        else
+        {
+            _position.Pause();
         }
 
-        long next = core.NextFetchOffset == _emptyRead.From ? _emptyRead.Limit : core.NextFetchOffset;
-        bool mayDeliver = core.CanAcquire && !_needsProof && !MayBeOutdated;
-        Interlocked.Exchange(ref _wakeAbove, mayDeliver ? next : long.MaxValue);
         Steps steps = default;
-        bool mayStore = !core.IsWriting && !_isLoading && (_retryAt <= now || _confirmations.HasNext);
-        if (mayStore && MayBeOutdated)
+        bool maySend = !core.IsWriting && !_stored.IsReading && (!_timer.IsBackingOff(now) || _confirmations.HasNext);
+        if (maySend && MayBeOutdated)
         {
-            (_isLoading, _check) = (true, StateCheck.Reading);
+            _stored.BeginCheck();
             steps.ReadWith = _leadership.Epoch;
         }
-        else if (mayStore && (core.NeedsWrite || _needsProof))
+        else if (maySend && (core.NeedsWrite || _proof.NeedsWrite))
         {
             _confirmations.BeginWrite();
-            _writeBeganAt = _context.Time.Monotonic;
-            steps.Write = core.BeginWrite(_stateEpoch, _epoch.Value);
+            _proof.BeginWrite(_context.Time.Monotonic);
+            steps.Write = core.BeginWrite(_stored.StateEpoch, _stored.LeaderEpoch.Value);
         }
 
-        if ((_isLoading || core.IsWriting) && _stateRequestedAt == MonotonicTime.Never)
+        if (_stored.IsReading || core.IsWriting)
         {
-            _stateRequestedAt = now;
+            _stored.BeginWait(now);
         }
 
-        if (core.HasDeadLetters && !_isSendingDeadLetters && _retryAt <= now)
+        if (core.HasDeadLetters && !_deadLetters.IsSending && !_timer.IsBackingOff(now))
         {
-            (_isSendingDeadLetters, _sendingSince) = (true, now);
             List<DeadLetterRange> due = core.ListDeadLetters();
-            steps.DeadLetters = new(Key.GroupId, Partition, _config, due, _deadLetterOrder.Select(due, now));
+            steps.DeadLetters = new(Key.GroupId, Partition, _config, due, _deadLetters.Begin(due, now));
         }
 
         return steps;
     }
 
-    private void Take(in Steps steps, bool wakes)
+    private void Execute(in Steps steps, bool wakes)
     {
         if (steps.Write is { } update)
         {
@@ -586,7 +528,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             Partition.Remove(this);
             ShareConfirmations.Complete(abandoned, Error, null);
             Waiters.WakeAll();
-            _mailbox.Post(_turn);
+            _timer.RunNow();
         }
         else if (wakes)
         {
