@@ -1,87 +1,53 @@
+using System.Buffers;
 using Barnabas.Kernel;
-using Barnabas.Replication;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Loads into the page cache what a fetch needs, before a reactor reads or sends it: otherwise the kernel could make
-/// the reactor wait for the device in the middle of a call, and all its connections with it. Runs on the blocking
-/// mailbox for cold reads and returns to the reactor as a work item. Embedded in its <see cref="FetchJob"/>, which is
-/// not touched meanwhile.
+/// Loads into the page cache what a fetch or share fetch needs, before a reactor reads or sends it: otherwise the
+/// kernel could make the reactor wait for the device in the middle of a call, and all its connections with it. Runs on
+/// the blocking mailbox for cold reads and returns to the reactor, which leaves the request's items alone meanwhile.
 /// </summary>
-internal sealed class ColdRead(FetchJob job) : WorkItem
+/// <remarks>States, which only the reactor uses: idle → loading → (cancelled →) idle.</remarks>
+internal sealed class ColdRead : WorkItem
 {
     /// <summary>Read and discarded in pieces of this size: only the page cache matters.</summary>
     private const int PieceBytes = 64 * 1024;
 
-    /// <summary>True if a region is on the device only, as far as the kernel knows.</summary>
+    private readonly IColdReader _reader;
+    private readonly ActionItem _loaded;
+    private IMailbox _reactor = null!;
+    private Stage _stage;
+
+    public ColdRead(IColdReader reader)
+    {
+        _reader = reader;
+        _loaded = new ActionItem(OnLoaded);
+    }
+
+    private enum Stage
+    {
+        Idle,
+        Loading,
+        Cancelled,
+    }
+
+    public bool IsRunning => _stage != Stage.Idle;
+
+    /// <summary>True if the region is on the device only, as far as the kernel knows.</summary>
     /// <remarks>Small regions were checked by the search for their first batch.</remarks>
-    public static bool IsNeeded(ReadOnlySpan<FetchItem> items)
-    {
-        foreach (ref readonly FetchItem item in items)
-        {
-            FileRegion region = item.Region;
-            if (region.Count > OutputBuffer.CopiedBytesMax
-                && !region.File.File.IsResident(region.Position, region.Count))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    public override void Run()
-    {
-        byte[] piece = System.Buffers.ArrayPool<byte>.Shared.Rent(PieceBytes);
-        int left = job.MaxBytes;
-        foreach (ref readonly FetchItem item in job.Items)
-        {
-            left -= item.IsCold ? Find(in item, left, piece) : Load(item.Region, piece);
-        }
-
-        System.Buffers.ArrayPool<byte>.Shared.Return(piece);
-        job.OnWarm();
-    }
-
-    /// <summary>
-    /// Reads as the reactor did, but waits for the device. The reactor then reads again, from memory.
-    /// </summary>
-    private int Find(ref readonly FetchItem item, int left, byte[] piece)
-    {
-        // The reactor gets the same error when it reads again.
-        Partition partition = item.Partition!;
-        LogRead read = partition.Log.Read(
-            item.FetchOffset,
-            Math.Clamp(left, 0, item.MaxBytes),
-            partition.ReadLimit(job.Reader.Isolation),
-            atLeastOneBatch: left == job.MaxBytes);
-        if (!read.HasRegion)
-        {
-            return 0;
-        }
-
-        Load(read.Region, piece);
-        read.Region.File.Release();
-        if (job.Reader.Isolation == FetchIsolation.Committed)
-        {
-            // The reactor gets this error, too.
-            partition.Log.FindAborted(item.FetchOffset, read.Limit, out _);
-        }
-
-        return read.Region.Count;
-    }
+    public static bool IsNeeded(FileRegion region) =>
+        region.Count > OutputBuffer.CopiedBytesMax && !region.File.File.IsResident(region.Position, region.Count);
 
     /// <summary>Reads a region into the page cache, and returns its size.</summary>
-    public static int Load(FileRegion region, byte[] piece)
+    public static int Load(FileRegion region, byte[] buffer)
     {
         try
         {
             for (int at = 0; at < region.Count; at += PieceBytes)
             {
                 int count = Math.Min(PieceBytes, region.Count - at);
-                region.File.File.Read(piece.AsSpan(0, count), region.Position + at);
+                region.File.File.Read(buffer.AsSpan(0, count), region.Position + at);
             }
         }
         catch (DiskException)
@@ -90,5 +56,45 @@ internal sealed class ColdRead(FetchJob job) : WorkItem
         }
 
         return region.Count;
+    }
+
+    public void Start(IMailbox coldReads, IMailbox reactor)
+    {
+        (_stage, _reactor) = (Stage.Loading, reactor);
+        coldReads.Post(this);
+    }
+
+    /// <summary>True if another thread is using the request's regions. It is cancelled again afterwards.</summary>
+    public bool TryDeferCancel()
+    {
+        if (!IsRunning)
+        {
+            return false;
+        }
+
+        _stage = Stage.Cancelled;
+        return true;
+    }
+
+    public override void Run()
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(PieceBytes);
+        _reader.Warm(buffer);
+        ArrayPool<byte>.Shared.Return(buffer);
+        _reactor.Post(_loaded);
+    }
+
+    private void OnLoaded()
+    {
+        bool isCancelled = _stage == Stage.Cancelled;
+        _stage = Stage.Idle;
+        if (isCancelled)
+        {
+            _reader.Cancel();
+        }
+        else
+        {
+            _reader.OnWarm();
+        }
     }
 }

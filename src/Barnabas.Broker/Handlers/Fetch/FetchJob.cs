@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Barnabas.Metadata;
-
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Replication;
 
 namespace Barnabas.Broker;
@@ -15,11 +14,11 @@ namespace Barnabas.Broker;
 /// It responds immediately if it must not wait, has no partitions, found <c>min.bytes</c>, or if an existing partition
 /// has an error, a divergence or the end of a segment with more data after it. An error of an unknown partition is
 /// reported with the next response. A waiting fetch counts the appended bytes and reads again when they may be enough.
-/// Data that is not in the page cache is loaded by another thread and then read again. States: free → looking →
-/// (answered | parked → looking … | warming → looking …) → free. While it is warming, appends and the deadline are only
-/// recorded.
+/// Data that is not in the page cache is loaded by another thread and then read again. States: free → reading →
+/// (parked →) free. A <see cref="ColdRead"/> can run while it is reading or parked; appends and the deadline then take
+/// effect when that has ended.
 /// </remarks>
-internal sealed class FetchJob : WorkItem, IParkedRequest
+internal sealed class FetchJob : WorkItem, IColdReader
 {
     private const int ItemsFirst = 16;
 
@@ -38,17 +37,13 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private readonly FetchJobPool _pool;
     private readonly DeadlineTimer _deadline;
     private readonly ColdRead _coldRead;
-    private readonly WarmItem _warm;
     private readonly Waiter _sessionWaiter;
     private List<Waiter> _waiters = [];
     private FetchItem[] _items = new FetchItem[ItemsFirst];
     private int _count;
     private int _waiting;
-    private bool _isParked;
-    private bool _isWarming;
-    private bool _isCancelled;
-    private bool _isOverdue;
-    private bool _hasShortWait;
+    private Stage _stage;
+    private WaitLimit _waitLimit;
     private long _found;
     private AclIndex? _authorizedBy;
     private Request _request = null!;
@@ -60,8 +55,27 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         _pool = pool;
         _deadline = new DeadlineTimer(this);
         _coldRead = new ColdRead(this);
-        _warm = new WarmItem(this);
         _sessionWaiter = new Waiter(this);
+    }
+
+    private enum Stage
+    {
+        Free,
+        Reading,
+
+        /// <summary>It is in the lists of its partitions, and its timer was armed.</summary>
+        Parked,
+    }
+
+    private enum WaitLimit
+    {
+        MaxWait,
+
+        /// <summary>To <see cref="HighWatermarkDelay"/>.</summary>
+        Shortened,
+
+        /// <summary>It responds with whatever the next read finds.</summary>
+        Expired,
     }
 
     public int MaxWaitMs { get; set; }
@@ -142,7 +156,8 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
     public void Start()
     {
-        _isOverdue = MaxWaitMs <= 0 || (_count == 0 && !HasSleeping);
+        _stage = Stage.Reading;
+        _waitLimit = MaxWaitMs <= 0 || (_count == 0 && !HasSleeping) ? WaitLimit.Expired : WaitLimit.MaxWait;
         TryComplete(mayWait: false);
     }
 
@@ -160,7 +175,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// <summary>Records were appended, or the leader changed.</summary>
     public override void Run()
     {
-        if (!_isParked || _isWarming)
+        if (_stage != Stage.Parked || _coldRead.IsRunning)
         {
             return;
         }
@@ -177,10 +192,8 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
     public void Cancel()
     {
-        if (_isWarming)
+        if (_coldRead.TryDeferCancel())
         {
-            // Another thread is reading the regions; they are released when it has finished.
-            _isCancelled = true;
             return;
         }
 
@@ -189,14 +202,12 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         request.EndWithoutReply();
     }
 
-    /// <summary>Called by the thread that loaded the records.</summary>
-    public void OnWarm() => _mailbox.Post(_warm);
+    public void Warm(byte[] buffer) => ColdFetchItems.Warm(Items, MaxBytes, Reader.Isolation, buffer);
+
+    public void OnWarm() => TryComplete(mayWait: true);
 
     /// <summary>Reads every partition and then responds, waits or loads.</summary>
-    /// <param name="mayWait">
-    /// True after another thread has loaded the records. If they were evicted again in the meantime, the reactor waits
-    /// for the device, so that a fetch cannot go back and forth for ever on a machine that is short of memory.
-    /// </param>
+    /// <param name="mayWait">For the device; see <see cref="IColdReader.OnWarm"/>.</param>
     private void TryComplete(bool mayWait)
     {
         if (_request.Connection.IsClosed)
@@ -207,18 +218,17 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
         AddWoken();
         Authorize();
-        bool isResponse = Read(mayWait, out bool isCold) || _isOverdue;
-        if (isCold || (isResponse && !mayWait && ColdRead.IsNeeded(Items)))
+        bool isResponse = Read(mayWait, out bool isCold) || _waitLimit == WaitLimit.Expired;
+        if (isCold || (isResponse && !mayWait && ColdFetchItems.HasColdRegion(Items)))
         {
-            _isWarming = true;
             _request.Parked = this;
-            ColdReads.Post(_coldRead);
+            _coldRead.Start(ColdReads, _mailbox);
         }
         else if (isResponse)
         {
             Send();
         }
-        else if (_isParked)
+        else if (_stage == Stage.Parked)
         {
             ShortenWait();
         }
@@ -251,7 +261,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             if (session.Epoch != SessionEpoch
                 || (_count + session.WokenCount > RequestHandler.PartitionsOfTurnMax && !_request.IsLong))
             {
-                _isOverdue = true;
+                _waitLimit = WaitLimit.Expired;
                 return;
             }
 
@@ -259,7 +269,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
         }
 
         _authorizedBy = null;
-        if (_isParked)
+        if (_stage == Stage.Parked)
         {
             AddWaiters(before);
         }
@@ -268,7 +278,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     /// <summary>Ends a follower's wait early if the high watermark or the log start offset has advanced.</summary>
     private void ShortenWait()
     {
-        if (Reader.Follower is null || _hasShortWait)
+        if (Reader.Follower is null || _waitLimit != WaitLimit.MaxWait)
         {
             return;
         }
@@ -280,7 +290,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
                 && (partition.Log.HighWatermark > reported.SentHighWatermark
                     || partition.Log.LogStartOffset > reported.SentLogStartOffset))
             {
-                _hasShortWait = true;
+                _waitLimit = WaitLimit.Shortened;
                 _mailbox.Arm(_deadline, HighWatermarkDelay);
                 return;
             }
@@ -376,7 +386,7 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             }
         }
 
-        _isParked = true;
+        _stage = Stage.Parked;
         _traffic.FetchesParked.Increment();
         _request.Parked = this;
         _mailbox.Arm(_deadline, TimeSpan.FromMilliseconds(MaxWaitMs));
@@ -384,23 +394,10 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
 
     private void OnDeadline()
     {
-        _isOverdue = true;
-        if (!_isWarming)
+        _waitLimit = WaitLimit.Expired;
+        if (!_coldRead.IsRunning)
         {
             TryComplete(mayWait: false);
-        }
-    }
-
-    private void GoOnWarm()
-    {
-        _isWarming = false;
-        if (_isCancelled)
-        {
-            Cancel();
-        }
-        else
-        {
-            TryComplete(mayWait: true);
         }
     }
 
@@ -495,17 +492,14 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
             _items[i] = default;
         }
 
-        if (_isParked)
+        if (_stage == Stage.Parked)
         {
             _traffic.FetchesReleased.Increment();
         }
 
         _waiting = 0;
         _count = 0;
-        _isParked = false;
-        _isCancelled = false;
-        _isOverdue = false;
-        _hasShortWait = false;
+        _stage = Stage.Free;
         if (_items.Length > ItemsKeptMax)
         {
             _items = new FetchItem[ItemsFirst];
@@ -521,11 +515,6 @@ internal sealed class FetchJob : WorkItem, IParkedRequest
     private sealed class Waiter(FetchJob job) : PartitionWaiter
     {
         public override void OnProgress() => job._mailbox.Post(job);
-    }
-
-    private sealed class WarmItem(FetchJob job) : WorkItem
-    {
-        public override void Run() => job.GoOnWarm();
     }
 
     private sealed class DeadlineTimer(FetchJob job) : TimerItem

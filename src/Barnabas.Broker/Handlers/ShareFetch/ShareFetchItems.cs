@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
@@ -12,8 +11,6 @@ internal sealed class ShareFetchItems(IShareRequest owner)
 {
     /// <summary>How much of a log is loaded into memory ahead of a fetch that has found it cold.</summary>
     private const int WarmedBytes = 1024 * 1024;
-
-    private const int PieceBytes = 64 * 1024;
 
     private readonly List<ShareFetchItem> _items = [];
     private readonly List<AcquiredRange> _acquired = [];
@@ -60,9 +57,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
         item is { Error: ErrorCode.None, Leader: { } leader } && (leader.HasRecords || leader.Error != ErrorCode.None));
 
     /// <summary>True if <see cref="Warm"/> is needed, so that the reactor does not wait for the device.</summary>
-    public bool IsCold => _items.Exists(static item => item.IsCold
-        || (item.Region is { Count: > OutputBuffer.CopiedBytesMax } region
-            && !region.File.File.IsResident(region.Position, region.Count)));
+    public bool IsCold => _items.Exists(static item => item.IsCold || ColdRead.IsNeeded(item.Region));
 
     public ReadOnlySpan<AcquiredRange> RangesOf(scoped ref readonly ShareFetchItem item) =>
         CollectionsMarshal.AsSpan(_acquired).Slice(item.FirstRange, item.RangeCount);
@@ -72,10 +67,15 @@ internal sealed class ShareFetchItems(IShareRequest owner)
         foreach (SessionPartition entry in session.Partitions)
         {
             ErrorCode error = services.Resolve(request, entry.Id, out Partition? partition);
-            LeaderSharePartition? leader = error != ErrorCode.None ? null
-                : entry.Leader is { Error: ErrorCode.None } known ? known
-                : services.Delivery.Sessions.Attach(session, entry, partition!, request.Workspace.Reactor);
-            error = error == ErrorCode.None && leader is null ? ErrorCode.NotLeaderOrFollower : error;
+            LeaderSharePartition? leader = null;
+            if (error == ErrorCode.None)
+            {
+                leader = entry.Leader is { Error: ErrorCode.None } known
+                    ? known
+                    : services.Delivery.Sessions.Attach(session, entry, partition!, request.Workspace.Reactor);
+                error = leader is null ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
+            }
+
             _items.Add(new ShareFetchItem { Entry = entry, Leader = leader, Error = error });
         }
     }
@@ -136,23 +136,20 @@ internal sealed class ShareFetchItems(IShareRequest owner)
     }
 
     /// <summary>Loads what is to be read and sent into the page cache. On a mailbox that may wait.</summary>
-    public void Warm(FetchIsolation isolation)
+    public void Warm(FetchIsolation isolation, byte[] buffer)
     {
-        byte[] piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
         foreach (ref readonly ShareFetchItem item in All)
         {
             if (!item.IsCold)
             {
-                ColdRead.Load(item.Region, piece);
+                ColdRead.Load(item.Region, buffer);
             }
             else if (ReadAhead(item.Leader!, WarmedBytes, isolation, mayWait: true) is { HasRegion: true } read)
             {
-                ColdRead.Load(read.Region, piece);
+                ColdRead.Load(read.Region, buffer);
                 read.Region.File.Release();
             }
         }
-
-        ArrayPool<byte>.Shared.Return(piece);
     }
 
     public void Wait()

@@ -9,8 +9,8 @@ namespace Barnabas.Broker;
 /// it. It acquires records only after its acknowledgements are stored, so that it can use the in-flight capacity that
 /// they free, and no acquisition lock is timing out while it waits for the share coordinator.
 /// </summary>
-/// <remarks>States: free → storing → fetching (⇄ warming) → free. It may be posted in any of them.</remarks>
-internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
+/// <remarks>States: free → storing → fetching → (parked →) free. It may be posted in any of them.</remarks>
+internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
 {
     /// <summary>A job that has grown larger, counted in items, is not kept.</summary>
     private const int PooledCapacityMax = 4096;
@@ -21,8 +21,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
     private readonly IMailbox _mailbox;
     private readonly ShareFetchItems _items;
     private readonly ActionTimer _deadline;
-    private readonly ActionItem _warm;
-    private readonly ActionItem _warmed;
+    private readonly ColdRead _coldRead;
 
     private Request _request = null!;
     private ShareServices _services = null!;
@@ -32,7 +31,6 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
     private AclIndex? _authorizedBy;
     private int _epoch;
     private Stage _stage;
-    private bool _isWaiting;
     private bool _isOverdue;
     private bool _isCancelled;
 
@@ -41,8 +39,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         (_pool, _mailbox) = (pool, mailbox);
         _items = new ShareFetchItems(this);
         _deadline = new ActionTimer(OnDeadline);
-        _warm = new ActionItem(Warm);
-        _warmed = new ActionItem(OnWarm);
+        _coldRead = new ColdRead(this);
     }
 
     private enum Stage
@@ -50,7 +47,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         Free,
         Storing,
         Fetching,
-        Warming,
+        Parked,
     }
 
     /// <summary>To be filled before <see cref="Start"/>.</summary>
@@ -95,7 +92,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
             }
         }
 
-        if (_stage == Stage.Fetching)
+        if (_stage is Stage.Fetching or Stage.Parked && !_coldRead.IsRunning)
         {
             Fetch(mayWait: false);
         }
@@ -115,13 +112,17 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
     public void Cancel()
     {
         _isCancelled = true;
-        if (_stage == Stage.Fetching)
+        if (_stage is Stage.Fetching or Stage.Parked && !_coldRead.TryDeferCancel())
         {
             Finish();
         }
     }
 
-    /// <param name="mayWait">True after the records were loaded: if they were evicted again, the reactor waits.</param>
+    public void Warm(byte[] buffer) => _items.Warm(_config.Isolation, buffer);
+
+    public void OnWarm() => Fetch(mayWait: true);
+
+    /// <param name="mayWait">For the device; see <see cref="IColdReader.OnWarm"/>.</param>
     private void Fetch(bool mayWait)
     {
         // After a change of the ACLs the client must send a new request.
@@ -133,7 +134,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         }
 
         _isOverdue |= _mailbox.Now >= terms.Deadline;
-        _config = _isWaiting ? _services.Delivery.Context.Configs.Of(_session.GroupId) : _config;
+        _config = _stage == Stage.Parked ? _services.Delivery.Context.Configs.Of(_session.GroupId) : _config;
         if (!_isOverdue && !mayWait && terms.BytesMin > 1 && !_items.IsUrgent && !WaitAndCount(terms))
         {
             _items.Decline();
@@ -143,8 +144,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         _items.Acquire(_config, in terms, _epoch, mayWait);
         if (!mayWait && _items.IsCold)
         {
-            _stage = Stage.Warming;
-            _services.Delivery.Context.ColdReads.Post(_warm);
+            _coldRead.Start(_services.Delivery.Context.ColdReads, _mailbox);
         }
         else if (_items.Bytes > 0 || _isOverdue || _items.IsUrgent || (terms.BytesMin <= 0 && !_items.IsLoading))
         {
@@ -170,9 +170,9 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
 
     private void Wait(MonotonicTime deadline)
     {
-        if (!_isWaiting)
+        if (_stage == Stage.Fetching)
         {
-            _isWaiting = true;
+            _stage = Stage.Parked;
             _items.Wait();
             _request.Parked = this;
             _mailbox.Arm(_deadline, deadline - _mailbox.Now);
@@ -183,18 +183,6 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
     {
         _isOverdue = true;
         Run();
-    }
-
-    private void Warm()
-    {
-        _items.Warm(_config.Isolation);
-        _mailbox.Post(_warmed);
-    }
-
-    private void OnWarm()
-    {
-        _stage = Stage.Fetching;
-        Fetch(mayWait: true);
     }
 
     private void Finish()
@@ -248,7 +236,7 @@ internal sealed class ShareJob : WorkItem, IParkedRequest, IShareRequest
         _items.Clear();
         Acknowledgements.Clear();
         (_request, _session, _authorizedBy) = (null!, null!, null);
-        (_isWaiting, _isOverdue, _isCancelled) = (false, false, false);
+        (_isOverdue, _isCancelled) = (false, false);
         if (_pool.Count < PooledMax && _items.Capacity + Acknowledgements.Capacity <= PooledCapacityMax)
         {
             _pool.Push(this);
