@@ -7,47 +7,40 @@ using StateResponse = Barnabas.Protocol.DeleteShareGroupStateResponse;
 namespace Barnabas.Broker;
 
 /// <summary>DeleteShareGroupState (86). Sent by group coordinators.</summary>
-internal sealed class DeleteShareGroupStateApi : ShareStateApi<StateRequest, StateResponse>
+internal sealed class DeleteShareGroupStateApi
+    : ShareStateMapping<StateRequest, StateResponse, StateRequest.PartitionData, StateResponse.PartitionResult>
 {
     public override ShareStateOperationKind Kind => ShareStateOperationKind.Delete;
 
-    protected override StateRequest Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics) =>
-        new()
-        {
-            GroupId = groupId,
-            Topics =
-            [
-                .. topics.Select(static topic =>
-                    new StateRequest.DeleteStateData { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-            ],
-        };
+    protected override StateRequest NewRequest(string groupId) => new() { GroupId = groupId };
 
-    protected override IEnumerable<IEnumerable<ShareStateEntry>> Topics(StateRequest request) =>
-        request.Topics.Select(topic => topic.Partitions.Select(requested => new ShareStateEntry(
-            new SharePartitionKey(request.GroupId, topic.TopicId, requested.Partition), ShareStateUpdate.None)));
+    protected override void AddTopic(StateRequest request, Uuid id, List<StateRequest.PartitionData> partitions) =>
+        request.Topics.Add(new() { TopicId = id, Partitions = partitions });
 
-    protected override StateResponse Response(IEnumerable<IGrouping<Uuid, SharePartitionResult>> topics) => new()
+    protected override void AddTopic(StateResponse response, Uuid id, List<StateResponse.PartitionResult> partitions) =>
+        response.Results.Add(new() { TopicId = id, Partitions = partitions });
+
+    protected override IEnumerable<(string, Uuid, List<StateRequest.PartitionData>)> TopicsOf(StateRequest request) =>
+        request.Topics.Select(topic => (request.GroupId, topic.TopicId, topic.Partitions));
+
+    protected override IEnumerable<(Uuid, List<StateResponse.PartitionResult>)> TopicsOf(StateResponse response) =>
+        response.Results.Select(static topic => (topic.TopicId, topic.Partitions));
+
+    protected override StateRequest.PartitionData Write(int partition, ShareStateUpdate arguments) => new()
     {
-        Results =
-        [
-            .. topics.Select(static topic =>
-                new StateResponse.DeleteStateResult { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-        ],
+        Partition = partition,
     };
 
-    protected override IEnumerable<SharePartitionResult> ResultsOf(StateResponse response) =>
-        response.Results.SelectMany(static topic => topic.Partitions.Select(result => new SharePartitionResult(
-            topic.TopicId, result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage))));
-
-    private static StateRequest.PartitionData Write(ShareStateEntry entry) => new()
+    protected override StateResponse.PartitionResult Write(int partition, ShareStateResult result) => new()
     {
-        Partition = entry.Key.Partition,
+        Partition = partition,
+        ErrorCode = (short)result.Error,
+        ErrorMessage = result.Message,
     };
 
-    private static StateResponse.PartitionResult Write(SharePartitionResult result) => new()
-    {
-        Partition = result.Partition,
-        ErrorCode = (short)result.Result.Error,
-        ErrorMessage = result.Result.Message,
-    };
+    protected override (int Partition, ShareStateUpdate Arguments) Read(StateRequest.PartitionData data) =>
+        (data.Partition, ShareStateUpdate.None);
+
+    protected override (int Partition, ShareStateResult Result) Read(StateResponse.PartitionResult result) =>
+        (result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage));
 }

@@ -7,60 +7,47 @@ using StateResponse = Barnabas.Protocol.ReadShareGroupStateResponse;
 namespace Barnabas.Broker;
 
 /// <summary>ReadShareGroupState (84). Sent by the leader of a partition.</summary>
-internal sealed class ReadShareGroupStateApi : ShareStateApi<StateRequest, StateResponse>
+internal sealed class ReadShareGroupStateApi
+    : ShareStateMapping<StateRequest, StateResponse, StateRequest.PartitionData, StateResponse.PartitionResult>
 {
     public override ShareStateOperationKind Kind => ShareStateOperationKind.Read;
 
-    protected override StateRequest Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics) =>
-        new()
-        {
-            GroupId = groupId,
-            Topics =
-            [
-                .. topics.Select(static topic =>
-                    new StateRequest.ReadStateData { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-            ],
-        };
+    protected override StateRequest NewRequest(string groupId) => new() { GroupId = groupId };
 
-    protected override IEnumerable<IEnumerable<ShareStateEntry>> Topics(StateRequest request) =>
-        request.Topics.Select(topic => topic.Partitions.Select(requested => new ShareStateEntry(
-            new SharePartitionKey(request.GroupId, topic.TopicId, requested.Partition), Read(requested))));
+    protected override void AddTopic(StateRequest request, Uuid id, List<StateRequest.PartitionData> partitions) =>
+        request.Topics.Add(new() { TopicId = id, Partitions = partitions });
 
-    protected override StateResponse Response(IEnumerable<IGrouping<Uuid, SharePartitionResult>> topics) => new()
+    protected override void AddTopic(StateResponse response, Uuid id, List<StateResponse.PartitionResult> partitions) =>
+        response.Results.Add(new() { TopicId = id, Partitions = partitions });
+
+    protected override IEnumerable<(string, Uuid, List<StateRequest.PartitionData>)> TopicsOf(StateRequest request) =>
+        request.Topics.Select(topic => (request.GroupId, topic.TopicId, topic.Partitions));
+
+    protected override IEnumerable<(Uuid, List<StateResponse.PartitionResult>)> TopicsOf(StateResponse response) =>
+        response.Results.Select(static topic => (topic.TopicId, topic.Partitions));
+
+    protected override StateRequest.PartitionData Write(int partition, ShareStateUpdate arguments) => new()
     {
-        Results =
-        [
-            .. topics.Select(static topic =>
-                new StateResponse.ReadStateResult { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-        ],
-    };
-
-    protected override IEnumerable<SharePartitionResult> ResultsOf(StateResponse response) =>
-        response.Results.SelectMany(static topic => topic.Partitions.Select(result =>
-            new SharePartitionResult(topic.TopicId, result.Partition, Read(result))));
-
-    private static StateRequest.PartitionData Write(ShareStateEntry entry) => new()
-    {
-        Partition = entry.Key.Partition,
-        LeaderEpoch = entry.Arguments.LeaderEpoch,
+        Partition = partition,
+        LeaderEpoch = arguments.LeaderEpoch,
         LogEpochs =
         [
-            .. (entry.Arguments.History?.Epochs ?? []).Select(static epoch =>
+            .. (arguments.History?.Epochs ?? []).Select(static epoch =>
                 new StateRequest.LogEpoch { Epoch = epoch.Epoch, StartOffset = epoch.StartOffset }),
         ],
     };
 
-    private static StateResponse.PartitionResult Write(SharePartitionResult result) => new()
+    protected override StateResponse.PartitionResult Write(int partition, ShareStateResult result) => new()
     {
-        Partition = result.Partition,
-        ErrorCode = (short)result.Result.Error,
-        ErrorMessage = result.Result.Message,
-        StateEpoch = result.Result.StateEpoch,
-        StartOffset = result.Result.StartOffset,
-        TruncatedAt = result.Result.TruncatedAt,
+        Partition = partition,
+        ErrorCode = (short)result.Error,
+        ErrorMessage = result.Message,
+        StateEpoch = result.StateEpoch,
+        StartOffset = result.StartOffset,
+        TruncatedAt = result.TruncatedAt,
         StateBatches =
         [
-            .. result.Result.Batches.Select(static batch => new StateResponse.StateBatch
+            .. result.Batches.Select(static batch => new StateResponse.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
@@ -70,15 +57,16 @@ internal sealed class ReadShareGroupStateApi : ShareStateApi<StateRequest, State
         ],
     };
 
-    private static ShareStateUpdate Read(StateRequest.PartitionData requested) => ShareStateUpdate.None with
-    {
-        LeaderEpoch = requested.LeaderEpoch,
-        History =
-            LogHistory.Of(requested.LogEpochs.Select(static epoch => new LogEpoch(epoch.Epoch, epoch.StartOffset))),
-    };
+    protected override (int Partition, ShareStateUpdate Arguments) Read(StateRequest.PartitionData data) =>
+        (data.Partition, ShareStateUpdate.None with
+        {
+            LeaderEpoch = data.LeaderEpoch,
+            History =
+                LogHistory.Of(data.LogEpochs.Select(static epoch => new LogEpoch(epoch.Epoch, epoch.StartOffset))),
+        });
 
-    private static ShareStateResult Read(StateResponse.PartitionResult result) =>
-        ResultOf(result.ErrorCode, result.ErrorMessage) with
+    protected override (int Partition, ShareStateResult Result) Read(StateResponse.PartitionResult result) =>
+        (result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage) with
         {
             StateEpoch = result.StateEpoch,
             StartOffset = result.StartOffset,
@@ -88,5 +76,5 @@ internal sealed class ReadShareGroupStateApi : ShareStateApi<StateRequest, State
                 .. result.StateBatches.Select(static batch => new ShareStateBatch(
                     batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
             ],
-        };
+        });
 }

@@ -7,73 +7,57 @@ using StateResponse = Barnabas.Protocol.ReadShareGroupStateSummaryResponse;
 namespace Barnabas.Broker;
 
 /// <summary>ReadShareGroupStateSummary (87). Version 1 has the count of KIP-1226.</summary>
-internal sealed class ReadShareGroupStateSummaryApi : ShareStateApi<StateRequest, StateResponse>
+internal sealed class ReadShareGroupStateSummaryApi
+    : ShareStateMapping<StateRequest, StateResponse, StateRequest.PartitionData, StateResponse.PartitionResult>
 {
     public override ShareStateOperationKind Kind => ShareStateOperationKind.ReadSummary;
 
-    protected override StateRequest Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics) =>
-        new()
-        {
-            GroupId = groupId,
-            Topics =
-            [
-                .. topics.Select(static topic => new StateRequest.ReadStateSummaryData
-                {
-                    TopicId = topic.Key,
-                    Partitions = [.. topic.Select(Write)],
-                }),
-            ],
-        };
+    protected override StateRequest NewRequest(string groupId) => new() { GroupId = groupId };
 
-    protected override IEnumerable<IEnumerable<ShareStateEntry>> Topics(StateRequest request) =>
-        request.Topics.Select(topic => topic.Partitions.Select(requested => new ShareStateEntry(
-            new SharePartitionKey(request.GroupId, topic.TopicId, requested.Partition), ShareStateUpdate.None)));
+    protected override void AddTopic(StateRequest request, Uuid id, List<StateRequest.PartitionData> partitions) =>
+        request.Topics.Add(new() { TopicId = id, Partitions = partitions });
 
-    protected override StateResponse Response(IEnumerable<IGrouping<Uuid, SharePartitionResult>> topics) => new()
+    protected override void AddTopic(StateResponse response, Uuid id, List<StateResponse.PartitionResult> partitions) =>
+        response.Results.Add(new() { TopicId = id, Partitions = partitions });
+
+    protected override IEnumerable<(string, Uuid, List<StateRequest.PartitionData>)> TopicsOf(StateRequest request) =>
+        request.Topics.Select(topic => (request.GroupId, topic.TopicId, topic.Partitions));
+
+    protected override IEnumerable<(Uuid, List<StateResponse.PartitionResult>)> TopicsOf(StateResponse response) =>
+        response.Results.Select(static topic => (topic.TopicId, topic.Partitions));
+
+    protected override StateRequest.PartitionData Write(int partition, ShareStateUpdate arguments) => new()
     {
-        Results =
-        [
-            .. topics.Select(static topic => new StateResponse.ReadStateSummaryResult
-            {
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(Write)]
-            }),
-        ],
+        Partition = partition,
+        LeaderEpoch = arguments.LeaderEpoch,
     };
 
-    protected override IEnumerable<SharePartitionResult> ResultsOf(StateResponse response) =>
-        response.Results.SelectMany(static topic => topic.Partitions.Select(result =>
-            new SharePartitionResult(topic.TopicId, result.Partition, Read(result))));
-
-    private static StateRequest.PartitionData Write(ShareStateEntry entry) => new()
+    protected override StateResponse.PartitionResult Write(int partition, ShareStateResult result) => new()
     {
-        Partition = entry.Key.Partition,
-        LeaderEpoch = entry.Arguments.LeaderEpoch,
-    };
-
-    private static StateResponse.PartitionResult Write(SharePartitionResult result) => new()
-    {
-        Partition = result.Partition,
-        ErrorCode = (short)result.Result.Error,
-        ErrorMessage = result.Result.Message,
-        StateEpoch = result.Result.StateEpoch,
-        LeaderEpoch = result.Result.LeaderEpoch,
-        StartOffset = result.Result.StartOffset,
-        DeliveryCompleteCount = result.Result.DeliveryCompleteCount,
+        Partition = partition,
+        ErrorCode = (short)result.Error,
+        ErrorMessage = result.Message,
+        StateEpoch = result.StateEpoch,
+        LeaderEpoch = result.LeaderEpoch,
+        StartOffset = result.StartOffset,
+        DeliveryCompleteCount = result.DeliveryCompleteCount,
         LogEpochs =
         [
-            .. (result.Result.History?.Epochs ?? []).Select(static epoch =>
+            .. (result.History?.Epochs ?? []).Select(static epoch =>
                 new StateResponse.LogEpoch { Epoch = epoch.Epoch, StartOffset = epoch.StartOffset }),
         ],
         CompleteBatches =
         [
-            .. result.Result.Batches.Select(static batch =>
+            .. result.Batches.Select(static batch =>
                 new StateResponse.CompleteBatch { FirstOffset = batch.FirstOffset, LastOffset = batch.LastOffset }),
         ],
     };
 
-    private static ShareStateResult Read(StateResponse.PartitionResult result) =>
-        ResultOf(result.ErrorCode, result.ErrorMessage) with
+    protected override (int Partition, ShareStateUpdate Arguments) Read(StateRequest.PartitionData data) =>
+        (data.Partition, ShareStateUpdate.None);
+
+    protected override (int Partition, ShareStateResult Result) Read(StateResponse.PartitionResult result) =>
+        (result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage) with
         {
             StateEpoch = result.StateEpoch,
             LeaderEpoch = result.LeaderEpoch,
@@ -86,5 +70,5 @@ internal sealed class ReadShareGroupStateSummaryApi : ShareStateApi<StateRequest
                 .. result.CompleteBatches.Select(static batch =>
                     new ShareStateBatch(batch.FirstOffset, batch.LastOffset, DeliveryState.Archived, 0)),
             ],
-        };
+        });
 }

@@ -12,35 +12,20 @@ internal abstract class ShareStateApi<TRequest, TResponse>
     public abstract ShareStateOperationKind Kind { get; }
 
     /// <summary>Empty if the request has no group id or a topic without partitions; so is then the response.</summary>
-    public ShareStateEntry[] EntriesOf(TRequest request)
-    {
-        ShareStateEntry[][] topics = [.. Topics(request).Select(static topic => topic.ToArray())];
-        return topics.Any(static topic => topic.Length == 0 || topic[0].Key.GroupId.Length == 0)
-            ? []
-            : [.. topics.SelectMany(static topic => topic)];
-    }
+    public abstract ShareStateEntry[] EntriesOf(TRequest request);
 
-    public TResponse ResponseOf(IEnumerable<SharePartitionResult> responses) =>
-        Response(responses.GroupBy(static result => result.TopicId));
+    public abstract TResponse ResponseOf(IEnumerable<SharePartitionResult> results);
 
     /// <summary>See <see cref="ShareStateSender"/>.</summary>
     public void Send(
         InterBrokerChannels channels,
         BrokerId broker,
         IReadOnlyList<ShareStateEntry> entries,
-        Action<IEnumerable<SharePartitionResult>?> reply) => channels.Send(
-        broker,
-        Request(entries[0].Key.GroupId, entries.GroupBy(static entry => entry.Key.TopicId)),
-        new Receiver(this, reply));
+        Action<IEnumerable<SharePartitionResult>?> reply) =>
+        channels.Send(broker, RequestOf(entries), new Receiver(this, reply));
 
-    protected static ShareStateResult ResultOf(short error, string? message) =>
-        error == 0 ? ShareStateResult.Success : new ShareStateResult((ErrorCode)error, message);
-
-    protected abstract TRequest Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics);
-
-    protected abstract IEnumerable<IEnumerable<ShareStateEntry>> Topics(TRequest request);
-
-    protected abstract TResponse Response(IEnumerable<IGrouping<Uuid, SharePartitionResult>> topics);
+    /// <param name="entries">At least one, and all of the same group.</param>
+    protected abstract TRequest RequestOf(IReadOnlyList<ShareStateEntry> entries);
 
     protected abstract IEnumerable<SharePartitionResult> ResultsOf(TResponse response);
 

@@ -7,48 +7,35 @@ using StateResponse = Barnabas.Protocol.WriteShareGroupStateResponse;
 namespace Barnabas.Broker;
 
 /// <summary>WriteShareGroupState (85). Version 1 has the count of KIP-1226.</summary>
-internal sealed class WriteShareGroupStateApi : ShareStateApi<StateRequest, StateResponse>
+internal sealed class WriteShareGroupStateApi
+    : ShareStateMapping<StateRequest, StateResponse, StateRequest.PartitionData, StateResponse.PartitionResult>
 {
     public override ShareStateOperationKind Kind => ShareStateOperationKind.Write;
 
-    protected override StateRequest Request(string groupId, IEnumerable<IGrouping<Uuid, ShareStateEntry>> topics) =>
-        new()
-        {
-            GroupId = groupId,
-            Topics =
-            [
-                .. topics.Select(static topic =>
-                    new StateRequest.WriteStateData { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-            ],
-        };
+    protected override StateRequest NewRequest(string groupId) => new() { GroupId = groupId };
 
-    protected override IEnumerable<IEnumerable<ShareStateEntry>> Topics(StateRequest request) =>
-        request.Topics.Select(topic => topic.Partitions.Select(requested => new ShareStateEntry(
-            new SharePartitionKey(request.GroupId, topic.TopicId, requested.Partition), Read(requested))));
+    protected override void AddTopic(StateRequest request, Uuid id, List<StateRequest.PartitionData> partitions) =>
+        request.Topics.Add(new() { TopicId = id, Partitions = partitions });
 
-    protected override StateResponse Response(IEnumerable<IGrouping<Uuid, SharePartitionResult>> topics) => new()
+    protected override void AddTopic(StateResponse response, Uuid id, List<StateResponse.PartitionResult> partitions) =>
+        response.Results.Add(new() { TopicId = id, Partitions = partitions });
+
+    protected override IEnumerable<(string, Uuid, List<StateRequest.PartitionData>)> TopicsOf(StateRequest request) =>
+        request.Topics.Select(topic => (request.GroupId, topic.TopicId, topic.Partitions));
+
+    protected override IEnumerable<(Uuid, List<StateResponse.PartitionResult>)> TopicsOf(StateResponse response) =>
+        response.Results.Select(static topic => (topic.TopicId, topic.Partitions));
+
+    protected override StateRequest.PartitionData Write(int partition, ShareStateUpdate arguments) => new()
     {
-        Results =
-        [
-            .. topics.Select(static topic =>
-                new StateResponse.WriteStateResult { TopicId = topic.Key, Partitions = [.. topic.Select(Write)] }),
-        ],
-    };
-
-    protected override IEnumerable<SharePartitionResult> ResultsOf(StateResponse response) =>
-        response.Results.SelectMany(static topic => topic.Partitions.Select(result => new SharePartitionResult(
-            topic.TopicId, result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage))));
-
-    private static StateRequest.PartitionData Write(ShareStateEntry entry) => new()
-    {
-        Partition = entry.Key.Partition,
-        StateEpoch = entry.Arguments.StateEpoch,
-        LeaderEpoch = entry.Arguments.LeaderEpoch,
-        StartOffset = entry.Arguments.StartOffset,
-        DeliveryCompleteCount = entry.Arguments.DeliveryCompleteCount,
+        Partition = partition,
+        StateEpoch = arguments.StateEpoch,
+        LeaderEpoch = arguments.LeaderEpoch,
+        StartOffset = arguments.StartOffset,
+        DeliveryCompleteCount = arguments.DeliveryCompleteCount,
         StateBatches =
         [
-            .. entry.Arguments.Batches.Select(static batch => new StateRequest.StateBatch
+            .. arguments.Batches.Select(static batch => new StateRequest.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
@@ -58,20 +45,24 @@ internal sealed class WriteShareGroupStateApi : ShareStateApi<StateRequest, Stat
         ],
     };
 
-    private static StateResponse.PartitionResult Write(SharePartitionResult result) => new()
+    protected override StateResponse.PartitionResult Write(int partition, ShareStateResult result) => new()
     {
-        Partition = result.Partition,
-        ErrorCode = (short)result.Result.Error,
-        ErrorMessage = result.Result.Message,
+        Partition = partition,
+        ErrorCode = (short)result.Error,
+        ErrorMessage = result.Message,
     };
 
-    private static ShareStateUpdate Read(StateRequest.PartitionData requested) => new(
-        requested.StateEpoch,
-        requested.LeaderEpoch,
-        requested.StartOffset,
-        requested.DeliveryCompleteCount,
-        [
-            .. requested.StateBatches.Select(static batch => new ShareStateBatch(
-                batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
-        ]);
+    protected override (int Partition, ShareStateUpdate Arguments) Read(StateRequest.PartitionData data) =>
+        (data.Partition, new ShareStateUpdate(
+            data.StateEpoch,
+            data.LeaderEpoch,
+            data.StartOffset,
+            data.DeliveryCompleteCount,
+            [
+                .. data.StateBatches.Select(static batch => new ShareStateBatch(
+                    batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
+            ]));
+
+    protected override (int Partition, ShareStateResult Result) Read(StateResponse.PartitionResult result) =>
+        (result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage));
 }
