@@ -27,16 +27,23 @@ internal static class IneffectiveValues
         Dictionary<string, string> inForce = new(StringComparer.Ordinal);
         foreach ((string name, string text) in layer)
         {
-            string? used = tls?.Decides(name) == true ? (forOneBroker ? tls.DynamicValueOf(name) : null)
-                : ComesFromFile(name, node) && !ListenerKeys.EqualsFile(name, text, node) ? null
-                : text;
-            if (used is not null)
+            if (ValueInForce(name, text) is { } used)
             {
                 inForce[name] = used;
             }
         }
 
         return inForce;
+
+        string? ValueInForce(string name, string text)
+        {
+            if (tls?.Decides(name) == true)
+            {
+                return forOneBroker ? tls.DynamicValueOf(name) : null;
+            }
+
+            return ComesFromFile(name, node) && !ListenerKeys.EqualsFile(name, text, node) ? null : text;
+        }
     }
 
     private static bool ComesFromFile(string name, NodeConfiguration node) =>

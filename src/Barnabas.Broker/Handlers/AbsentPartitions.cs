@@ -24,8 +24,13 @@ internal struct AbsentPartitions(ClusterView cluster, Uuid? id, ReadOnlyMemory<b
         }
 
         elsewhere = null;
-        return _topic is null && id is not null ? ErrorCode.UnknownTopicId
-            : _topic is null || !_topic.TryGetPartition(partition, out elsewhere) ? ErrorCode.UnknownTopicOrPartition
-            : ErrorCode.NotLeaderOrFollower;
+        if (_topic is null)
+        {
+            return id is null ? ErrorCode.UnknownTopicOrPartition : ErrorCode.UnknownTopicId;
+        }
+
+        return _topic.TryGetPartition(partition, out elsewhere)
+            ? ErrorCode.NotLeaderOrFollower
+            : ErrorCode.UnknownTopicOrPartition;
     }
 }

@@ -61,11 +61,17 @@ internal static class DeniedItems
     /// appear before the handler looks for it, and would then be used without a check.
     /// </summary>
     /// <param name="id">Null if the request names topics by their names.</param>
-    public static ErrorCode ErrorOfTopic(this Request request, AccessOperation operation, string name, Uuid? id) =>
-        id is null ? request.ErrorOf(Permission.Topic(operation), name)
-        : request.Authorizer!.Image.Topics.TryGet(id.Value, out TopicImage? topic)
+    public static ErrorCode ErrorOfTopic(this Request request, AccessOperation operation, string name, Uuid? id)
+    {
+        if (id is null)
+        {
+            return request.ErrorOf(Permission.Topic(operation), name);
+        }
+
+        return request.Authorizer!.Image.Topics.TryGet(id.Value, out TopicImage? topic)
             ? request.ErrorOf(Permission.Topic(operation), topic.Name)
-        : ErrorCode.UnknownTopicId;
+            : ErrorCode.UnknownTopicId;
+    }
 
     /// <summary>Apache Kafka's text for an error of authorization; null for other errors.</summary>
     public static string? MessageOf(short error) => (ErrorCode)error switch

@@ -97,8 +97,15 @@ internal sealed class StartupRecovery(
             other.HasUnopenedFuture(replica.Id) || (other != home && other.Contains(replica.Id)));
 
     /// <summary>First what clients wait for, beginning with the coordinators; last what has another leader.</summary>
-    private int RankOf(TopicPartition id, PartitionImage state) =>
-        state.HasLeader && !state.Isr.Contains(metadata.Self) ? 2 : InternalTopics.Contains(id.Topic) ? 0 : 1;
+    private int RankOf(TopicPartition id, PartitionImage state)
+    {
+        if (state.HasLeader && !state.Isr.Contains(metadata.Self))
+        {
+            return 2;
+        }
+
+        return InternalTopics.Contains(id.Topic) ? 0 : 1;
+    }
 
     private sealed record Job(StoredReplica Replica, bool CanWait, int Rank)
     {

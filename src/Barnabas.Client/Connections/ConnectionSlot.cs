@@ -22,8 +22,12 @@ internal sealed class ConnectionSlot(
     /// The number of consecutive failures that the next attempt starts with: one more than before if this attempt
     /// failed, one if the connection was open and has been lost, none if it was retired.
     /// </summary>
-    public int FailuresBefore =>
-        !Opening.IsCompletedSuccessfully ? Math.Min(failures + 1, 30) : Opening.Result.IsRetired ? 0 : 1;
+    public int FailuresBefore => Opening.IsCompletedSuccessfully switch
+    {
+        false => Math.Min(failures + 1, 30),
+        true when Opening.Result.IsRetired => 0,
+        true => 1,
+    };
 
     /// <summary>Null if the broker owes nothing.</summary>
     public ResponseWait? Wait => Opening switch

@@ -421,14 +421,20 @@ internal sealed class ClusterMetadata : IAsyncDisposable
         }
     }
 
-    private Task<MetadataResponse> SendAsync(
-        KafkaConnection connection, BrokerAddress address, MetadataRequest request) =>
-        _options is AdminOptions { UsesControllers: true }
-            ? ControllerMetadata.SendAsync(connection, _closing.Token)
-            : connection.Versions.Supports(ApiKey.Metadata)
-                ? connection.SendAsync<MetadataResponse>(request, cancellation: _closing.Token)
-                : throw new KafkaException(
-                    ErrorCode.MismatchedEndpointType, $"{address} is a controller, not a broker");
+    private Task<MetadataResponse> SendAsync(KafkaConnection connection, BrokerAddress address, MetadataRequest request)
+    {
+        if (_options is AdminOptions { UsesControllers: true })
+        {
+            return ControllerMetadata.SendAsync(connection, _closing.Token);
+        }
+
+        if (!connection.Versions.Supports(ApiKey.Metadata))
+        {
+            throw new KafkaException(ErrorCode.MismatchedEndpointType, $"{address} is a controller, not a broker");
+        }
+
+        return connection.SendAsync<MetadataResponse>(request, cancellation: _closing.Token);
+    }
 
     private MetadataRequest NewRequest()
     {

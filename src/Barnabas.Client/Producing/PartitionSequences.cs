@@ -40,8 +40,7 @@ internal sealed class PartitionSequences(ProducerIdAndEpoch producer)
     public List<ProducerBatch> InFlight { get; } = [];
 
     /// <summary>True if this is the sequence that the broker expects next.</summary>
-    public bool IsNext(int sequence) =>
-        sequence == (LastAcked < 0 ? 0 : LastAcked == int.MaxValue ? 0 : LastAcked + 1);
+    public bool IsNext(int sequence) => sequence == (LastAcked is < 0 or int.MaxValue ? 0 : LastAcked + 1);
 
     public void Add(ProducerBatch batch)
     {

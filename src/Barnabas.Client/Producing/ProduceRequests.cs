@@ -48,7 +48,12 @@ internal static class ProduceRequests
             });
         }
 
-        return (request, !addsPartitions ? LastWithoutImplicitAdd : allIds ? short.MaxValue : LastWithNames);
+        if (!addsPartitions)
+        {
+            return (request, LastWithoutImplicitAdd);
+        }
+
+        return (request, allIds ? short.MaxValue : LastWithNames);
     }
 
     /// <summary>Returns the result for each batch of the command, in their order.</summary>
@@ -84,12 +89,14 @@ internal static class ProduceRequests
         for (int i = 0; i < decoded.Length; i++)
         {
             (string topic, int partition) = command.Batches[i].TopicPartition;
-            decoded[i] = results.TryGetValue((topic, Uuid.Zero, partition), out BatchResult named)
-                ? named
-                : results.TryGetValue(("", ids[topic], partition), out BatchResult identified)
-                    ? identified
-                    : new BatchResult(
-                        ErrorCode.UnknownServerError, Message: "the produce response does not contain this partition");
+            if (!results.TryGetValue((topic, Uuid.Zero, partition), out BatchResult found)
+                && !results.TryGetValue(("", ids[topic], partition), out found))
+            {
+                found = new BatchResult(
+                    ErrorCode.UnknownServerError, Message: "the produce response does not contain this partition");
+            }
+
+            decoded[i] = found;
         }
 
         return decoded;

@@ -32,12 +32,17 @@ public sealed class AccessPolicy(IEnumerable<string> superUsers, bool allowsWith
             return new AccessDecision(AccessReason.SuperUser);
         }
 
-        return acls.Find(requester, permission, name, out bool hasAcls) is { } rule
-            ? new AccessDecision(rule.IsDeny ? AccessReason.DenyingAcl : AccessReason.AllowingAcl, rule.Entry)
-            : new AccessDecision(
-                hasAcls ? AccessReason.NoMatchingAcl
-                : allowsWithoutAcls ? AccessReason.AllowedWithoutAcls
-                : AccessReason.NoAcls);
+        if (acls.Find(requester, permission, name, out bool hasAcls) is { } rule)
+        {
+            return new AccessDecision(rule.IsDeny ? AccessReason.DenyingAcl : AccessReason.AllowingAcl, rule.Entry);
+        }
+
+        if (hasAcls)
+        {
+            return new AccessDecision(AccessReason.NoMatchingAcl);
+        }
+
+        return new AccessDecision(allowsWithoutAcls ? AccessReason.AllowedWithoutAcls : AccessReason.NoAcls);
     }
 
     /// <summary>
@@ -47,9 +52,13 @@ public sealed class AccessPolicy(IEnumerable<string> superUsers, bool allowsWith
     {
         // Only the wildcard applies to the empty name.
         AccessDecision ofAll = Decide(acls, requester, permission, []);
-        return ofAll.IsAllowed || ofAll.Reason == AccessReason.DenyingAcl ? ofAll
-            : acls.FindForAnyName(requester, permission) is { } rule
-                ? new AccessDecision(AccessReason.AllowingAcl, rule.Entry)
+        if (ofAll.IsAllowed || ofAll.Reason == AccessReason.DenyingAcl)
+        {
+            return ofAll;
+        }
+
+        return acls.FindForAnyName(requester, permission) is { } rule
+            ? new AccessDecision(AccessReason.AllowingAcl, rule.Entry)
             : new AccessDecision(AccessReason.NoMatchingAcl);
     }
 }

@@ -141,16 +141,30 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
         [.. topics.Where(topic => request.Sees(DescribeTopic, topic.Name))];
 
     /// <summary>A client that may not describe the topic does not learn its name.</summary>
-    private static NamedTopic FindById(Request request, MetadataImage image, Uuid id) =>
-        !image.Topics.TryGet(id, out TopicImage? topic) ? new NamedTopic(null, null, id, ErrorCode.UnknownTopicId)
-        : request.Allows(DescribeTopic, topic.Name) ? new NamedTopic(topic, null, id, ErrorCode.None)
-        : new NamedTopic(null, null, id, DescribeTopic.Error);
+    private static NamedTopic FindById(Request request, MetadataImage image, Uuid id)
+    {
+        if (!image.Topics.TryGet(id, out TopicImage? topic))
+        {
+            return new NamedTopic(null, null, id, ErrorCode.UnknownTopicId);
+        }
+
+        return request.Allows(DescribeTopic, topic.Name)
+            ? new NamedTopic(topic, null, id, ErrorCode.None)
+            : new NamedTopic(null, null, id, DescribeTopic.Error);
+    }
 
     /// <summary>A client that may not describe the topic learns neither its id nor whether it exists.</summary>
-    private NamedTopic FindByName(Request request, MetadataRequest message, MetadataImage image, string name) =>
-        !request.Allows(DescribeTopic, name) ? new NamedTopic(null, name, default, DescribeTopic.Error)
-        : image.Topics.TryGet(name, out TopicImage? topic) ? new NamedTopic(topic, name, topic.Id, ErrorCode.None)
-        : new NamedTopic(null, name, default, ErrorOfUnknown(request, message, name));
+    private NamedTopic FindByName(Request request, MetadataRequest message, MetadataImage image, string name)
+    {
+        if (!request.Allows(DescribeTopic, name))
+        {
+            return new NamedTopic(null, name, default, DescribeTopic.Error);
+        }
+
+        return image.Topics.TryGet(name, out TopicImage? topic)
+            ? new NamedTopic(topic, name, topic.Id, ErrorCode.None)
+            : new NamedTopic(null, name, default, ErrorOfUnknown(request, message, name));
+    }
 
     private static void AddBrokers(MetadataImage image, string listenerName, MetadataResponse response)
     {
@@ -180,9 +194,17 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
             return ErrorCode.TopicAuthorizationFailed;
         }
 
-        return TopicName.Problem(name) is not null ? ErrorCode.InvalidTopicException
-            : !message.AllowAutoTopicCreation ? ErrorCode.UnknownTopicOrPartition
-            : autoCreation.TryCreate(name, request.Authorizer is null ? null : request);
+        if (TopicName.Problem(name) is not null)
+        {
+            return ErrorCode.InvalidTopicException;
+        }
+
+        if (!message.AllowAutoTopicCreation)
+        {
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+
+        return autoCreation.TryCreate(name, request.Authorizer is null ? null : request);
     }
 
     /// <summary>A requested topic.</summary>

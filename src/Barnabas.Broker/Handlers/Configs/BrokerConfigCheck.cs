@@ -64,11 +64,18 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
         }
 
         BrokerConfigs next = ofAll ? now.With(proposed, now.DynamicOwn) : now.With(now.DynamicDefaults, proposed);
-        return now.ProblemsOf(next) is [string problem, ..] ? problem
-            : Array.Find(KeysOfListeners, IsNew) is { } key
-                ? $"{key.Name} cannot be changed at run time yet, only in the configuration file"
-            : ProblemOfStep(
-                Math.Max(1, CleanerKeys.Threads.In(now.Values)), Math.Max(1, CleanerKeys.Threads.In(next.Values)))
+        if (now.ProblemsOf(next) is [string problem, ..])
+        {
+            return problem;
+        }
+
+        if (Array.Find(KeysOfListeners, IsNew) is { } key)
+        {
+            return $"{key.Name} cannot be changed at run time yet, only in the configuration file";
+        }
+
+        int threads = Math.Max(1, CleanerKeys.Threads.In(now.Values));
+        return ProblemOfStep(threads, Math.Max(1, CleanerKeys.Threads.In(next.Values)))
             ?? IneffectiveValues.Of(proposed.Except(current), configs.Node).FirstOrDefault()
             ?? configs.Follower?.ProblemOf(next)
             ?? ProblemOfFixedTls(proposed.Except(current).Select(static entry => entry.Key))

@@ -41,9 +41,14 @@ internal static class FetchAccess
         }
     }
 
-    private static ErrorCode ErrorOfTopic(Request request, in FetchItem item) =>
-        item.Partition?.Topic is { } local
-            ? request.Allows(Read, local.NameUtf8.Span) ? ErrorCode.None : Read.Error
-            : request.ErrorOfTopic(
-                AccessOperation.Read, item.Key.Topic, request.Version >= FirstWithTopicIds ? item.Key.TopicId : null);
+    private static ErrorCode ErrorOfTopic(Request request, in FetchItem item)
+    {
+        if (item.Partition?.Topic is { } local)
+        {
+            return request.Allows(Read, local.NameUtf8.Span) ? ErrorCode.None : Read.Error;
+        }
+
+        Uuid? id = request.Version >= FirstWithTopicIds ? item.Key.TopicId : null;
+        return request.ErrorOfTopic(AccessOperation.Read, item.Key.Topic, id);
+    }
 }

@@ -97,10 +97,13 @@ internal readonly record struct FetchReader
         LogRead read = Follower is null
             ? log.Read(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait)
             : log.ReadForFollower(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait);
-        ErrorCode error = read.Error == ErrorCode.None ? Note(ref item, partition, now)
-            : read.Error == ErrorCode.OffsetOutOfRange && Follower is null && item.FetchOffset > log.LogEndOffset
-                ? partition.RefuseAsLeader(read.Error, now)
-            : read.Error;
+        ErrorCode error = read.Error switch
+        {
+            ErrorCode.None => Note(ref item, partition, now),
+            ErrorCode.OffsetOutOfRange when Follower is null && item.FetchOffset > log.LogEndOffset =>
+                partition.RefuseAsLeader(read.Error, now),
+            _ => read.Error,
+        };
         if (error != ErrorCode.None)
         {
             if (read.HasRegion)

@@ -46,9 +46,16 @@ internal sealed class SessionItems(ClusterView cluster, LocalTopics topics)
             return;
         }
 
-        LocalTopic? topic = usesTopicIds
-            ? topics.TryFind(requested.Key.TopicId, out LocalTopic? byId) ? byId : null
-            : topics.TryFind(requested.Key.Topic, out LocalTopic? byName) ? byName : null;
+        LocalTopic? topic;
+        if (usesTopicIds)
+        {
+            topics.TryFind(requested.Key.TopicId, out topic);
+        }
+        else
+        {
+            topics.TryFind(requested.Key.Topic, out topic);
+        }
+
         item.NameUtf8 = topic is not null ? topic.NameUtf8 : UnknownName(job, requested.Key.Topic);
         AbsentPartitions absent = new(cluster, usesTopicIds ? requested.Key.TopicId : null, item.NameUtf8);
         item.SetPartition(topic, ref absent);

@@ -64,9 +64,12 @@ internal sealed class FindCoordinatorHandler(
     {
         if (keyType == ShareKey && shares is not null && request.Version >= FirstWithShareKeys)
         {
-            return !request.AllowsOnCluster(AccessOperation.ClusterAction)
-                ? Refuse(key, ErrorCode.ClusterAuthorizationFailed, Needs(AccessOperation.ClusterAction))
-                : SharePartitionKey.TryParse(key, out SharePartitionKey parsed)
+            if (!request.AllowsOnCluster(AccessOperation.ClusterAction))
+            {
+                return Refuse(key, ErrorCode.ClusterAuthorizationFailed, Needs(AccessOperation.ClusterAction));
+            }
+
+            return SharePartitionKey.TryParse(key, out SharePartitionKey parsed)
                 ? Locate(request, image, key, InternalTopics.ShareGroupState, shares.PartitionFor(parsed))
                 : Refuse(key, ErrorCode.InvalidRequest, "The key of a share partition is group:topicId:partition.");
         }

@@ -67,11 +67,16 @@ internal static class GroupAccess
         Permission.Group(Describe),
         Permission.Topic(Describe));
 
-    public static ErrorCode ErrorOfHeartbeat(Request request, string groupId, List<string>? subscribed) =>
-        !request.Allows(Permission.Group(Read), groupId) ? ErrorCode.GroupAuthorizationFailed
-        : subscribed?.Exists(topic => !request.Allows(Permission.Topic(Describe), topic)) == true
-            ? ErrorCode.TopicAuthorizationFailed
-        : ErrorCode.None;
+    public static ErrorCode ErrorOfHeartbeat(Request request, string groupId, List<string>? subscribed)
+    {
+        if (!request.Allows(Permission.Group(Read), groupId))
+        {
+            return ErrorCode.GroupAuthorizationFailed;
+        }
+
+        bool hasDeniedTopic = subscribed?.Exists(topic => !request.Allows(Permission.Topic(Describe), topic)) == true;
+        return hasDeniedTopic ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None;
+    }
 
     private static ConsumerGroupDescribeResponse.DescribedGroup HideIfTopicsAreHidden(
         Request request, ConsumerGroupDescribeResponse.DescribedGroup group) => group.Members

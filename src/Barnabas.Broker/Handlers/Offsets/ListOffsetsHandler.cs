@@ -118,11 +118,12 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
                 return RefuseForNow(version, requested.PartitionIndex);
             }
 
-            Offset end = !isClient
-                ? partition.Log.LogEndOffset
-                : message.IsolationLevel == ReadCommitted
-                    ? partition.Log.LastStableOffset
-                    : partition.Log.HighWatermark;
+            Offset end = isClient switch
+            {
+                true when message.IsolationLevel == ReadCommitted => partition.Log.LastStableOffset,
+                true => partition.Log.HighWatermark,
+                false => partition.Log.LogEndOffset,
+            };
             TimestampOffset latest = new(ErrorCode.None, -1, end, partition.Leadership.Epoch);
             return ResultOf(version, requested.PartitionIndex, latest);
         }

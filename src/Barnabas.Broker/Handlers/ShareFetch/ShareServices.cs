@@ -15,12 +15,28 @@ internal sealed record ShareServices(
     public ErrorCode Resolve(Request request, TopicIdPartition id, out Partition? partition)
     {
         partition = Topics.TryFind(id.TopicId, out LocalTopic? topic) ? topic.Find(id.Partition) : null;
-        ErrorCode error = request.Authorizer is null ? ErrorCode.None
-            : topic is null ? request.ErrorOfTopic(AccessOperation.Read, "", id.TopicId)
-            : request.Allows(ReadTopic, topic.NameUtf8.Span) ? ErrorCode.None
-            : ReadTopic.Error;
-        return error != ErrorCode.None ? error
-            : partition?.CheckServing(LeaderEpoch.None)
-                ?? new AbsentPartitions(Cluster, id.TopicId, default).ErrorOf(id.Partition, out _);
+        ErrorCode error = Authorize(request, id.TopicId, topic);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+
+        return partition?.CheckServing(LeaderEpoch.None)
+            ?? new AbsentPartitions(Cluster, id.TopicId, default).ErrorOf(id.Partition, out _);
+    }
+
+    private static ErrorCode Authorize(Request request, Uuid id, LocalTopic? topic)
+    {
+        if (request.Authorizer is null)
+        {
+            return ErrorCode.None;
+        }
+
+        if (topic is null)
+        {
+            return request.ErrorOfTopic(AccessOperation.Read, "", id);
+        }
+
+        return request.Allows(ReadTopic, topic.NameUtf8.Span) ? ErrorCode.None : ReadTopic.Error;
     }
 }

@@ -76,9 +76,12 @@ internal static class TopicAccess
         return DeniedItems.Refuse(
             request,
             message.Topics,
-            topic => topic.Name is null == topic.TopicId.IsZero ? ErrorCode.InvalidRequest
-                : topic.Name is { } name ? ErrorOfDeletion(request, name)
-                : request.ErrorOfTopic(Delete, string.Empty, topic.TopicId),
+            topic => topic switch
+            {
+                { Name: { } name, TopicId.IsZero: true } => ErrorOfDeletion(request, name),
+                { Name: null, TopicId.IsZero: false } => request.ErrorOfTopic(Delete, string.Empty, topic.TopicId),
+                _ => ErrorCode.InvalidRequest,
+            },
             (DeleteTopicsResponse response, DeleteTopicsRequest.DeleteTopicState topic, short error) =>
                 response.Responses.Add(new()
                 {

@@ -55,9 +55,18 @@ internal sealed class ActiveController(
     public Action? Activated { get; init; }
 
     /// <summary>When the controller needs its next turn, even if there are no commands.</summary>
-    public MonotonicTime Deadline => !_core.IsActive ? (_lacksRoomToBegin ? room.RetryAt : null) ?? MonotonicTime.Never
-        : !inbox.IsEmpty ? default
-        : NextTick;
+    public MonotonicTime Deadline
+    {
+        get
+        {
+            if (_core.IsActive)
+            {
+                return inbox.IsEmpty ? NextTick : default;
+            }
+
+            return _lacksRoomToBegin && room.RetryAt is { } retryAt ? retryAt : MonotonicTime.Never;
+        }
+    }
 
     private MonotonicTime NextTick => room.RetryAt ?? _core.NextDeadline();
 

@@ -11,8 +11,15 @@ namespace Barnabas.Broker;
 internal readonly record struct Publication(MetadataImage? Image, MetadataDelta? Delta, Action? WhenApplied = null)
 {
     /// <summary>One publication in place of this and the next one.</summary>
-    public Publication With(Publication next) => new(
-        next.Image ?? Image,
-        next.Image is null ? Delta : Image is null ? next.Delta : null,
-        WhenApplied + next.WhenApplied);
+    public Publication With(Publication next)
+    {
+        Action? whenApplied = WhenApplied + next.WhenApplied;
+        if (next.Image is null)
+        {
+            return new(Image, Delta, whenApplied);
+        }
+
+        bool skipsImage = Image is not null;
+        return new(next.Image, skipsImage ? null : next.Delta, whenApplied);
+    }
 }

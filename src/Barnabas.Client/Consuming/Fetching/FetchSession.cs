@@ -90,7 +90,8 @@ internal sealed class FetchSession
         switch ((ErrorCode)response.ErrorCode)
         {
             case ErrorCode.None:
-                _epoch = response.SessionId == 0 ? 0 : _epoch == int.MaxValue ? 1 : _epoch + 1;
+                int nextEpoch = _epoch == int.MaxValue ? 1 : _epoch + 1;
+                _epoch = response.SessionId == 0 ? 0 : nextEpoch;
                 _id = response.SessionId;
                 return true;
             case ErrorCode.FetchSessionIdNotFound:

@@ -185,15 +185,16 @@ internal sealed class FetchedPartition
         if (reader.Fault != RecordFault.None)
         {
             results.RemoveRange(before, results.Count - before);
-            throw reader.Fault == RecordFault.LimitExceeded
-                ? new KafkaException(
+            throw reader.Fault switch
+            {
+                RecordFault.LimitExceeded => new KafkaException(
                     ErrorCode.RecordListTooLarge,
-                    $"{_partition}: the batch at offset {batch.BaseOffset.Value} is larger than {limit.Bytes} bytes")
-                : reader.Fault == RecordFault.UnknownCodec
-                    ? new KafkaException(
-                        ErrorCode.UnsupportedCompressionType,
-                        $"{_partition}: no codec for the {batch.Compression} batch at offset {batch.BaseOffset.Value}")
-                    : Corrupt($"{reader.Fault}");
+                    $"{_partition}: the batch at offset {batch.BaseOffset.Value} is larger than {limit.Bytes} bytes"),
+                RecordFault.UnknownCodec => new KafkaException(
+                    ErrorCode.UnsupportedCompressionType,
+                    $"{_partition}: no codec for the {batch.Compression} batch at offset {batch.BaseOffset.Value}"),
+                _ => Corrupt($"{reader.Fault}"),
+            };
         }
     }
 

@@ -261,8 +261,13 @@ public sealed class KafkaShareConsumer<TKey, TValue> : IAsyncDisposable, IDispos
                 return new ShareOutcome(ShareOutcome.Step.None) { Failure = error };
             }
 
-            return attempt is not { } read ? new ShareOutcome(ShareOutcome.Step.Retry, _reader.RetryDelay)
-                : _session.IsAcquired(record) ? await handle(read, token).ConfigureAwait(false)
+            if (attempt is not { } read)
+            {
+                return new ShareOutcome(ShareOutcome.Step.Retry, _reader.RetryDelay);
+            }
+
+            return _session.IsAcquired(record)
+                ? await handle(read, token).ConfigureAwait(false)
                 : new ShareOutcome(ShareOutcome.Step.None);
         }
     }

@@ -47,13 +47,17 @@ public sealed class CreateAclsCommand(CreateAclsRequest request)
         }
 
         // Older nodes would compare the range as text, and never match it.
-        return step.Image.Version is not { HasAclHostRanges: true }
-            ? Result(ErrorCode.UnsupportedVersion, "Hosts in CIDR notation need metadata.version 4.4-IV1 or higher.")
-            : !HostRange.TryParse(entry.Host, out _)
-                ? Result(
-                    ErrorCode.InvalidRequest,
-                    $"Invalid CIDR notation '{entry.Host}': expected a range such as 10.0.0.0/8 or 2001:db8::/32.")
-            : Result(ErrorCode.None, string.Empty);
+        if (step.Image.Version is not { HasAclHostRanges: true })
+        {
+            return Result(
+                ErrorCode.UnsupportedVersion, "Hosts in CIDR notation need metadata.version 4.4-IV1 or higher.");
+        }
+
+        return HostRange.TryParse(entry.Host, out _)
+            ? Result(ErrorCode.None, string.Empty)
+            : Result(
+                ErrorCode.InvalidRequest,
+                $"Invalid CIDR notation '{entry.Host}': expected a range such as 10.0.0.0/8 or 2001:db8::/32.");
     }
 
     private static string? ProblemOf(AccessControlEntry entry) => entry switch

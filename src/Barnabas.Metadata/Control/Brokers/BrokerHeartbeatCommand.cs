@@ -181,23 +181,20 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
     {
         switch (from)
         {
+            case BrokerStanding.Fenced when Request.WantShutDown:
+                return BrokerStanding.ShutDownNow;
             case BrokerStanding.Fenced:
                 bool losesDirectory = step.Version.HasDirectoryAssignment
                     && Request.OfflineLogDirs.Any(broker.LogDirectories.Contains);
-                return Request.WantShutDown ? BrokerStanding.ShutDownNow
-                    : !Request.WantFence && isCaughtUp && !broker.InControlledShutdown && !losesDirectory
-                        && !BrokerChanges.IsHeldBack(step, broker.Id)
-                        ? BrokerStanding.Unfenced
-                    : BrokerStanding.Fenced;
+                bool mayUnfence = !Request.WantFence && isCaughtUp && !broker.InControlledShutdown && !losesDirectory
+                    && !BrokerChanges.IsHeldBack(step, broker.Id);
+                return mayUnfence ? BrokerStanding.Unfenced : BrokerStanding.Fenced;
+            case BrokerStanding.Unfenced when Request.WantFence:
+                return Request.WantShutDown ? BrokerStanding.ShutDownNow : BrokerStanding.Fenced;
+            case BrokerStanding.Unfenced when Request.WantShutDown:
+                return LeadsAny(step, broker.Id) ? BrokerStanding.ControlledShutdown : BrokerStanding.ShutDownNow;
             case BrokerStanding.Unfenced:
-                if (Request.WantFence)
-                {
-                    return Request.WantShutDown ? BrokerStanding.ShutDownNow : BrokerStanding.Fenced;
-                }
-
-                return !Request.WantShutDown ? BrokerStanding.Unfenced
-                    : LeadsAny(step, broker.Id) ? BrokerStanding.ControlledShutdown
-                    : BrokerStanding.ShutDownNow;
+                return BrokerStanding.Unfenced;
             default:
                 return LeadsAny(step, broker.Id)
                     || session.ControlledShutdownOffset > step.Sessions.LowestActiveOffset(step.Image, step.Now)

@@ -163,11 +163,14 @@ public sealed class AlterPartitionCommand(AlterPartitionRequest request)
             return ErrorCode.InvalidUpdateVersion;
         }
 
-        return IsLegal(before, requested, isr)
-            ? HasOnlyEligible(step, requester, requested, isr) && MayAllJoin(step, id, before, isr)
-                ? ErrorCode.None
-                : ErrorCode.IneligibleReplica
-            : ErrorCode.InvalidRequest;
+        if (!IsLegal(before, requested, isr))
+        {
+            return ErrorCode.InvalidRequest;
+        }
+
+        return HasOnlyEligible(step, requester, requested, isr) && MayAllJoin(step, id, before, isr)
+            ? ErrorCode.None
+            : ErrorCode.IneligibleReplica;
     }
 
     private static bool IsLegal(

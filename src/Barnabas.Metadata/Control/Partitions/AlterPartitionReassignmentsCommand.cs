@@ -130,9 +130,12 @@ public sealed class AlterPartitionReassignmentsCommand(AlterPartitionReassignmen
         AlterPartitionReassignmentsRequest.ReassignablePartition requested,
         PartitionImage image)
     {
-        ImmutableArray<BrokerId> mayBeAbsent = AcceptsAbsentBrokers
-            ? [.. requested.Replicas!.Where(static id => id >= 0).Select(static id => new BrokerId(id))]
-            : step.Options.UsesZooKeeper ? image.Replicas : [];
+        ImmutableArray<BrokerId> mayBeAbsent = step.Options.UsesZooKeeper ? image.Replicas : [];
+        if (AcceptsAbsentBrokers)
+        {
+            mayBeAbsent = [.. requested.Replicas!.Where(static id => id >= 0).Select(static id => new BrokerId(id))];
+        }
+
         ImmutableArray<BrokerId> target = NewPartitions.CheckReplicas(step, requested.Replicas!, mayBeAbsent);
         int factor = image.Replicas.Length - image.Removing.Length;
         if (!Request.AllowReplicationFactorChange && target.Length != factor)

@@ -62,10 +62,14 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
         ControllerStep step, TopicImage topic, int partition, PartitionImage image)
     {
         TopicIdPartition id = new(topic.Id, partition);
-        return UncleanRecovery.FindRecovering(step, id, image) is not null ? null
-            : Elections.Change(step, topic, partition, image, Election.Unclean).ToRecord()?.Message
-                is PartitionChangeRecord { Leader: >= 0 and int leader } ? new BrokerId(leader)
-            : FindEmpty(step, id, image);
+        if (UncleanRecovery.FindRecovering(step, id, image) is not null)
+        {
+            return null;
+        }
+
+        var change = Elections.Change(step, topic, partition, image, Election.Unclean).ToRecord()?.Message
+            as PartitionChangeRecord;
+        return change is { Leader: >= 0 } ? new BrokerId(change.Leader) : FindEmpty(step, id, image);
     }
 
     private static BrokerId? FindEmpty(ControllerStep step, TopicIdPartition id, PartitionImage image) =>

@@ -71,11 +71,12 @@ internal static class LeaderlessReport
         // When all have reported, the best log may be on a broker that is fenced, or all may be lost.
         ImmutableArray<BrokerId> awaited =
             [.. partition.Replicas.Where(replica => UncleanRecovery.IsAwaited(step, id, partition, replica))];
-        return (
-            ElectionRule.CompareLogs,
-            !awaited.IsEmpty ? awaited
-                : UncleanRecovery.FindComplete(step, id, partition) is { } best ? [best]
-                : partition.Replicas);
+        if (awaited.IsEmpty)
+        {
+            awaited = UncleanRecovery.FindComplete(step, id, partition) is { } best ? [best] : partition.Replicas;
+        }
+
+        return (ElectionRule.CompareLogs, awaited);
     }
 
     private static CandidateState StateOf(

@@ -238,9 +238,12 @@ public static class UncleanRecovery
         }
 
         // A log that is damaged could not be opened by this process, and perhaps not by earlier ones.
-        return directory != DirectoryId.Lost ? broker.LogDirectoriesChangedAt
-            : report is { UnreadableSince: >= 0 and long since } ? since
-            : broker.ChangedAt;
+        if (directory != DirectoryId.Lost)
+        {
+            return broker.LogDirectoriesChangedAt;
+        }
+
+        return report is { UnreadableSince: >= 0 and long since } ? since : broker.ChangedAt;
     }
 
     /// <summary>

@@ -60,7 +60,12 @@ internal sealed class StreamsMembership(ConsumerOptions options, StreamsMember m
     public override StreamsGroupHeartbeatRequest HeartbeatRequest(MonotonicTime now, short version)
     {
         bool joins = Stage == MembershipStage.NotJoined;
-        StreamsTasks? tasks = joins ? StreamsTasks.None : SendsAllFields || _sendTasks ? Snapshot.Tasks : null;
+        StreamsTasks? tasks = Stage switch
+        {
+            MembershipStage.NotJoined => StreamsTasks.None,
+            _ when SendsAllFields || _sendTasks => Snapshot.Tasks,
+            _ => null,
+        };
         StreamsGroupHeartbeatRequest request = new()
         {
             GroupId = Options.GroupId!,
