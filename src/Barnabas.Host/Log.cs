@@ -51,6 +51,9 @@ internal static partial class Log
     [LoggerMessage(14, LogLevel.Warning, "The node did not close within {Seconds} s; the next start recovers")]
     public static partial void CloseTookTooLong(ILogger log, double seconds);
 
+    [LoggerMessage(416, LogLevel.Warning, "The JVM option {Option} is not applied, nor are its restrictions")]
+    public static partial void JvmOptionIgnored(ILogger log, string option);
+
     [LoggerMessage(15, LogLevel.Error, "Partition {Partition} is offline: {Reason}")]
     public static partial void PartitionOffline(ILogger log, string partition, string reason);
 

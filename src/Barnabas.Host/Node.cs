@@ -50,6 +50,10 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     /// <summary>The broker accepts no connection from this address.</summary>
     public bool IsBanned(IPAddress address) => _broker?.IsBanned(address) ?? false;
 
+    /// <summary>ACLs may give the user fewer rights at this address, null if unknown, than at another.</summary>
+    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
+        _broker?.IsRestrictedByHost(principal, mayHaveGroups, address) ?? true;
+
     public TlsParameters? TlsOf(string listener) =>
         _broker?.Tls.FirstOrDefault(status => status.Name == listener)?.Parameters;
 
@@ -82,7 +86,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
             line => RegistryLog.Problem(registryLog, line));
         _broker = new BrokerNode(configuration, _seams.Seams, Codecs ?? NativeCodecs.Create(), new BrokerLog(loggers))
         {
-            Java = JavaSettings.OfProcess(configuration.Written),
+            Java = ReadJavaSettings(),
             Telemetry = _telemetry,
             SchemaValidator = _registry,
             Loggers = loggers as IBrokerLoggers,
@@ -153,6 +157,17 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     /// single reactor needs a third less CPU for an offset commit and carries a fifth more replicated records.
     /// </summary>
     internal static int DefaultReactors(int processors) => Math.Clamp(processors * 7 / 8, 1, ReactorsDefaultMax);
+
+    private JavaSettings ReadJavaSettings()
+    {
+        JavaSettings java = JavaSettings.OfProcess(configuration.Written);
+        foreach (string option in java.AgentsAndSecurityManager)
+        {
+            Log.JvmOptionIgnored(_log, option);
+        }
+
+        return java;
+    }
 
     private void AddMetrics(BrokerNode broker, NodeSeams seams)
     {

@@ -97,11 +97,15 @@ public sealed class ConsoleApplication : IAsyncDisposable
         }
 
         await RequireCredentialsAsync(session, route);
+        HostAclGuard hosts = new(_options, context, session);
+        hosts.Check();
         using CancellationTokenSource cancellation =
             CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
         cancellation.CancelAfter(route.Timeout);
         ApiCall call = new(context, session, body, cancellation.Token);
-        Task watching = _options.NeedsLogin ? _sessions.WatchAsync(session, cancellation) : Task.CompletedTask;
+        Task watching = Task.WhenAll(
+            hosts.WatchAsync(cancellation),
+            _options.NeedsLogin ? _sessions.WatchAsync(session, cancellation) : Task.CompletedTask);
         string outcome = "done";
         try
         {
@@ -129,7 +133,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
                     + $"{ClientAddress.Of(context, _options.TrustedProxies)}: {route.Path} {subject}: {outcome}");
             }
 
-            if (_options.NeedsLogin)
+            if (_options.NeedsLogin || !watching.IsCompleted)
             {
                 await cancellation.CancelAsync();
                 await watching;

@@ -32,6 +32,12 @@ public sealed record ConsoleOptions
     /// <summary>Whether the brokers accept no connection from an address, so that the API refuses it too.</summary>
     public Func<IPAddress, bool> IsBanned { get; init; } = static _ => false;
 
+    /// <summary>
+    /// Whether ACLs with a host restrict a user, so that the API refuses her. Takes the principal, whether it may have
+    /// groups, and the browser's address. Null stands for unknown.
+    /// </summary>
+    public Func<string?, bool, IPAddress?, bool> IsRestrictedByHost { get; init; } = static (_, _, _) => false;
+
     /// <summary>Accept passwords over HTTP without TLS also from other machines.</summary>
     public bool AllowsPlainHttp { get; init; }
 

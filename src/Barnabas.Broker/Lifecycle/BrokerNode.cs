@@ -191,6 +191,10 @@ public sealed class BrokerNode
     /// <summary>The broker accepts no connection from this address.</summary>
     public bool IsBanned(IPAddress address) => _opened?.Runtime?.IsBanned(address) ?? false;
 
+    /// <summary>ACLs may give the user fewer rights at this address, null if unknown, than at another.</summary>
+    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
+        _opened?.Runtime?.IsRestrictedByHost(principal, mayHaveGroups, address) ?? true;
+
     /// <summary>
     /// Leaves the cluster and closes the connections and logs. <paramref name="whenClosed"/> is called on a mailbox
     /// after the clean-shutdown markers were written. The process may also end without waiting for it.

@@ -48,8 +48,22 @@ public sealed class JavaSettings
             }
         }
 
+        List<string> ignored =
+        [
+            .. options.All.Where(static option => option.Split(':')[0] is "-javaagent" or "-agentlib" or "-agentpath")
+                .Select(static option => option.Split('=')[0]),
+        ];
+        if (this["java.security.manager"] is not (null or "allow" or "disallow"))
+        {
+            ignored.Add("-Djava.security.manager");
+        }
+
+        AgentsAndSecurityManager = ignored;
         _sections = new(ReadJaasFile);
     }
+
+    /// <summary>The options that name these, without their arguments, which may be secret.</summary>
+    public IReadOnlyList<string> AgentsAndSecurityManager { get; }
 
     /// <summary>The path of the JAAS file; null if there is none.</summary>
     public string? JaasFile => PathIn(JaasFileProperty);

@@ -37,6 +37,12 @@ public sealed class JavaVariablesTests : IDisposable
         Assert.Contains($"{_file}.absent", new JavaSettings($"{prefix}{_file}.absent", []).Problem);
     }
 
+    [Theory]
+    [InlineData("-Xmx1g -javaagent:a.jar=secret -Djava.security.manager", "-javaagent:a.jar -Djava.security.manager")]
+    [InlineData("-agentlib:b -Djava.security.manager=allow", "-agentlib:b")]
+    public void Agents_and_a_security_manager_are_named_without_arguments(string options, string expected) =>
+        Assert.Equal(expected, string.Join(' ', new JavaSettings(options, []).AgentsAndSecurityManager));
+
     [Fact]
     public void A_byte_order_mark_is_refused_where_Java_could_choose_another_section()
     {

@@ -110,6 +110,7 @@ internal sealed class NodeConsole
                 .Select(static proxy => ConsoleKeys.ParseProxy(proxy)!.Value),
         ],
         IsBanned = _node.IsBanned,
+        IsRestrictedByHost = _node.IsRestrictedByHost,
         IsLocalOnly = _access.IsLocalOnly,
         AllowsPlainHttp = ConsoleKeys.AllowPlainHttp.In(_configuration.Values),
         SchemaRegistry = NamedRegistry ?? (ServesRegistry ? OwnRegistryHandler.Address : null),
