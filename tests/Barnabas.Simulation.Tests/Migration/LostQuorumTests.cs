@@ -21,6 +21,40 @@ public sealed class LostQuorumTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void A_new_disk_that_caught_up_just_before_the_restart_in_KRaft_mode_is_not_awaited(bool isKilled)
+    {
+        _rig.WithTopic().Migrate().AwaitInSync(2);
+        _rig.Stop(2);
+        _rig.EmptyDisk(2);
+        _rig.Start(2);
+        Cluster.Await(() => _rig.Partition!.Isr.Length == 2);
+        if (isKilled)
+        {
+            Cluster.World.RunFor(TimeSpan.FromMilliseconds(100));
+            Cluster[2].Stop(SimulatedEnd.Kill);
+        }
+        else
+        {
+            _rig.Stop(2);
+        }
+
+        _rig.Start(2, inKRaftMode: true);
+        _rig.AwaitInSync(2);
+        _rig.Stop(1);
+        StopEnsemble();
+        LoseQuorum(2);
+
+        Return(1);
+        DeleteController();
+        Return(2);
+
+        Assert.NotEqual(-1, Cluster.Leader);
+        Assert.Equal(1, Cluster.Offset(Cluster.Leader, -1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void A_replica_that_only_the_tree_calls_in_sync_does_not_lead(bool allowsUncleanElections)
     {
         _rig.WithTopic();

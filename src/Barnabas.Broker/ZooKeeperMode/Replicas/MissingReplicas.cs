@@ -103,6 +103,9 @@ internal sealed class MissingReplicas(
         }
     }
 
+    /// <summary>Writes the changes now: the next process may run in KRaft mode, where it cannot.</summary>
+    public void Save() => znode.Flush();
+
     public void Stop() => znode.Stop();
 
     /// <summary>

@@ -229,6 +229,7 @@ internal sealed class ReplicaSupervision
         _added.Save();
         _outdated.Save();
         _broker.Local.Disputed.Save();
+        ReviewMissing();
         _missing.Stop();
         _broker.Mailbox.Disarm(_timer);
     }
@@ -241,7 +242,8 @@ internal sealed class ReplicaSupervision
         {
             return "the newest records may be in a log directory that this broker has used and lacks now. If a "
                 + "disk is not mounted, or was mounted over that directory, stop the broker and correct that. If it "
-                + $"is gone for good, start the other replicas and run {Elect}";
+                + "is gone for good, or its replicas were copied again since, "
+                + $"start the other replicas and run {Elect}";
         }
 
         if (isLost)
@@ -301,6 +303,12 @@ internal sealed class ReplicaSupervision
                 order.State, BrokerId.None, LeaderEpoch.None, partitionEpoch: -1, directory: DirectoryId.Unassigned);
             _broker.Local.LeadOrFollow(id, order.TopicId, idle);
         }
+    }
+
+    private void ReviewMissing()
+    {
+        _missing.All.ToList().ForEach(ForgetIfFound);
+        _missing.Save();
     }
 
     private void ForgetIfFound(TopicPartition id)
@@ -409,7 +417,7 @@ internal sealed class ReplicaSupervision
         bool isSaved = _added.Save();
         isSaved &= _outdated.Save();
         isSaved &= _broker.Local.Disputed.Save();
-        _missing.All.ToList().ForEach(ForgetIfFound);
+        ReviewMissing();
         foreach (TopicPartition id in _unproven.All.Except(_held.Keys).ToList())
         {
             if (_orders.Given.ContainsKey(id) && _broker.Topics.Find(id) is { IsOnline: true } partition)

@@ -14,6 +14,7 @@ internal sealed class OwnZnode(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private long _changes;
+    private long _sent;
     private long _written;
     private bool _isStopped;
 
@@ -36,6 +37,15 @@ internal sealed class OwnZnode(
         }
     }
 
+    /// <summary>Sends the changes that are waiting for the next second.</summary>
+    public void Flush()
+    {
+        if (_sent != _changes)
+        {
+            Fire();
+        }
+    }
+
     public void Stop()
     {
         _isStopped = true;
@@ -52,7 +62,7 @@ internal sealed class OwnZnode(
         mailbox.Arm(this, Interval);
         if (session is { Obstacle: null, Current: { } tree } && Content?.Invoke() is { } data)
         {
-            long changes = _changes;
+            long changes = _sent = _changes;
             tree.SetData(path, data, ZnodeStat.AnyVersion, set => OnWritten(tree, set, data, changes));
         }
     }
