@@ -298,6 +298,37 @@ public sealed class ChangeNoticeTests
         Assert.Empty(rig[1].Image.Acls);
     }
 
+    [Theory]
+    [InlineData(AclPath, Acl)]
+    [InlineData(Config, """{"version":1,"config":{"retention.ms":"10000"}}""")]
+    public void A_broker_that_started_during_the_pause_takes_no_export_at_its_end(string path, string data)
+    {
+        BrokerRig rig = WithRecord("-1");
+        rig.Close(1);
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        rig.Start(1);
+        rig.Tree.Put(path, data);
+
+        rig.Tree.Delete(ZnodePaths.RetentionPaused);
+
+        AssertKept(rig, 1);
+        Assert.Empty(rig[1].Image.Acls);
+        Assert.Contains(rig[1].Problems, problem => problem.Contains(path, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void An_ACL_is_revoked_on_all_brokers_although_a_copied_notice_has_a_higher_number()
+    {
+        BrokerRig rig = new(2, Properties);
+        rig.Tree.Put(AclPath, Acl);
+        rig.Tree.Put($"{ChangeNotices.For(AclPath).Path}0000000500", ChangeNotices.For(AclPath).Data, default);
+        Assert.Single(rig.Start()[2].Image.Acls);
+
+        DeleteAclsOf(rig, "User:x");
+
+        rig.Await(() => rig[2].Image.Acls.Count == 0);
+    }
+
     private static string Retention(string ms) => $$"""{"version":1,"config":{"retention.ms":"{{ms}}"} }""";
 
     private static BrokerRig WithRecord(string retentionMs, int brokers = 1)

@@ -6,9 +6,8 @@ namespace Barnabas.Broker;
 /// <summary>
 /// Pauses retention, compaction and automatic unclean elections while <see cref="ZnodePaths.RetentionPaused"/> exists
 /// (I-78). A broker creates it if the tree may be older than metadata that it has seen. It is removed by the operator,
-/// or by a quorum that has written its own metadata to the tree. A broker that was running when the pause began creates
-/// it again if the stored configurations differ from those it uses, since they may be from an export. On the metadata
-/// mailbox.
+/// or by a quorum that has written its own metadata to the tree. A broker creates it again if the stored values differ
+/// from those it uses, since they may be from an export. On the metadata mailbox.
 /// </summary>
 internal sealed class RetentionPause
 {
@@ -37,7 +36,7 @@ internal sealed class RetentionPause
     private bool _mustBegin;
 
     /// <summary>
-    /// The broker started from the possibly outdated tree, so it accepts later writes as corrections.
+    /// The broker started from the possibly outdated tree, so it accepts a longer retention without a notice.
     /// </summary>
     private bool _takesCorrections = true;
 
@@ -135,7 +134,7 @@ internal sealed class RetentionPause
 
         if (_takesCorrections)
         {
-            _entities.RefreshAll(() => Continue([]));
+            _entities.ExtendRetention(() => _entities.FindUnapplied(Continue));
         }
         else
         {

@@ -79,8 +79,8 @@ internal sealed class TreeEntities
         Read();
     }
 
-    /// <summary>Like <see cref="Refresh"/>, for all entities.</summary>
-    public void RefreshAll(Action whenDone)
+    /// <summary>Takes stored values that keep more records, even if no notice has named them.</summary>
+    public void ExtendRetention(Action whenDone)
     {
         _waiting.Add(new Waiter(Paths: null, whenDone));
         Read();
@@ -189,14 +189,22 @@ internal sealed class TreeEntities
             return;
         }
 
-        if (round.NeedsAll || _notices.IsStarting)
+        if (_notices.IsStarting)
         {
             _hasReadAll = true;
             Apply(tree, paths: null);
         }
         else
         {
-            OnMissedNotices(tree);
+            if (round.NeedsAll)
+            {
+                KeepRecords(Differences(tree).Select(static found => found.Record));
+            }
+
+            if (_notices.Incomplete.Count > 0)
+            {
+                OnMissedNotices(tree);
+            }
         }
 
         _notices.Incomplete.Clear();
