@@ -17,8 +17,9 @@ import dotnet_tool
 import image
 import licenses
 import nuget
+import source_link
 import tarball
-from release import ARCHITECTURES, HOST, ROOT, Architecture, PackagingError, Release, run
+from release import ARCHITECTURES, HOST, ROOT, Architecture, PackagingError, Release, run, source_commit
 
 OF_A_BINARY = {"tarball": tarball.build, "deb": deb.build}
 KINDS = (*OF_A_BINARY, "image", "chart", "tool", "nuget")
@@ -36,6 +37,7 @@ def parse_arguments() -> argparse.Namespace:
     other.add_argument("--cross", choices=sorted(ARCHITECTURES.keys() - {HOST.dotnet}),
                        help="also compile and package for this architecture")
     other.add_argument("--cross-binary", type=Path, help="also package this result of an earlier --cross")
+    parser.add_argument("--repository", metavar="URL", help="for Source Link; default: the origin, if it is on the web")
     parser.add_argument("--output", type=Path, default=ROOT / "out/packages", help="default: out/packages")
     return parser.parse_args()
 
@@ -57,8 +59,7 @@ def other_binaries(arguments: argparse.Namespace, version: str, work: Path) -> d
     if arguments.cross:
         architecture = ARCHITECTURES[arguments.cross]
         print(f"building out/{architecture.runtime}/barnabas", flush=True)
-        commit = run("bash", "-c", ". eng/machine.sh && source_commit").strip()
-        binary = cross.build(architecture, commit, work)
+        binary = cross.build(architecture, source_commit(), work)
     else:
         binary = arguments.cross_binary
     return {cross.architecture_of(binary, version): binary.resolve()} if binary else {}
@@ -125,6 +126,7 @@ def main() -> int:
     output = arguments.output.resolve()
     try:
         prepare(output)
+        source_link.configure(source_link.repository(arguments.repository))
         binary, version = native_binary(arguments.binary)
         with tempfile.TemporaryDirectory(prefix="barnabas-package-") as work:
             binaries = {HOST: binary, **other_binaries(arguments, version, Path(work))}

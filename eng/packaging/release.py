@@ -75,6 +75,11 @@ def run(*command: str | Path, cwd: Path = ROOT) -> str:
     return done.stdout
 
 
+def source_commit() -> str:
+    """4cd45203 or 4cd45203.dirty; empty outside a git checkout."""
+    return run("bash", "-c", ". eng/machine.sh && source_commit").strip()
+
+
 def need_packages(*packages: str) -> None:
     """Installs the Debian packages that are missing."""
     script = '. eng/machine.sh && need_packages "$@"'

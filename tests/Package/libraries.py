@@ -11,6 +11,8 @@ from node import Node
 import archives
 
 FOR_NET8 = ["Barnabas.Client", "Barnabas.Client.Hosting", "Barnabas.Client.SchemaRegistry", "Barnabas.Streams"]
+# Only written into the packages.
+REPOSITORY = "https://git.invalid/barnabas"
 
 
 def metadata(packages, _folder):
@@ -28,6 +30,24 @@ def metadata(packages, _folder):
                 if dependency.get("id").startswith("Barnabas"):
                     packages.one(f"{dependency.get('id')}.{packages.number}.nupkg")
     return f"{len(paths)} packages have description, icon, tags and their dependencies, and no dead link"
+
+
+def symbols(packages, _folder):
+    paths, linked = sorted(packages.folder.glob("Barnabas.*.nupkg")), 0
+    assert paths
+    for path in paths:
+        with zipfile.ZipFile(path) as package, zipfile.ZipFile(path.with_suffix(".snupkg")) as debug:
+            [name] = [name for name in package.namelist() if name.endswith(".nuspec")]
+            repository = ElementTree.fromstring(package.read(name)).find(".//{*}repository[@url]")
+            linked += repository is not None
+            for library in (name.removesuffix(".dll") for name in package.namelist() if name.endswith(".dll")):
+                assert f"{library}.xml" in package.namelist(), library
+                content = debug.read(f"{library}.pdb")
+                if repository is not None:
+                    assert f"{repository.get('url')}/raw/{repository.get('commit')}/*".encode() in content, library
+    # Packages that were built elsewhere may have had no address.
+    assert linked == len(paths) or (linked == 0 and packages.folder.parent != packages.work), linked
+    return f"{len(paths)} packages have XML docs and symbols, {linked} with Source Link"
 
 
 def new_user(packages, folder):
