@@ -73,8 +73,7 @@ public sealed class SecureSetup(string folder)
         Directory.CreateDirectory(folder);
         // The clocks of clients may be behind.
         DateTimeOffset from = now.AddDays(-1);
-        bool isNew = TryCreate(AuthorityKeyFile, () =>
-            CertificateAuthority.Create("CN=Barnabas development CA", from, now.AddYears(AuthorityYears)).Key.ToPem());
+        bool isNew = TryCreate(AuthorityKeyFile, () => NewAuthority(from, now.AddYears(AuthorityYears)));
         CertificateAuthority authority = new(ReadKey(AuthorityKeyFile));
         string[] names = [.. hosts.Union(["localhost", "127.0.0.1", "::1"])];
         if (isNew || !File.Exists(NodeFile) || !IsGoodFor(ReadKey(NodeFile).Certificate, names, now))
@@ -91,6 +90,18 @@ public sealed class SecureSetup(string folder)
     }
 
     private static string Portable(string path) => path.Replace(Path.DirectorySeparatorChar, '/');
+
+    private static string NewAuthority(DateTimeOffset from, DateTimeOffset until)
+    {
+        try
+        {
+            return CertificateAuthority.Create("CN=Barnabas development CA", from, until).Key.ToPem();
+        }
+        catch (Exception failure) when (failure is CryptographicException or PlatformNotSupportedException)
+        {
+            throw new IOException($"This system cannot create the P-256 key of a certificate: {failure.Message}");
+        }
+    }
 
     private static CertifiedKey Issue(CertificateAuthority authority, string[] names, DateTimeOffset from)
     {
