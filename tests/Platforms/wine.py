@@ -16,6 +16,14 @@ FRAMEWORKS = ("Microsoft.NETCore.App", "Microsoft.AspNetCore.App")
 # Where the SDK writes the name of the program into apphost.exe.
 PLACEHOLDER = b"c3ab8ff13720e8ad9047dd39466b3c8974e592c2fa383d4a3960714caef0c4f2"
 BUILT = "bin/Release/net10.0"
+# What Windows has and Wine 8 lacks, by a part of the name or the message of the tests that fail for it.
+GAPS = {
+    "0x80090029": "has no elliptic-curve keys",
+    "A_deleted_file_stays_readable_for_who_has_it_open": "keeps the name of a deleted file until it is closed",
+    "A_reader_keeps_a_deleted_segment_that_is_replaced": "keeps the name of a deleted file until it is closed",
+}
+# Of these projects, only some classes are for other systems than Linux.
+CLASSES = {"Platform": ("PortableDiskTests", "ReopeningDiskTests", "SocketNetworkTests")}
 
 
 @dataclass(frozen=True)
@@ -42,13 +50,15 @@ class Wine:
         tests, binary = (shutil.copytree(ROOT / path / BUILT, self.folder / path / BUILT, dirs_exist_ok=True)
                          for path in (f"tests/{project}", "src/Barnabas.Cli"))
         self.program(binary / "barnabas.dll")
+        shutil.copytree(ROOT / "tests/ApiCompat", self.folder / "tests/ApiCompat", dirs_exist_ok=True)
         # Without a deps.json, a program uses the libraries in its own folder.
         for library in [*self.packages["xunit.runner.console"].glob("tools/net6.0/*.dll"),
                         *tests.glob("runtimes/win/lib/*/*.dll"), *tests.glob("runtimes/win-x64/native/*.dll")]:
             shutil.copy(library, tests)
         shutil.copy(tests / f"{project}.runtimeconfig.json", tests / "xunit.console.runtimeconfig.json")
         command = (*self.program(tests / "xunit.console.dll").command, f"Z:{tests / project}.dll", "-nocolor")
-        return Program(command, self.variables | {"CLIENT_TEST_PEER": "barnabas"})
+        classes = (word for one in CLASSES.get(name, ()) for word in ("-class", f"{project}.{one}"))
+        return Program((*command, *classes), self.variables | {"CLIENT_TEST_PEER": "barnabas"})
 
 
 def download(folder: Path) -> dict[str, Path]:
