@@ -36,8 +36,8 @@ internal sealed partial record PemBlock(string Label, byte[] Bytes, (string Ciph
                 throw new StoreException("contains a PEM block without its end; the text may be cut off");
             }
 
-            if (!text.AsSpan(0, at - Begin.Length).TrimEnd(" \t").EndsWith('#')
-                || !text.AsSpan(body..end).TrimEnd(" \t").EndsWith('#'))
+            if (text.AsSpan(0, at - Begin.Length).TrimEnd(" \t") is not [.., '#']
+                || text.AsSpan(body..end).TrimEnd(" \t") is not [.., '#'])
             {
                 blocks.Add(Decode(label, text[body..end]) with
                 {
