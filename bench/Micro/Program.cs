@@ -2,18 +2,9 @@ using System.Globalization;
 using Barnabas.Micro;
 using BenchmarkDotNet.Running;
 
-// dotnet run -c Release --project bench/Micro -- dealing | balance | accept | codecs | --filter '*Crc32C*'
+// dotnet run -c Release --project bench/Micro -- codecs | --filter '*Crc32C*'
 switch (args)
 {
-    case ["dealing"]:
-        DealingModel.Print();
-        break;
-    case ["balance"]:
-        BalanceMeasurement.Print();
-        break;
-    case ["accept"]:
-        BalanceMeasurement.PrintAccepts();
-        break;
     case ["codecs"]:
         CodecMeasurement.Print();
         break;
