@@ -1,95 +1,132 @@
 #!/usr/bin/env python3
-"""What a node that falls silent costs beyond its session timeout: a machine that hangs, or a network that is cut.
+"""The time until writes resume after a machine falls silent, for Barnabas and Apache Kafka 4.4 in alternating rounds.
 
-    silence.py                                         # Apache Kafka 4.4 and Barnabas (out/barnabas), three rounds
-    silence.py --rounds 1 bench/targets/barnabas.ini
+    silence.py                        both systems, three rounds
+    silence.py --rounds 1 barnabas
 
-Three combined nodes on loopback and a producer with acks=all on all partitions. One node is stopped with SIGSTOP: once a
-leader that is not the active controller, once the active controller. Measured is the time until both other nodes name a new
-leader for each of its partitions, and until the partitions of the others have acknowledgements again, less
-broker.session.timeout.ms (9 s, which the detection takes by its definition). Prints a table; needs the kit of the
-side-by-side comparison (--kit). About a minute per round and target.
+Each measurement has a new cluster of three combined nodes with default timeouts. Each node leads one partition with
+three replicas and min.insync.replicas=2. After some seconds of writes, one node gets SIGSTOP: a broker that is not the
+active controller, or the active controller. The result is the time from the signal until every partition has
+acknowledged a new record with acks=all.
+
+The writer polls the other two nodes for the leaders and never waits for the silent one. A real client adds the time
+that it needs to give up a request to that node.
 """
+
+import argparse
+import contextlib
+import itertools
 import os
-import shutil
+import random
 import signal
 import statistics
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
 
-from side_by_side import in_order, load_targets, parser, say
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[1] / "eng"))
 
-SESSION_SECONDS = 9
-CASES = ("leader", "active controller")
+from harness import client, systems  # noqa: E402
+from harness.cluster import Cluster  # noqa: E402
+from harness.nodes import Node  # noqa: E402
+from harness.waiting import Failed, wait_for  # noqa: E402
 
-
-def main():
-    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
-    arguments_parser = parser(__doc__)
-    arguments_parser.add_argument("--rounds", type=int, default=3)
-    arguments = arguments_parser.parse_intermixed_args()
-    sys.path.insert(0, arguments.kit)
-    from kit.tools import Tools
-
-    work = tempfile.mkdtemp(prefix="barnabas-silence-")
-    try:
-        tools = Tools(arguments.kit, os.path.join(work, "build"), "")
-        tools.compile()
-        targets = load_targets(arguments)
-        found = {(target.name, case): [] for target in targets for case in CASES}
-        for number in range(arguments.rounds):
-            for target in in_order(targets, number):
-                for case in CASES:
-                    seconds = measure(target, os.path.join(work, f"{target.name}-{number}-{CASES.index(case)}"), tools, case)
-                    found[target.name, case].append(seconds)
-                    say(f"{target.name}, {case}: {seconds:.2f} s on top")
-    finally:
-        shutil.rmtree(work, ignore_errors=True)
-
-    print("| the silent node | " + " | ".join(target.name for target in targets) + " |")
-    print("|---" * (len(targets) + 1) + "|")
-    for case in CASES:
-        print(f"| {case} | " + " | ".join(show(found[target.name, case]) for target in targets) + " |")
+SYSTEMS = ("barnabas", "kafka")
+CASES = ("broker", "active controller")
+REPLICAS = {"first": (1, 2, 3), "second": (2, 3, 1), "third": (3, 1, 2)}
+POLL_SECONDS = 0.01
+TIMEOUT_SECONDS = 120
+# The default interval of a broker's heartbeats. The signal comes at a random point of it.
+HEARTBEAT_SECONDS = 2
 
 
-def show(seconds):
-    return f"{statistics.median(seconds):.2f} s [{min(seconds):.2f}..{max(seconds):.2f}]"
+def write(nodes: dict[int, Node], topic: str) -> float:
+    """Retries until one of these nodes acknowledges a record, and returns when that was."""
+    deadline, in_turn = time.monotonic() + TIMEOUT_SECONDS, itertools.cycle(nodes.values())
+    while time.monotonic() < deadline:
+        (node := next(in_turn)).check_running()
+        with contextlib.suppress(OSError):
+            partition = client.metadata(node.port).partitions.get(topic)
+            leader = nodes.get(partition.leader) if partition else None
+            if leader and client.produce(leader.port, {topic: bytes(100)})[topic] == client.NONE:
+                return time.monotonic()
+        time.sleep(POLL_SECONDS)
+    raise Failed(f"{topic} takes no record within {TIMEOUT_SECONDS} s")
 
 
-def measure(target, directory, tools, case):
-    from kit.cluster import Cluster
-    from kit.cluster_scenarios import PARTITIONS, under_load
+def leads_its_partition(cluster: Cluster, topic: str) -> bool:
+    """Whether the preferred replica leads, with a full ISR. If not, it asks for the topic or an election."""
+    port, replicas = cluster.nodes[0].port, REPLICAS[topic]
+    partition = client.metadata(port).partitions.get(topic)
+    if partition is None:
+        client.create_topic(port, topic, replicas, {"min.insync.replicas": "2"})
+    elif partition.leader != replicas[0]:
+        client.elect_leaders(port, [topic], unclean=False)
+    return partition == client.Partition(replicas[0], replicas, (1, 2, 3))
 
-    os.makedirs(directory)
-    cluster = Cluster(target, os.path.join(directory, "node"), tools)
 
-    def events(acknowledgements):
-        state = cluster.await_in_sync("silence", PARTITIONS)
-        active = state["controller"]
-        number = active if case == CASES[1] else next(leader for leader in state["leaders"] if leader != active)
-        others = [partition for partition, leader in enumerate(state["leaders"]) if leader != number]
-        living = ",".join(node.address for other, node in enumerate(cluster.nodes, 1) if other != number)
-        process = cluster.node(number).process.pid
-        stopped = time.monotonic()
-        os.kill(process, signal.SIGSTOP)
-        try:
-            leaders = [number]
-            while number in leaders:
-                found = tools.kload("describe", living, topic="silence", partitions=PARTITIONS, in_sync=1, timeout=60)
-                leaders = found["leaders"]
-            acknowledged = acknowledgements.await_others(others, number, stopped + SESSION_SECONDS - 1)
-        finally:
-            os.kill(process, signal.SIGCONT)
-        cluster.await_in_sync("silence", PARTITIONS)
-        return {"seconds": max(found["at"], *acknowledged) - stopped - SESSION_SECONDS}
+def wait_until_balanced(cluster: Cluster) -> None:
+    for topic in REPLICAS:
+        wait_for(f"the preferred leader of {topic}", partial(leads_its_partition, cluster, topic))
 
-    try:
+
+def measure(system: systems.System, case: str, warm_up_seconds: float) -> float:
+    with tempfile.TemporaryDirectory(prefix="barnabas-silence-") as folder, \
+            contextlib.closing(Cluster(folder, settings={})) as cluster:
+        cluster.format(system)
         cluster.start()
-        cluster.tools.kload("probe", cluster.address, topic="silence", partitions=PARTITIONS, replication_factor=3, create=True, timeout=60)
-        return under_load(cluster, "silence", events)["seconds"]
-    finally:
-        cluster.discard()
+        wait_until_balanced(cluster)
+        end = time.monotonic() + warm_up_seconds + random.uniform(0, HEARTBEAT_SECONDS)
+        while max(write(cluster.brokers, topic) for topic in REPLICAS) < end:
+            time.sleep(POLL_SECONDS)
+        wait_until_balanced(cluster)
+        active = cluster.active_controller()
+        silent = next(node for node in cluster.nodes if node is not active) if case == "broker" else active
+        others = {node.number: node for node in cluster.nodes if node is not silent}
+        began = time.monotonic()
+        silent.server.freeze()
+        # Until all its threads have stopped, it could still replicate a record.
+        os.waitid(os.P_PID, silent.server.pid, os.WSTOPPED)
+        with ThreadPoolExecutor(len(REPLICAS)) as pool:
+            return max(pool.map(partial(write, others), REPLICAS)) - began
+
+
+def spread(values: list[float]) -> str:
+    return f"{statistics.median(values):.2f} ({min(values):.2f} to {max(values):.2f})"
+
+
+def print_table(seconds: dict[str, dict[str, list[float]]]) -> None:
+    columns = {f"{name}, s": by_case for name, by_case in seconds.items()}
+    if len(seconds) == len(SYSTEMS):
+        ours, kafka = seconds["barnabas"], seconds["kafka"]
+        columns["kafka / barnabas"] = {
+            case: [theirs / own for own, theirs in zip(ours[case], kafka[case], strict=True)] for case in CASES}
+    print(f"| writes resume after a silent | {' | '.join(columns)} |\n{'|---' * (len(columns) + 1)}|")
+    for case in CASES:
+        print(f"| {case} | {' | '.join(spread(column[case]) for column in columns.values())} |")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("systems", nargs="*", default=SYSTEMS, help="barnabas, kafka; both by default")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--warm-up", type=float, default=10, help="seconds of writes before the signal")
+    options = parser.parse_intermixed_args()
+    if not set(options.systems) <= set(SYSTEMS) or options.rounds < 1:
+        parser.error("the systems are barnabas and kafka, and --rounds is at least 1")
+    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
+    chosen = [systems.for_benchmarks(name) for name in SYSTEMS if name in options.systems]
+    seconds: dict[str, dict[str, list[float]]] = {system.name: {case: [] for case in CASES} for system in chosen}
+    for _ in range(options.rounds):
+        for case, system in itertools.product(CASES, chosen):
+            seconds[system.name][case].append(result := measure(system, case, options.warm_up))
+            print(f"{system.name}, {case}: {result:.2f} s", file=sys.stderr)
+        chosen.reverse()
+    print_table(seconds)
 
 
 if __name__ == "__main__":

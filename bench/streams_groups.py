@@ -25,9 +25,9 @@ import threading
 import time
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "tests", "MainJob"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "eng"))
 
-from node import Node  # type: ignore[import]  # noqa: E402
+from harness.nodes import Node  # noqa: E402
 
 MEMBERS, SUBTOPOLOGIES, PARTITIONS = 50, 10, 100
 TOPIC = "input"

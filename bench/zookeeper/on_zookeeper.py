@@ -2,7 +2,8 @@
 
 import itertools
 
-from ensemble import Ensemble, wait_until  # type: ignore[import]
+from harness.ensemble import Ensemble
+from harness.waiting import wait_until
 from kit.cluster import Cluster  # type: ignore[import]
 from kit.target import Target  # type: ignore[import]
 from kit.tools import Tools  # type: ignore[import]

@@ -6,7 +6,7 @@ import sys
 import tempfile
 
 import compare  # type: ignore[import]
-from ensemble import Ensemble  # type: ignore[import]
+from harness.ensemble import Ensemble
 from side_by_side import PROJECT  # type: ignore[import]
 
 TARGETS = [os.path.join(PROJECT, "bench", "targets", f"{name}.ini")

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from ensemble import Ensemble  # type: ignore[import]
+from harness.ensemble import Ensemble
 from side_by_side import PROJECT, in_order, load_targets, parser, say  # type: ignore[import]
 
 if TYPE_CHECKING:

@@ -9,10 +9,15 @@ from enum import Enum
 from pathlib import Path
 
 NAMESPACE_MARK = "BARNABAS_HARNESS_MOUNTS"
-# For disks.c: reads, changes and syncs fail.
-EVERYTHING_FAILS = 7
-WRITES_HANG = 32
-SYNCS_HANG = 64
+# The bits of disks.c.
+READS, CHANGES, SYNCS, IS_READ_ONLY, TEARS, WRITES_HANG, SYNCS_HANG = 1, 2, 4, 8, 16, 32, 64
+FAILURES = {
+    "is dead": READS | CHANGES | SYNCS,
+    "has become read-only": CHANGES | SYNCS | IS_READ_ONLY,
+    "syncs nothing": SYNCS,
+    "tears writes": CHANGES | SYNCS | TEARS,
+}
+MISSING = "failing disks need a C compiler"
 
 
 class Health(Enum):
@@ -26,27 +31,50 @@ def enter_mount_namespace() -> str | None:
     """Starts this script again in a mount namespace, so that no mount outlives it. Returns why it cannot, or None."""
     if os.environ.get(NAMESPACE_MARK) == str(os.getpid()):
         return None
-    if not shutil.which("cc"):
-        return "failing disks need a C compiler"
+    if not compiler():
+        return MISSING
     unshare = ["unshare", "--mount", *(["--map-root-user"] if os.getuid() else [])]
     if subprocess.run([*unshare, "true"], capture_output=True, check=False).returncode != 0:
         return "small disks need a mount namespace, which this user may not create"
     os.execvpe("unshare", [*unshare, sys.executable, *sys.argv], {**os.environ, NAMESPACE_MARK: str(os.getpid())})
 
 
-def build_library(folder: Path) -> Path:
-    library = folder / "disks.so"
+def compiler() -> str | None:
+    return next((name for name in ("cc", "gcc", "clang") if shutil.which(name)), None)
+
+
+def build_library(folder: str | Path) -> Path:
+    library = Path(folder, "disks.so")
     source = Path(__file__).with_name("disks.c")
-    subprocess.run(["cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"], check=True)
+    subprocess.run([compiler() or "cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"], check=True)
     return library
 
 
-class Disk:
-    """A tmpfs with one log directory."""
+def error_message(faults: int) -> str:
+    """That of a call which has failed because of these bits."""
+    return os.strerror(errno.EROFS if faults & IS_READ_ONLY else errno.EIO)
 
-    def __init__(self, mount: Path, megabytes: int, control: Path, index: int) -> None:
-        self.mount, self.directory, self.health = mount, mount / "data", Health.OK
-        self._control, self._index = control, index
+
+class FaultControl:
+    """Makes calls in log directories fail, for a process whose command begins with `prefix`."""
+
+    def __init__(self, file: Path, directories: list[Path], library: Path) -> None:
+        self._file, self._directories = file, directories
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(bytes(len(directories)))
+        self.prefix = ("env", f"LD_PRELOAD={library}", "FAILING_DISKS=" + ":".join(map(str, [file, *directories])))
+
+    def set(self, directory: str | Path, faults: int) -> None:
+        with self._file.open("r+b", buffering=0) as file:
+            file.seek(self._directories.index(Path(directory)))
+            file.write(bytes([faults]))
+
+
+class Disk:
+    """A tmpfs with the log directory `data`."""
+
+    def __init__(self, mount: Path, megabytes: int, control: FaultControl) -> None:
+        self.mount, self.directory, self.health, self.control = mount, mount / "data", Health.OK, control
         mount.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={megabytes}m", "disk", mount], check=True)
 
@@ -62,17 +90,17 @@ class Disk:
 
     def fail(self) -> None:
         self.health = Health.FAILED
-        self._set_faults(EVERYTHING_FAILS)
+        self.control.set(self.directory, FAILURES["is dead"])
 
     def hang(self, only_syncs: bool = False) -> None:
         """Calls that change the disk do not return until it is repaired."""
         self.health = Health.HANGING
-        self._set_faults(SYNCS_HANG if only_syncs else WRITES_HANG)
+        self.control.set(self.directory, SYNCS_HANG if only_syncs else WRITES_HANG)
 
     def repair(self) -> None:
         """Ends a failure and makes room. The files stay."""
         self.health = Health.OK
-        self._set_faults(0)
+        self.control.set(self.directory, 0)
         (self.mount / "ballast").unlink(missing_ok=True)
 
     def empty(self) -> None:
@@ -86,18 +114,15 @@ class Disk:
             shutil.copytree(self.directory, kept)
         subprocess.run(["umount", "--lazy", self.mount], check=True)
 
-    def _set_faults(self, faults: int) -> None:
-        with self._control.open("r+b", buffering=0) as control:
-            control.seek(self._index)
-            control.write(bytes([faults]))
-
 
 def mount_disks(folder: Path, names: tuple[str, ...], library: Path,
                 megabytes: int = 32) -> tuple[dict[str, Disk], tuple[str, ...]]:
     """The disks of a node, and the prefix for the command of a process that notices when they fail."""
-    folder.mkdir(parents=True, exist_ok=True)
-    control = folder / "faults"
-    control.write_bytes(bytes(len(names)))
-    disks = {name: Disk(folder / name, megabytes, control, index) for index, name in enumerate(names)}
-    paths = ":".join(str(path) for path in (control, *(disk.directory for disk in disks.values())))
-    return disks, ("env", f"LD_PRELOAD={library}", f"FAILING_DISKS={paths}")
+    control = FaultControl(folder / "faults", [folder / name / "data" for name in names], library)
+    return {name: Disk(folder / name, megabytes, control) for name in names}, control.prefix
+
+
+def mount_shared_disk(folder: Path, directories: tuple[str, ...], library: Path, megabytes: int = 400) -> Disk:
+    """One disk for the whole folder of a node. Its `control` makes the log directories fail one by one."""
+    control = FaultControl(folder.with_suffix(".faults"), [folder / name for name in directories], library)
+    return Disk(folder, megabytes, control)

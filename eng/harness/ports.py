@@ -54,3 +54,7 @@ class Ports:
 
 
 take = Ports().take
+
+
+def free_ports(count: int) -> list[int]:
+    return [take() for _ in range(count)]

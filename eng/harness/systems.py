@@ -1,11 +1,12 @@
-"""How the programs of Barnabas and Apache Kafka are started."""
+"""How the servers of Barnabas and Apache Kafka are started."""
 
 import os
-import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import commands
+from harness.waiting import Failed
+
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "barnabas")
 # These JVMs run for minutes and do little, so they are tuned for a cheap start.
 JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData"
@@ -18,17 +19,24 @@ class System:
     storage_tool: tuple[str, ...]
 
 
-def barnabas() -> System:
-    binary = os.environ.get("BARNABAS") or str(ROOT / "out/barnabas")
-    return System("barnabas", (binary, "server-start"), (binary, "storage"))
+def barnabas(binary: str | Path | None = None) -> System:
+    command = [str(binary)] if binary else commands.barnabas()
+    return System("barnabas", (*command, "server-start"), (*command, "storage"))
 
 
-def kafka_launcher() -> Path | None:
-    """In KAFKA_HOME, or in shared/apache-kafka beside a folder above the checkout. None without Java."""
-    given = os.environ.get("KAFKA_HOME")
-    homes = [Path(given)] if given else [folder / "shared/apache-kafka" for folder in ROOT.parents]
-    launchers = (home / "kafka-env.sh" for home in homes if shutil.which("java"))
-    return next((launcher for launcher in launchers if launcher.exists()), None)
+def named(name: str) -> System:
+    """The version and the JVM options of `kafka` come from the node's environment."""
+    if name != "kafka":
+        return barnabas()
+    if (launcher := commands.kafka_launcher()) is None:
+        raise Failed("it needs Java, and Apache Kafka in ../shared/apache-kafka or KAFKA_HOME")
+    return System(name, (str(launcher), "kafka.Kafka"), (str(launcher), "kafka.tools.StorageTool"))
+
+
+def for_benchmarks(name: str) -> System:
+    """Apache Kafka gets the heap and the compilers of its own start script."""
+    system = named(name)
+    return System(name, ("env", "-u", "KAFKA_HEAP_OPTS", *system.server), system.storage_tool)
 
 
 def class_archive(version: str) -> Path:
@@ -39,7 +47,7 @@ def class_archive(version: str) -> Path:
 def java(version: str, main_class: str, *options: str) -> tuple[str, ...]:
     options = options or (f"-XX:SharedArchiveFile={class_archive(version)}",)
     return ("env", f"KAFKA_VERSION={version}", "KAFKA_HEAP_OPTS=-Xms96M -Xmx256M",
-            f"KAFKA_OPTS={JVM_OPTIONS} {' '.join(options)}", str(kafka_launcher()), main_class)
+            f"KAFKA_OPTS={JVM_OPTIONS} {' '.join(options)}", str(commands.kafka_launcher()), main_class)
 
 
 def kafka(version: str, *server_options: str) -> System:

@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tarfile
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
@@ -24,10 +24,19 @@ from confluent_kafka import Consumer, Producer, TopicPartition  # type: ignore[i
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic  # type: ignore[import]
 from kazoo.client import KazooClient  # type: ignore[import]
 
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parents[2] / "eng"))
+
+from harness import systems
+from harness.cluster import Cluster
+from harness.ensemble import Ensemble
+from harness.nodes import Place
+from harness.processes import tail
+from harness.waiting import wait_until
+
 HERE = Path(__file__).resolve().parent
 # The metadata contain the addresses of the nodes, so the tests listen on the same ones.
 HOST = "127.26.0.1"
-ZOOKEEPER_PORT = 19390
 # Nodes record the paths of their directories.
 NEUTRAL_FOLDER = Path("/tmp/barnabas-sample")
 NEUTRAL_HOST_NAME = "sample"
@@ -38,14 +47,6 @@ WRITER_PROJECT = """<Project Sdk="Microsoft.NET.Sdk">
 </Project>"""
 
 Pair = tuple[bytes | None, bytes | None]
-
-
-def wait_for(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 120
-    while not condition():
-        if time.monotonic() > deadline:
-            sys.exit(f"timeout: {what}")
-        time.sleep(0.2)
 
 
 def properties(node: int, count: int, zookeeper: bool) -> dict[str, object]:
@@ -79,25 +80,25 @@ def properties(node: int, count: int, zookeeper: bool) -> dict[str, object]:
     }
 
 
-class Cluster:
+class Sample:
     """The nodes of a release, and what was asked of them."""
 
-    def __init__(self, binary: str, count: int, work: Path, zookeeper: bool) -> None:
+    def __init__(self, binary: str, count: int, work: Path, zookeeper: Ensemble | None) -> None:
         self.binary, self.count, self.work, self.zookeeper = binary, count, work, zookeeper
         self.servers = ",".join(f"{HOST}:{19090 + node}" for node in range(1, count + 1))
-        self.processes: list[subprocess.Popen[bytes]] = []
         self.admin = AdminClient(self.client())
         self.configs: dict[str, dict[str, str]] = {}
         self.offsets: dict[str, dict[str, int]] = {}
         self.transactions: dict[str, str] = {}
         self.sent: dict[tuple[str, int], list[Pair]] = {}
-        for node in range(1, count + 1):
-            settings = {**properties(node, count, zookeeper), "log.dirs": work / "stopped" / str(node)}
-            settings |= {"zookeeper.connect": f"{HOST}:{ZOOKEEPER_PORT}"} if zookeeper else {}
-            file = work / f"{node}.properties"
-            file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
+        places = [Place(HOST, 19090 + node, 19190 + node) for node in range(1, count + 1)]
+        self.cluster = Cluster(work, places=places, settings={}, zookeeper=zookeeper.connect if zookeeper else "")
+        for node in self.cluster.nodes:
+            node.system = systems.barnabas(binary)
+            node.configure({**properties(node.number, count, zookeeper is not None), "broker.id": None,
+                            "log.dirs": work / "stopped" / str(node.number)})
             if not zookeeper:
-                self.run("storage", "format", "--cluster-id", "U2FtcGxlc09mUmVsZWFzZQ", "--config", str(file))
+                node.format(cluster_id="U2FtcGxlc09mUmVsZWFzZQ")
 
     def client(self, **more: object) -> dict[str, object]:
         settings = {key.replace("_", "."): value for key, value in more.items()}
@@ -110,14 +111,8 @@ class Cluster:
         self.run(name, "--bootstrap-server", self.servers, *arguments)
 
     def start(self) -> None:
-        with open(self.work / "log", "ab") as log:
-            self.processes = [
-                subprocess.Popen(
-                    [self.binary, "server-start", self.work / f"{node}.properties"], stdout=log, stderr=log
-                )
-                for node in range(1, self.count + 1)
-            ]
-        wait_for("all brokers and replicas", self.is_whole)
+        self.cluster.launch()
+        wait_until(self.is_whole, "all brokers and replicas")
 
     def is_whole(self) -> bool:
         metadata = AdminClient(self.client()).list_topics(timeout=120)
@@ -125,10 +120,11 @@ class Cluster:
         return len(metadata.brokers) == self.count and all(len(one.isrs) == self.count for one in partitions)
 
     def stop(self, how: signal.Signals) -> None:
-        for process in self.processes:
-            process.send_signal(how)
-        for process in self.processes:
-            process.wait(120)
+        """All nodes at once, so that none takes over from another."""
+        for node in self.cluster.nodes:
+            node.server.process.send_signal(how)
+        for node in self.cluster.nodes:
+            node.server.process.wait(120)
 
     def create(self, topic: str, partitions: int = 1, config: dict[str, str] | None = None) -> None:
         self.configs[topic] = config or {}
@@ -166,80 +162,80 @@ def numbered(prefix: str, count: int) -> list[Pair]:
     return [(f"{prefix}{i}".encode(), f"value {i} ".encode() * 6) for i in range(count)]
 
 
-def write_records(cluster: Cluster) -> None:
+def write_records(sample: Sample) -> None:
     """What every release can store: all codecs, several segments, configurations and the offsets of classic groups."""
-    cluster.create("deleted")
-    cluster.admin.delete_topics(["deleted"])["deleted"].result()
-    del cluster.configs["deleted"]
-    cluster.create("orders", 2, {"segment.bytes": "1048576", "index.interval.bytes": "200"})
-    cluster.create("stamped", 1, {"message.timestamp.type": "LogAppendTime", "segment.ms": "100"})
-    cluster.create("empty")
-    cluster.configs["empty"] = {"retention.ms": "123456789", "max.message.bytes": "2000000"}
-    cluster.configure("topic", "empty", cluster.configs["empty"])
-    cluster.configure("broker", "1", {"log.cleaner.threads": "2"})
+    sample.create("deleted")
+    sample.admin.delete_topics(["deleted"])["deleted"].result()
+    del sample.configs["deleted"]
+    sample.create("orders", 2, {"segment.bytes": "1048576", "index.interval.bytes": "200"})
+    sample.create("stamped", 1, {"message.timestamp.type": "LogAppendTime", "segment.ms": "100"})
+    sample.create("empty")
+    sample.configs["empty"] = {"retention.ms": "123456789", "max.message.bytes": "2000000"}
+    sample.configure("topic", "empty", sample.configs["empty"])
+    sample.configure("broker", "1", {"log.cleaner.threads": "2"})
     for codec in CODECS:
-        producer = Producer(cluster.client(compression_type=codec, enable_idempotence=True, linger_ms=50))
-        cluster.send(producer, "orders", numbered(codec, 8), headers=[("codec", codec.encode()), ("null", None)])
-        cluster.send(producer, "stamped", numbered(codec, 3))
+        producer = Producer(sample.client(compression_type=codec, enable_idempotence=True, linger_ms=50))
+        sample.send(producer, "orders", numbered(codec, 8), headers=[("codec", codec.encode()), ("null", None)])
+        sample.send(producer, "stamped", numbered(codec, 3))
         time.sleep(0.2)
-    cluster.send(producer, "orders", [(None, b"no key"), (b"no value", None), (b"", b""), (b"\xff\x00", b"\x00")], 1)
+    sample.send(producer, "orders", [(None, b"no key"), (b"no value", None), (b"", b""), (b"\xff\x00", b"\x00")], 1)
 
-    member = Consumer(cluster.client(group_id="classic", auto_offset_reset="earliest", enable_auto_commit=False))
+    member = Consumer(sample.client(group_id="classic", auto_offset_reset="earliest", enable_auto_commit=False))
     member.subscribe(["orders"])
-    wait_for("a record for the group", lambda: member.poll(1) is not None)
-    alone = Consumer(cluster.client(group_id="alone"))
+    wait_until(lambda: member.poll(1) is not None, "a record for the group")
+    alone = Consumer(sample.client(group_id="alone"))
     for group, consumer, offset in (("classic", member, 17), ("alone", alone, 5)):
         committed = [TopicPartition("orders", 0, offset), TopicPartition("orders", 1, 2)]
         consumer.commit(offsets=committed, asynchronous=False)
         consumer.close()
-        cluster.offsets[group] = {"orders-0": offset, "orders-1": 2}
+        sample.offsets[group] = {"orders-0": offset, "orders-1": 2}
 
 
-def write_transactions(cluster: Cluster) -> None:
-    cluster.create("payments")
+def write_transactions(sample: Sample) -> None:
+    sample.create("payments")
     for name, state in (("committed", "CompleteCommit"), ("aborted", "CompleteAbort"), ("open", "Ongoing")):
-        producer = Producer(cluster.client(transactional_id=name, transaction_timeout_ms=900_000))
+        producer = Producer(sample.client(transactional_id=name, transaction_timeout_ms=900_000))
         producer.init_transactions()
         producer.begin_transaction()
-        cluster.send(producer, "payments", numbered(name, 4))
-        consumer = Consumer(cluster.client(group_id="transactional"))
-        offset = TopicPartition("orders", 0, 10 + len(cluster.transactions))
+        sample.send(producer, "payments", numbered(name, 4))
+        consumer = Consumer(sample.client(group_id="transactional"))
+        offset = TopicPartition("orders", 0, 10 + len(sample.transactions))
         producer.send_offsets_to_transaction([offset], consumer.consumer_group_metadata())
         consumer.close()
         if name == "committed":
             producer.commit_transaction()
         elif name == "aborted":
             producer.abort_transaction()
-        cluster.transactions[name] = state
-    cluster.offsets["transactional"] = {"orders-0": 10}
-    assert cluster.pairs("payments", 0, "read_committed") == numbered("committed", 4)
+        sample.transactions[name] = state
+    sample.offsets["transactional"] = {"orders-0": 10}
+    assert sample.pairs("payments", 0, "read_committed") == numbered("committed", 4)
 
 
-def write_removals(cluster: Cluster) -> None:
+def write_removals(sample: Sample) -> None:
     """A compacted log with a tombstone, and a log that starts within a segment."""
-    cluster.create("table", 1, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0.0"})
-    producer = Producer(cluster.client(enable_idempotence=True))
+    sample.create("table", 1, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0.0"})
+    producer = Producer(sample.client(enable_idempotence=True))
     newest: list[Pair] = [(b"k0", b"new"), (b"k1", None)]
     for records in (numbered("k", 6), newest, [(b"last", b"in the active segment")]):
-        cluster.send(producer, "table", records)
+        sample.send(producer, "table", records)
         time.sleep(0.3)
-    del cluster.sent["table", 0][:2]
+    del sample.sent["table", 0][:2]
     checkpoints = [
-        cluster.work / "stopped" / str(node + 1) / "cleaner-offset-checkpoint" for node in range(cluster.count)
+        sample.work / "stopped" / str(node + 1) / "cleaner-offset-checkpoint" for node in range(sample.count)
     ]
-    wait_for("compaction", lambda: all(one.exists() and "table 0 8" in one.read_text() for one in checkpoints))
+    wait_until(lambda: all(one.exists() and "table 0 8" in one.read_text() for one in checkpoints), "compaction")
 
-    request = cluster.work / "delete.json"
+    request = sample.work / "delete.json"
     request.write_text(json.dumps({"version": 1, "partitions": [{"topic": "orders", "partition": 0, "offset": 3}]}))
-    cluster.tool("delete-records", "--offset-json-file", str(request))
-    del cluster.sent["orders", 0][:3]
+    sample.tool("delete-records", "--offset-json-file", str(request))
+    del sample.sent["orders", 0][:3]
     starts = [path.with_name("log-start-offset-checkpoint") for path in checkpoints]
-    wait_for("the log start", lambda: all(path.exists() and "orders 0 3" in path.read_text() for path in starts))
+    wait_until(lambda: all(path.exists() and "orders 0 3" in path.read_text() for path in starts), "the log start")
 
 
-def write_groups_and_quotas(cluster: Cluster) -> dict[str, float]:
-    protocol = ["--consumer-property", f"group.protocol={'classic' if cluster.zookeeper else 'consumer'}"]
-    cluster.tool(
+def write_groups_and_quotas(sample: Sample) -> dict[str, float]:
+    protocol = ["--consumer-property", f"group.protocol={'classic' if sample.zookeeper else 'consumer'}"]
+    sample.tool(
         "console-consumer",
         "--topic",
         "stamped",
@@ -250,8 +246,8 @@ def write_groups_and_quotas(cluster: Cluster) -> dict[str, float]:
         "15",
         *protocol,
     )
-    cluster.offsets["modern"] = {"stamped-0": 15}
-    cluster.tool(
+    sample.offsets["modern"] = {"stamped-0": 15}
+    sample.tool(
         "configs",
         "--alter",
         "--entity-type",
@@ -264,39 +260,31 @@ def write_groups_and_quotas(cluster: Cluster) -> dict[str, float]:
     return {"producer_byte_rate": 1000}
 
 
-def write_security(cluster: Cluster) -> dict[str, object]:
+def write_security(sample: Sample) -> dict[str, object]:
     users = {"alice": "first-sample-password", "bob": "second-sample-password"}
     for user, password in users.items():
-        cluster.tool("configs", "--alter", "--user", user, "--add-config", f"SCRAM-SHA-256=[password={password}]")
-        cluster.tool("acls", "--add", "--allow-principal", f"User:{user}", "--operation", "Describe", "--topic", "emp",
+        sample.tool("configs", "--alter", "--user", user, "--add-config", f"SCRAM-SHA-256=[password={password}]")
+        sample.tool("acls", "--add", "--allow-principal", f"User:{user}", "--operation", "Describe", "--topic", "emp",
                      "--resource-pattern-type", "prefixed")
-    cluster.tool("acls", "--add", "--deny-principal", "User:bob", "--operation", "All", "--topic", "empty")
+    sample.tool("acls", "--add", "--deny-principal", "User:bob", "--operation", "All", "--topic", "empty")
     acls = [*(f"Allow User:{user} Describe Prefixed emp" for user in users), "Deny User:bob All Literal empty"]
     return {"users": users, "acls": acls}
 
 
-def write_share_group(cluster: Cluster) -> int:
+def write_share_group(sample: Sample) -> int:
     """Two of five jobs are accepted. Returns the start offset."""
-    cluster.create("jobs")
-    cluster.send(Producer(cluster.client()), "jobs", numbered("job", 5))
-    cluster.tool("configs", "--alter", "--group", "workers", "--add-config", "share.auto.offset.reset=earliest")
-    cluster.tool("console-share-consumer", "--topic", "jobs", "--group", "workers", "--max-messages", "2")
+    sample.create("jobs")
+    sample.send(Producer(sample.client()), "jobs", numbered("job", 5))
+    sample.tool("configs", "--alter", "--group", "workers", "--add-config", "share.auto.offset.reset=earliest")
+    sample.tool("console-share-consumer", "--topic", "jobs", "--group", "workers", "--max-messages", "2")
     return 2
 
 
-def start_zookeeper(work: Path) -> subprocess.Popen[bytes]:
-    config = work / "zoo.cfg"
-    config.write_text(f"dataDir={work / 'zookeeper'}\nclientPortAddress={HOST}\nclientPort={ZOOKEEPER_PORT}\n"
-                      "admin.enableServer=false\ntickTime=200\n")
-    main_class = "org.apache.zookeeper.server.ZooKeeperServerMain"
-    return subprocess.Popen(["java", "-cp", "/usr/share/java/zookeeper.jar", main_class, config])
-
-
-def read_znodes() -> list[dict[str, object]]:
+def read_znodes(ensemble: Ensemble) -> list[dict[str, object]]:
     """The tree after all sessions of the brokers have ended."""
-    client = KazooClient(f"{HOST}:{ZOOKEEPER_PORT}")
+    client = KazooClient(ensemble.connect)
     client.start(120)
-    wait_for("the sessions end", lambda: not client.get_children("/brokers/ids") and not client.exists("/controller"))
+    wait_until(lambda: not client.get_children("/brokers/ids") and not client.exists("/controller"), "the sessions end")
     names = ("czxid", "mzxid", "ctime", "mtime", "version", "cversion", "aversion", "dataLength", "pzxid")
     znodes: list[dict[str, object]] = []
     paths = ["/"]
@@ -310,26 +298,26 @@ def read_znodes() -> list[dict[str, object]]:
     return znodes
 
 
-def write_streams(cluster: Cluster, writer: str) -> int:
+def write_streams(sample: Sample, writer: str) -> int:
     """Three clicks of one key at a price that has changed since. Returns their timestamp."""
     for topic in ("clicks", "prices", "results"):
-        cluster.create(topic)
+        sample.create(topic)
     now = int(time.time()) * 1000
-    producer = Producer(cluster.client())
-    cluster.send(producer, "prices", [(b"tea", struct.pack(">q", 70))], timestamp=now - 1000)
-    cluster.send(producer, "prices", [(b"tea", struct.pack(">q", 80))], timestamp=now + 1000)
-    cluster.send(producer, "clicks", [(b"tea", b"click")] * 3, timestamp=now)
+    producer = Producer(sample.client())
+    sample.send(producer, "prices", [(b"tea", struct.pack(">q", 70))], timestamp=now - 1000)
+    sample.send(producer, "prices", [(b"tea", struct.pack(">q", 80))], timestamp=now + 1000)
+    sample.send(producer, "clicks", [(b"tea", b"click")] * 3, timestamp=now)
     numbers = {b"total tea": 3, b"window tea": 3, b"session tea": 3, b"price tea": 70}
     expected = {key: struct.pack(">q", number) for key, number in numbers.items()}
     # With a relative path and under another host name, because RocksDB writes both to its files.
     rename = ["unshare", "--map-root-user", "--uts", "sh", "-c", f'hostname {NEUTRAL_HOST_NAME} && exec "$@"', "-"]
-    with subprocess.Popen([*rename, writer, cluster.servers, "state"], stdin=subprocess.PIPE, cwd=cluster.work) as run:
-        wait_for("the results", lambda: dict(cluster.pairs("results", 0, "read_committed")) == expected)
+    with subprocess.Popen([*rename, writer, sample.servers, "state"], stdin=subprocess.PIPE, cwd=sample.work) as run:
+        wait_until(lambda: dict(sample.pairs("results", 0, "read_committed")) == expected, "the results")
     if run.returncode != 0:
         sys.exit("the streams application has failed")
-    for diagnostics in (cluster.work / "state").rglob("LOG*"):
+    for diagnostics in (sample.work / "state").rglob("LOG*"):
         diagnostics.unlink()
-    cluster.offsets["shop"] = {"clicks-0": 3, "prices-0": 2}
+    sample.offsets["shop"] = {"clicks-0": 3, "prices-0": 2}
     return now
 
 
@@ -341,14 +329,14 @@ def line_of(message: Any) -> str:
     return f"{message.offset()} {message.timestamp()[1]} {text(message.key())} {text(message.value())} {headers}"
 
 
-def describe_partitions(cluster: Cluster) -> list[dict[str, object]]:
+def describe_partitions(sample: Sample) -> list[dict[str, object]]:
     """What librdkafka reads from the release, which must be what it has sent."""
-    for (topic, partition), records in cluster.sent.items():
-        assert cluster.pairs(topic, partition) == records, topic
+    for (topic, partition), records in sample.sent.items():
+        assert sample.pairs(topic, partition) == records, topic
     partitions: list[dict[str, object]] = []
-    for name, topic_metadata in sorted(cluster.admin.list_topics(timeout=120).topics.items()):
+    for name, topic_metadata in sorted(sample.admin.list_topics(timeout=120).topics.items()):
         for number, metadata in sorted(topic_metadata.partitions.items()) if not name.startswith("__") else []:
-            consumer = Consumer(cluster.client(group_id="reader", isolation_level="read_uncommitted"))
+            consumer = Consumer(sample.client(group_id="reader", isolation_level="read_uncommitted"))
             start, end = consumer.get_watermark_offsets(TopicPartition(name, number), 120)
             consumer.close()
             partitions.append(
@@ -358,8 +346,8 @@ def describe_partitions(cluster: Cluster) -> list[dict[str, object]]:
                     "replicas": metadata.replicas,
                     "start": start,
                     "end": end,
-                    "all": [line_of(one) for one in cluster.read(name, number)],
-                    "committed": [line_of(one) for one in cluster.read(name, number, "read_committed")],
+                    "all": [line_of(one) for one in sample.read(name, number)],
+                    "committed": [line_of(one) for one in sample.read(name, number, "read_committed")],
                 }
             )
     return partitions
@@ -397,36 +385,36 @@ def build_writer(source: Path) -> str:
     return build(source, "StreamsWriter", "StreamsWriter")
 
 
-def make(cluster: Cluster, source: Path) -> None:
-    cluster.start()
-    write_records(cluster)
-    write_transactions(cluster)
-    write_removals(cluster)
-    expected = {"quotas": write_groups_and_quotas(cluster), **write_security(cluster)}
-    if not cluster.zookeeper:
-        expected["clickMs"] = write_streams(cluster, build_writer(source))
-        expected["shareStartOffset"] = write_share_group(cluster)
+def make(sample: Sample, source: Path) -> None:
+    sample.start()
+    write_records(sample)
+    write_transactions(sample)
+    write_removals(sample)
+    expected: dict[str, object] = {"quotas": write_groups_and_quotas(sample), **write_security(sample)}
+    if not sample.zookeeper:
+        expected["clickMs"] = write_streams(sample, build_writer(source))
+        expected["shareStartOffset"] = write_share_group(sample)
     expected |= {
-        "groupTypes": {} if cluster.zookeeper else {"modern": "consumer", "shop": "streams", "workers": "share"},
+        "groupTypes": {} if sample.zookeeper else {"modern": "consumer", "shop": "streams", "workers": "share"},
         "nodes": [
-            {key: str(value) for key, value in properties(node + 1, cluster.count, cluster.zookeeper).items()}
-            for node in range(cluster.count)
+            {key: str(value) for key, value in properties(node + 1, sample.count, bool(sample.zookeeper)).items()}
+            for node in range(sample.count)
         ],
-        "partitions": describe_partitions(cluster),
-        "configs": cluster.configs,
-        "offsets": cluster.offsets,
-        "transactions": cluster.transactions,
+        "partitions": describe_partitions(sample),
+        "configs": sample.configs,
+        "offsets": sample.offsets,
+        "transactions": sample.transactions,
         "bootId": Path("/proc/sys/kernel/random/boot_id").read_text().strip(),
     }
-    cluster.stop(signal.SIGKILL)
-    shutil.copytree(cluster.work / "stopped", cluster.work / "killed")
-    after_kill = read_znodes() if cluster.zookeeper else None
-    cluster.start()
-    cluster.stop(signal.SIGTERM)
-    if cluster.zookeeper:
-        expected["znodes"] = {"killed": after_kill, "stopped": read_znodes()}
+    sample.stop(signal.SIGKILL)
+    shutil.copytree(sample.work / "stopped", sample.work / "killed")
+    after_kill = read_znodes(sample.zookeeper) if sample.zookeeper else None
+    sample.start()
+    sample.stop(signal.SIGTERM)
+    if sample.zookeeper:
+        expected["znodes"] = {"killed": after_kill, "stopped": read_znodes(sample.zookeeper)}
     expected["madeMs"] = int(time.time() * 1000)
-    (cluster.work / "expected.json").write_text(json.dumps(expected, indent=1))
+    (sample.work / "expected.json").write_text(json.dumps(expected, indent=1))
 
 
 def main() -> None:
@@ -445,18 +433,19 @@ def main() -> None:
             archive = subprocess.check_output(["git", "archive", arguments.release], cwd=HERE.parents[1])
             subprocess.run(["tar", "-x", "-C", source], input=archive, check=True)
         binary = os.path.abspath(arguments.binary or build(source, "src/Barnabas.Cli", "barnabas"))
-        cluster = Cluster(binary, 3, work, arguments.zookeeper)
-        zookeeper = start_zookeeper(work) if arguments.zookeeper else None
+        zookeeper = Ensemble(work, chroot="") if arguments.zookeeper else None
+        if zookeeper:
+            cleanup.callback(zookeeper.kill)
+            zookeeper.members[0].configure({"tickTime": 200, "maxSessionTimeout": 4000})
+            zookeeper.start()
+        sample = Sample(binary, 3, work, zookeeper)
         try:
-            make(cluster, source)
+            make(sample, source)
         except BaseException:
-            print((work / "log").read_text()[-4000:], file=sys.stderr)
+            print(*(tail(node.server_log()) for node in sample.cluster.nodes if node.served), sep="\n", file=sys.stderr)
             raise
         finally:
-            cluster.stop(signal.SIGKILL)
-            if zookeeper:
-                zookeeper.kill()
-                zookeeper.wait()
+            sample.cluster.kill()
         pack(work, HERE / "Samples" / f"{arguments.release}{'-zookeeper' if zookeeper else ''}.tar.gz")
 
 

@@ -2,8 +2,8 @@
 
 import copy
 
-from checker import RULES, check
-from history import History
+from harness.checker import RULES, check
+from harness.history import History
 
 PARTITIONS = 3
 
@@ -113,7 +113,3 @@ def run():
         if not list(rule(History(*history))):
             raise AssertionError(f"the rule `{rule.__name__}` does not find its anomaly")
     return f"{len(RULES)} planted anomalies found, none in a sound history"
-
-
-if __name__ == "__main__":
-    print(run())

@@ -6,12 +6,11 @@ result replaces the position, and the partition is delivered again from its begi
 server. It requires that a consumer which names its offset, as the copiers do, reads each record once.
 """
 
-import signal
 import time
 
-from clients import produce
-from judge import Wrong
-from node import PARTITIONS, Failed
+from harness.foreign_clients import produce
+from harness.nodes import PARTITIONS
+from harness.waiting import Failed, Wrong
 
 RECORDS = 1200
 WAIT_SECONDS = 90
@@ -42,7 +41,7 @@ def run(cluster, server):
             consumer.assign([TopicPartition("source", partition, 0) for partition in range(1, PARTITIONS)])
         read({by_lookup: [], by_offset: []}, WAIT_SECONDS, until=RECORDS - count)
         leader = cluster.leader("source")
-        leader.process.send_signal(signal.SIGSTOP)
+        leader.server.freeze()
         by_lookup.incremental_assign([TopicPartition("source", 0, OFFSET_BEGINNING)])
         by_offset.incremental_assign([TopicPartition("source", 0, 0)])
         offsets = {by_lookup: [], by_offset: []}
@@ -53,7 +52,7 @@ def run(cluster, server):
         for consumer, found in offsets.items():
             consumer.seek(TopicPartition("source", 0, found.pop()))
         read(offsets, WAIT_SECONDS, until=count)
-        leader.process.send_signal(signal.SIGCONT)
+        leader.server.thaw()
         read(offsets, WATCH_SECONDS)
     finally:
         by_lookup.close()

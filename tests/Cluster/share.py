@@ -8,12 +8,13 @@ import subprocess
 import time
 
 import streams
-from clients import read_plainly
-from history import read_events, read_topic
-from judge import Wrong
-from node import Failed, barnabas, environment, kafka, run, spawn, tail
+from harness.commands import barnabas, environment, kafka
+from harness.foreign_clients import read_plainly
+from harness.history import read_events, read_topic
+from harness.processes import run, spawn, tail
+from harness.waiting import Failed, Wrong
+from harness.workload import LOAD
 from share_checker import RULES, ShareHistory
-from workload import LOAD
 
 TOPIC, GROUP = "jobs", "workers"
 # Fewer than members, so that they share partitions.

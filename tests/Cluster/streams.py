@@ -6,8 +6,10 @@ import struct
 import threading
 import time
 
-from judge import Wrong
-from node import PARTITIONS, ROOT, Failed, kafka, spawn, tail
+from harness.commands import ROOT, kafka
+from harness.nodes import PARTITIONS
+from harness.processes import spawn, tail
+from harness.waiting import Failed, Wrong
 
 SOURCE = os.path.join(ROOT, "tests", "Barnabas.Streams.Tests", "Running", "WordCount.java")
 WORDS = [f"word {number}" for number in range(40)]

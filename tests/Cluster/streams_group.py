@@ -6,8 +6,9 @@ import subprocess
 import time
 
 import streams
-from judge import Wrong
-from node import ROOT, Failed, barnabas, kafka, spawn, tail
+from harness.commands import ROOT, barnabas, kafka
+from harness.processes import spawn, tail
+from harness.waiting import Failed, Wrong
 
 GROUP = "words"
 OURS = os.path.join(ROOT, "tests", "Barnabas.Streams.Tests", "bin", "Release", "net10.0", "Barnabas.Streams.Tests.dll")

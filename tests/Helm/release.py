@@ -1,9 +1,7 @@
 """One installation of the chart, as its user sees it."""
 
-import importlib
 import json
 import subprocess
-import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -12,6 +10,7 @@ from typing import Any
 from kubelet import Kubelet
 from tools import ROOT, sh
 
+from harness import checker, history
 from harness.waiting import Failed, wait_for
 
 DOMAIN = "barnabas-nodes.default.svc.cluster.local"
@@ -75,7 +74,7 @@ class Release:
         return reports[-1]
 
     def start_load(self) -> None:
-        load = ("/usr/bin/python3", ROOT / "tests/Cluster/load.py")
+        load = ("/usr/bin/python3", ROOT / "eng/harness/load.py")
         # Not the service: its stand-in has no address while no pod is ready.
         servers = ",".join(f"barnabas-{number}.{DOMAIN}:9092" for number in range(3))
         for name, arguments in (("p1", ("produce", "p1", servers, "source", str(PARTITIONS), "20", "5")),
@@ -86,12 +85,10 @@ class Release:
         self.wait("the first records", lambda: '"commit"' in (self.plane.folder / "r1").read_text())
 
     def check_load(self) -> None:
-        """Applies the rules of tests/Cluster: no acknowledged record is lost, repeated, moved or left unread."""
+        """Applies the checker: no acknowledged record is lost, repeated, moved or left unread."""
         for process in self.clients.values():
             process.terminate()
             assert process.wait(300) == 0
-        sys.path.append(str(ROOT / "tests/Cluster"))
-        history, checker = importlib.import_module("history"), importlib.import_module("checker")
         stored = self.plane.folder / "source"
         stored.write_text(sh("kcat", "-C", "-e", "-b", BOOTSTRAP, "-t", "source", "-f", r"%p\t%o\t%k\t%s\n"))
         events = {name: history.read_events(self.plane.folder / name) for name in self.clients}

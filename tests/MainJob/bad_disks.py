@@ -4,32 +4,27 @@ import os
 from pathlib import Path
 
 from clients import SteadyProducer
-from cluster import Cluster
-from disk import wait_until_replicated, wait_until_stored
-from node import loopback
-
 from harness import disks
+from harness.cluster import Cluster
+from harness.nodes import loopback
+from disk import wait_until_replicated, wait_until_stored
+
 
 # The first also holds the metadata.
 DISKS = ("a", "b")
 MEGABYTES = 512
 
 
-class ClusterOnSmallDisks(Cluster):
-    def __init__(self, folder, patience_ms):
-        os.makedirs(folder)
-        library = disks.build_library(Path(folder))
-        self.disks, places = {}, []
-        for number in (1, 2, 3):
-            self.disks[number], prefix = disks.mount_disks(Path(folder, f"node-{number}"), DISKS, library, MEGABYTES)
-            places.append(loopback()._replace(enter=prefix, directories=tuple(f"{name}/data" for name in DISKS)))
-        super().__init__(folder, patience_ms, places)
-
-    def unmount(self, keep):
-        self.kill()
-        for of_node in self.disks.values():
-            for disk in of_node.values():
-                disk.unmount(keep)
+def cluster_on_small_disks(folder, rebalance_delay_ms):
+    os.makedirs(folder)
+    library = disks.build_library(folder)
+    mounted = [disks.mount_disks(Path(folder, f"node-{number}"), DISKS, library, MEGABYTES) for number in (1, 2, 3)]
+    directories = tuple(f"{name}/data" for name in DISKS)
+    places = [loopback()._replace(enter=prefix, directories=directories) for _, prefix in mounted]
+    cluster = Cluster(folder, rebalance_delay_ms, places)
+    for node, (own, _) in zip(cluster.nodes, mounted, strict=True):
+        node.disks = own
+    return cluster
 
 
 def produce_through_faults(cluster, topic, lines, seconds):
@@ -38,19 +33,19 @@ def produce_through_faults(cluster, topic, lines, seconds):
     try:
         wait_until_stored(cluster, topic, 0.2 * len(lines))
         full = cluster.leader(topic)
-        cluster.disks[full.number]["a"].fill()
+        full.disks["a"].fill()
         producer.limit = 0.5
         wait_until_stored(cluster, topic, 0.5 * len(lines))
-        cluster.disks[full.number]["a"].repair()
+        full.disks["a"].repair()
         # It must return without a restart.
         wait_until_replicated(cluster)
 
         failed = cluster.nodes[full.number % len(cluster.nodes)]
-        cluster.disks[failed.number]["b"].fail()
+        failed.disks["b"].fail()
         producer.limit = 0.8
         wait_until_stored(cluster, topic, 0.8 * len(lines))
         failed.stop()
-        cluster.disks[failed.number]["b"].repair()
+        failed.disks["b"].repair()
         producer.limit = 1
         failed.start("barnabas")
         wait_until_replicated(cluster)

@@ -6,12 +6,15 @@ import subprocess
 import threading
 import time
 
-from node import HERE, Failed, kafka, run, spawn, tail
+from harness.commands import kafka
+from harness.foreign_clients import CONFLUENT, install_kafkajs, runs_python
+from harness.processes import spawn, tail
+from harness.waiting import Failed
 
 # A group that reads nothing new for so long is stuck.
 STUCK_SECONDS = 90
 
-CONFLUENT = "import confluent_kafka"
+HERE = os.path.dirname(os.path.abspath(__file__))
 
 
 def python_library(codec):
@@ -20,27 +23,6 @@ def python_library(codec):
     for library, check in (("kafka", probe), ("confluent", CONFLUENT)):
         if runs_python(check):
             return library
-    return None
-
-
-def runs_python(code):
-    """Whether the system's Python can do this; asked of libraries that may not be installed."""
-    return subprocess.run(["/usr/bin/python3", "-c", code], capture_output=True, check=False).returncode == 0
-
-
-def install_kafkajs(cache):
-    """Puts kafkajs and its codecs beside the input; None if it is there, else why it is missing."""
-    if not shutil.which("node") or not shutil.which("npm"):
-        return "there is no Node.js"
-    for name in ("package.json", "consume.js"):
-        shutil.copy(os.path.join(HERE, name), cache)
-    if os.path.isdir(os.path.join(cache, "node_modules", "kafkajs")):
-        return None
-    try:
-        run(["npm", "install", "--prefix", cache, "--ignore-scripts", "--no-audit", "--no-fund"],
-            os.path.join(cache, "npm.log"))
-    except Failed as failure:
-        return f"npm cannot install it: {failure}"
     return None
 
 
@@ -164,27 +146,6 @@ class Group:
 
     def shares(self):
         return ", ".join(f"{member.name} {member.count()}" for member in self.members)
-
-
-def produce(node, topic, codec, path):
-    """kcat sends a whole file, keys and values; idempotent, for only so a retry keeps the order."""
-    run(["kcat", "-P", "-b", node.address, "-t", topic, "-K", r"\t", "-z", codec, "-X", "enable.idempotence=true",
-         "-l", path],
-        node.log_path(f"produce-{topic}-{os.path.basename(path)}"), seconds=600, watch=node.check_running)
-
-
-def read_plainly(node, topic, isolation="read_committed"):
-    """kcat reads a topic from its beginning to its end, without a group."""
-    path = node.log_path(f"plain-{topic}-{isolation}-{len(node.served)}")
-    run([*node.enter, "kcat", "-C", "-q", "-e", "-b", node.address, "-o", "beginning", "-f", r"%p\t%o\t%k\t%s\n",
-         "-t", topic, "-X", f"isolation.level={isolation}"], path, seconds=600, watch=node.check_running)
-    return path
-
-
-def values(path):
-    """The values that `read_plainly` found, sorted."""
-    with open(path, encoding="utf-8") as file:
-        return sorted(line.rstrip("\n").split("\t")[3] for line in file)
 
 
 class SteadyProducer:

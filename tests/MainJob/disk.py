@@ -6,9 +6,13 @@ import shutil
 import subprocess
 import time
 
-from clients import SteadyProducer, produce, read_plainly
-from judge import Wrong, judge
-from node import PARTITIONS, Failed, barnabas, run
+from clients import SteadyProducer
+from harness.commands import barnabas
+from harness.foreign_clients import produce, read_plainly
+from harness.nodes import PARTITIONS
+from harness.processes import run
+from harness.waiting import Failed, Wrong
+from judge import judge
 
 WAIT_SECONDS = 120
 # With Kafka's default of min.insync.replicas=1, the node that stops last is the only replica known to be complete.
@@ -38,7 +42,7 @@ def produce_through_replacements(cluster, topic, lines, seconds):
 
         wait_until_stored(cluster, topic, 0.6 * len(lines))
         # The active controller stops last, so that the others can hand all their partitions over to it.
-        last = active_controller(cluster)
+        last = cluster.active_controller()
         producer.limit = 0.8
         others = [node for node in cluster.nodes if node is not last]
         for node in [*others, last]:
@@ -62,12 +66,6 @@ def produce_through_replacements(cluster, topic, lines, seconds):
 def replace_disk(node):
     shutil.rmtree(node.data)
     node.format("barnabas")
-
-
-def active_controller(cluster):
-    path = cluster.log_path("quorum")
-    run([*barnabas(), "metadata-quorum", "--bootstrap-server", cluster.address, "describe", "--status"], path)
-    return cluster.nodes[int(re.search(r"LeaderId:\s+(\d+)", pathlib.Path(path).read_text())[1]) - 1]
 
 
 def wait_until_replicated(cluster):

@@ -3,15 +3,12 @@
 import os
 import struct
 
+from harness.waiting import Wrong
 from text import fingerprint
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 # Bytes of a batch before its records.
 HEADER = 61
-
-
-class Wrong(Exception):
-    """The job was not done right. The message says what is missing, double or out of order."""
 
 
 def records(path):

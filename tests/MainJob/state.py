@@ -5,10 +5,12 @@ import json
 import os
 import time
 
-from clients import read_plainly, values
-from judge import Wrong
-from node import HERE, barnabas, kafka, run
+from harness.commands import barnabas, kafka
+from harness.foreign_clients import read_plainly, values
+from harness.processes import run
+from harness.waiting import Wrong
 
+HERE = os.path.dirname(os.path.abspath(__file__))
 # For a topic whose segments are compacted within seconds.
 COMPACTED = ["cleanup.policy=compact", "segment.ms=100", "min.cleanable.dirty.ratio=0.01"]
 COMPACTION_SECONDS = 60

@@ -10,7 +10,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 from harness import client, ports, wire
-from harness.nodes import BROKERS, Cluster, Server
+from harness.layouts import BROKERS, DiskCluster
+from harness.processes import Server
 from harness.waiting import Failed, holds_within, wait_for
 from prometheus import FILES, JOB, Prometheus, get, queries_of
 
@@ -49,7 +50,7 @@ def join_streams_group(port: int, group: str, topic: str) -> int:
 
 
 class Checks:
-    def __init__(self, cluster: Cluster, folder: Path, dashboards: list[Path]) -> None:
+    def __init__(self, cluster: DiskCluster, folder: Path, dashboards: list[Path]) -> None:
         self.cluster, self.folder, self.dashboards = cluster, folder, dashboards
         self.metrics_ports = {number: ports.take() for number in BROKERS}
         self.prometheus = Prometheus(folder / "prometheus", list(self.metrics_ports.values()))
@@ -68,7 +69,7 @@ class Checks:
 
     def start(self) -> None:
         self._certify(days=365)
-        self.cluster.start(SETTINGS | {"ssl.keystore.location": str(self.folder / "node.pem")}, {
+        self.cluster.set_up(SETTINGS | {"ssl.keystore.location": str(self.folder / "node.pem")}, {
             number: {"barnabas.metrics.listener": f"127.0.0.1:{self.metrics_ports[number]}",
                      "listeners": f"PLAINTEXT://127.0.0.1:{node.port},SSL://127.0.0.1:{ports.take()},"
                                   f"CONTROLLER://127.0.0.1:{node.controller_port}"}
@@ -142,7 +143,7 @@ class Checks:
             require(not warnings, "\n".join(["promtool:", *warnings]))
 
     def open_files(self) -> None:
-        process = self.cluster.brokers[1].pid
+        process = self.cluster.brokers[1].server.pid
         limits = resource.prlimit(process, resource.RLIMIT_NOFILE)
         used = len(list(Path(f"/proc/{process}/fd").iterdir()))
         self._provoke({"TooManyOpenFiles"},
@@ -168,10 +169,10 @@ class Checks:
             for path in partition.glob(f"{1:020}.*"):
                 path.unlink()
             self._certify(days=5)
-            node.start()
+            node.launch()
 
         node = self.cluster.brokers[2]
-        self._provoke({"UncleanElection"}, self.cluster.brokers[3].start)
+        self._provoke({"UncleanElection"}, self.cluster.brokers[3].launch)
         self._provoke({"RecordsLost", "CertificateExpires"}, restart_damaged)
         wait_for("the end of the outage's alerts", lambda: not self.prometheus.query(
             'ALERTS{alertname=~"Barnabas(NodeDown|NoActiveController|StaleMetadata|Under.*)"}'))
@@ -181,11 +182,11 @@ class Checks:
         self._await_backlog("plain")
         coordinator = next(number for number in BROKERS if self._scraped_backlog(number))
         leader = self.cluster.brokers[coordinator % 3 + 1]
-        leader.freeze()
+        leader.server.freeze()
         for _ in range(10):
             require(self._scraped_backlog(coordinator) == RECORDS, "the lag is incomplete")
             time.sleep(2)
-        leader.thaw()
+        leader.server.thaw()
         wait_for("all replicas", lambda: client.metadata(self.port).partitions["strict"].isr == BROKERS)
 
     def disks(self) -> None:

@@ -7,11 +7,11 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
-from harness import ports, systems
-from harness.nodes import Server
+from harness import commands, ports
+from harness.processes import Server
 from harness.waiting import Failed
 
-FILES = systems.ROOT / "eng/packaging/helm/monitoring"
+FILES = commands.ROOT / "eng/packaging/helm/monitoring"
 JOB = "barnabas"
 # Replaces each `for`. It takes three scrapes, so one that times out on a slow machine raises no alert.
 PENDING = "for: 20s"

@@ -9,7 +9,8 @@ from subject import History, Subject
 
 from harness import client, records
 from harness.disks import Health
-from harness.nodes import BROKERS, DATA_DISKS, METADATA_DISK, Layout, State
+from harness.layouts import BROKERS, DATA_DISKS, METADATA_DISK, Layout
+from harness.processes import State
 from harness.waiting import Failed, holds_within, wait_for
 
 LOST_BATCHES = 2
@@ -18,13 +19,13 @@ REQUEST_SECONDS = 60
 
 class Operator:
     def __init__(self, subject: Subject) -> None:
-        self.subject, self.nodes = subject, subject.cluster.nodes
+        self.subject, self.nodes = subject, subject.cluster.by_id
         # The size of each segment when its node was started. A power failure does not take that much.
         self.flushed: dict[Path, int] = {}
 
     def create_topics(self) -> None:
         def is_up() -> bool:
-            self.subject.cluster.check_not_exited()
+            self.subject.cluster.check_running()
             return all(client.metadata(self.nodes[broker].port).brokers == set(BROKERS) for broker in BROKERS)
 
         wait_for(f"{self.subject.name} starts", is_up, 240)
@@ -69,12 +70,12 @@ class Operator:
         node = self.nodes[number]
         if verb == "start":
             self.flushed |= {segment: segment.stat().st_size for segment in self.segments(number)}
-            node.start()
+            node.launch()
         elif verb == "freeze":
-            node.freeze()
+            node.server.freeze()
         elif verb == "thaw":
-            node.thaw()
-        elif verb != "stop" or not node.stop():
+            node.server.thaw()
+        elif verb != "stop" or not node.server.stop():
             node.kill()
             for history in self.subject.topics.values():
                 history.complete.discard(number)
@@ -96,13 +97,13 @@ class Operator:
                 history.lost.add(number)
                 history.emptied.add(number)
         if verb == "empty":
-            node.format()
+            self.subject.cluster.format_empty_disks(node)
             self.forget_destroyed_records()
         elif verb == "fill" and name == METADATA_DISK:
             # A change of more than a page makes the node notice. This throttle is for partitions that do not exist.
             replicas = ",".join(f"{partition}:{self.subject.step}" for partition in range(1000, 2000))
             self.act(["set", next(iter(TOPICS)), "follower.replication.throttled.replicas", replicas])
-        elif verb == "free" and (self.subject.name == "kafka" or node.state == State.EXITED):
+        elif verb == "free" and (self.subject.name == "kafka" or node.server.state == State.EXITED):
             # Apache Kafka gives a full disk up until its next start.
             self.on_node("kill", number)
             self.on_node("start", number)
@@ -158,10 +159,10 @@ def align_disks(kafka: Subject, ours: Subject) -> None:
     def is_aligned() -> bool:
         moves = [(broker, topic, disk) for broker in BROKERS for topic in TOPICS
                  if (disk := ours.disk(broker, topic)) and kafka.disk(broker, topic) not in (None, disk)
-                 and kafka.cluster.nodes[broker].state == State.RUNNING
-                 and all(each.health == Health.OK for each in kafka.cluster.nodes[broker].disks.values())]
+                 and kafka.cluster.by_id[broker].server.state == State.RUNNING
+                 and all(each.health == Health.OK for each in kafka.cluster.by_id[broker].disks.values())]
         for broker, topic, disk in moves:
-            node = kafka.cluster.nodes[broker]
+            node = kafka.cluster.by_id[broker]
             client.move_replica(node.port, topic, node.disks[disk].directory)
         return not moves
 

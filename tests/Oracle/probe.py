@@ -8,7 +8,8 @@ from subject import Subject
 
 from harness import client, records
 from harness.disks import Health
-from harness.nodes import BROKERS, State
+from harness.layouts import BROKERS
+from harness.processes import State
 
 # No signal says that a partition will stay without a leader. It counts as final once it has not changed for so long.
 STABLE_SECONDS = 1.5
@@ -61,7 +62,7 @@ class Probe:
 
     def observe(self) -> Snapshot:
         subject, views = self.subject, []
-        for node in subject.cluster.nodes.values():
+        for node in subject.cluster.nodes:
             for disk in node.disks.values():
                 if disk.health == Health.FULL:
                     disk.fill()
@@ -72,7 +73,7 @@ class Probe:
                 views.append(view := client.metadata(subject.cluster.brokers[broker].port))
             except OSError as error:
                 return Snapshot(f"broker {broker} does not answer: {error}")
-            absent = {number for number in BROKERS if subject.cluster.brokers[number].state != State.RUNNING}
+            absent = {number for number in BROKERS if subject.cluster.brokers[number].server.state != State.RUNNING}
             if not view.brokers >= set(serving) or view.brokers & absent:
                 return Snapshot(f"broker {broker} lists the brokers {sorted(view.brokers)}")
         if not views or any(view.partitions != views[0].partitions for view in views):
@@ -112,7 +113,7 @@ class Probe:
         for broker, node in subject.cluster.brokers.items():
             values = {topic: records.value(subject.step) for topic, partition in partitions.items()
                       if partition.leader == broker and subject.step not in subject.topics[topic].acknowledged}
-            if values and node.state == State.RUNNING:
+            if values and node.server.state == State.RUNNING:
                 with contextlib.suppress(OSError):
                     for topic, error in client.produce(node.port, values).items():
                         if error == client.NONE:
@@ -122,7 +123,7 @@ class Probe:
         subject, history = self.subject, self.subject.topics[topic]
         writable, served = subject.step in history.acknowledged, None
         leader = subject.cluster.brokers.get(partition.leader)
-        if leader and leader.state == State.RUNNING and not pending:
+        if leader and leader.server.state == State.RUNNING and not pending:
             with contextlib.suppress(OSError):
                 if (batches := client.fetch(leader.port, topic)) is not None:
                     served = records.numbers_in(batches)

@@ -6,7 +6,7 @@ from probe import Observation, Snapshot
 from subject import Subject
 
 from harness.disks import Health
-from harness.nodes import Layout
+from harness.layouts import Layout
 
 
 @dataclass

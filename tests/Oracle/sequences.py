@@ -4,7 +4,7 @@ import random
 from dataclasses import dataclass
 from pathlib import Path
 
-from harness.nodes import BROKERS, CONTROLLER, DATA_DISKS, METADATA_DISK, Layout
+from harness.layouts import BROKERS, CONTROLLER, DATA_DISKS, METADATA_DISK, Layout
 
 # The replicas of each topic are in its name at first. The number is its min.insync.replicas.
 TOPICS = {"t123": 2, "t231": 2, "t312": 2, "t213": 1, "t12": 1, "t23": 1, "t31": 1, "t21": 1, "t32": 2,

@@ -5,7 +5,8 @@ from pathlib import Path
 
 from harness import client, records
 from harness.disks import Health
-from harness.nodes import BROKERS, DATA_DISKS, METADATA_DISK, Cluster, State
+from harness.layouts import BROKERS, DATA_DISKS, METADATA_DISK, DiskCluster
+from harness.processes import State
 
 
 @dataclass
@@ -37,7 +38,7 @@ class History:
 
 
 class Subject:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: DiskCluster) -> None:
         self.cluster, self.name = cluster, cluster.system.name
         self.topics: dict[str, History] = {}
         self.step = 0
@@ -57,7 +58,7 @@ class Subject:
     def health(self, broker: int, topic: str) -> Health:
         """Of a replica. One whose broker does not run counts as failed."""
         node = self.cluster.brokers[broker]
-        if node.state != State.RUNNING:
+        if node.server.state != State.RUNNING:
             return Health.FAILED
         used = (disk.health for name, disk in node.disks.items() if name in (self.disk(broker, topic), METADATA_DISK))
         return next((health for health in used if health != Health.OK), Health.OK)
@@ -65,15 +66,16 @@ class Subject:
     def serving_brokers(self) -> list[int]:
         """Those that must answer, and know the current metadata."""
         return [number for number, node in self.cluster.brokers.items()
-                if node.state == State.RUNNING and all(disk.health != Health.FULL for disk in node.disks.values())]
+                if node.server.state == State.RUNNING
+                and all(disk.health != Health.FULL for disk in node.disks.values())]
 
     def restart_refused_brokers(self) -> None:
         """Apache Kafka exits if ZooKeeper still has the session of its last process. A service manager retries."""
         for node in self.cluster.brokers.values() if self.name == "kafka" else ():
-            if node.state == State.EXITED:
-                last_message = node.log.read_text(errors="replace").rpartition("\n[")[2]
+            if node.server.state == State.EXITED:
+                last_message = node.server.log.read_text(errors="replace").rpartition("\n[")[2]
                 if "KeeperErrorCode = NodeExists" in last_message:
-                    node.start()
+                    node.launch()
 
     def exited(self) -> set[int]:
-        return {number for number, node in self.cluster.nodes.items() if node.state == State.EXITED}
+        return {number for number, node in self.cluster.by_id.items() if node.server.state == State.EXITED}

@@ -7,7 +7,8 @@ import socket
 import subprocess
 
 from checks import ROOT, expect, run_main_job, sh, wait_for
-from node import free_ports, spawn
+from harness.ports import free_ports
+from harness.processes import spawn
 
 NOBODY = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
 

@@ -8,7 +8,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from node import Failed
+from harness.waiting import Failed
 
 ROOT = Path(__file__).resolve().parents[2]
 RUNTIME, DEBIAN = {"x86_64": ("linux-x64", "amd64"), "aarch64": ("linux-arm64", "arm64")}[platform.machine()]

@@ -11,7 +11,8 @@ import signal
 from pathlib import Path
 
 from checks import sh, wait_for
-from node import Failed, spawn
+from harness.processes import spawn
+from harness.waiting import Failed
 
 NEW_MOUNTS, NEW_NETWORK = 0x20000, 0x40000000
 READY = "Transitioning from RECOVERY to RUNNING"

@@ -6,7 +6,7 @@ import zipfile
 from xml.etree import ElementTree
 
 from checks import ROOT, RUNTIME, expect, sh
-from node import Node
+from harness.nodes import Node
 
 import archives
 

@@ -13,7 +13,7 @@ import uuid
 import yaml
 from checks import chroot_script, expect, run_main_job, sh, wait_for
 from containers import Container
-from node import spawn
+from harness.processes import spawn
 
 DATA = "/var/lib/kafka/data"
 TESTCONTAINERS = {

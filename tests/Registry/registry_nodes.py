@@ -7,7 +7,8 @@ import subprocess
 from pathlib import Path
 
 from harness import ports, systems
-from harness.nodes import CLUSTER_ID, Server, write_properties
+from harness.nodes import CLUSTER_ID, write_properties
+from harness.processes import Server
 from harness.waiting import Failed, wait_for
 
 BINARY = str(Path(systems.barnabas().server[0]).resolve())

@@ -25,15 +25,17 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
-sys.path[:0] = [os.path.join(os.path.dirname(HERE), name) for name in ("MainJob", "Cluster", "ZooKeeper")]
+sys.path.append(os.path.join(HERE, "..", "..", "eng"))
 
-from clients import CONFLUENT, install_kafkajs, runs_python
-from cluster import Cluster
-from ensemble import Ensemble
-from node import barnabas, environment, kafka, loopback, spawn, tail
+from harness.cluster import Cluster
+from harness.commands import barnabas, environment, kafka
+from harness.ensemble import Ensemble
+from harness.foreign_clients import CONFLUENT, install_kafkajs, runs_python
+from harness.nodes import loopback
+from harness.processes import spawn, tail
+from harness.tally import Tally
 from sasl_nodes import SCRAM, SecuredBroker, SecuredNode, World
 from sasl_services import SECRET
-from tally import Tally
 
 WRONG = "wrong-staple"
 

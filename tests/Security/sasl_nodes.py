@@ -5,8 +5,10 @@ import os
 import pathlib
 import subprocess
 
-from brokers import KRAFT_KEYS, Broker
-from node import CLUSTER, Failed, Node, barnabas, environment, kafka, run
+from harness.commands import barnabas, environment, kafka
+from harness.nodes import CLUSTER_ID, KRAFT_KEYS, Node
+from harness.processes import run
+from harness.waiting import Failed
 from sasl_services import ISSUER, SECRET, Provider, Realm
 from tls_files import Files
 
@@ -164,7 +166,7 @@ class SecuredNode(Node):
         arguments = [
             "format",
             "-t",
-            CLUSTER,
+            CLUSTER_ID,
             "-c",
             self.properties,
             *(word for mechanism in SCRAM for word in ("--add-scram", f"{mechanism}=[name=kafka,password={SECRET}]")),
@@ -261,8 +263,7 @@ class SecuredBroker(SecuredNode):
 
     def __init__(self, world, name, places, number, connect):
         super().__init__(world, name, places, number, brokers="PLAIN")
-        Broker.configure(
-            self,
+        self.configure(
             {
                 **dict.fromkeys(KRAFT_KEYS),
                 "broker.id": number,

@@ -10,7 +10,9 @@ import subprocess
 import threading
 import time
 
-from node import Failed, free_ports, spawn
+from harness.ports import free_ports
+from harness.processes import spawn
+from harness.waiting import Failed
 
 ISSUER = "https://login.example"
 SECRET = "correct-horse"

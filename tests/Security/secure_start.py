@@ -20,11 +20,12 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / name) for name in ("eng", "tests/MainJob", "tests/Cluster")]
+sys.path.append(str(ROOT / "eng"))
 
 from harness import ports
-from node import barnabas, spawn
-from tally import Tally
+from harness.commands import barnabas
+from harness.processes import spawn
+from harness.tally import Tally
 
 NODES = 3
 SECONDS = 180

@@ -18,9 +18,12 @@ from contextlib import suppress
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(HERE), "MainJob"))
+sys.path.append(os.path.join(HERE, "..", "..", "eng"))
 
-from node import Failed, Node, barnabas, environment, free_ports, kafka
+from harness.commands import barnabas, environment, kafka
+from harness.nodes import Node
+from harness.ports import free_ports
+from harness.waiting import Failed
 from tls_files import KEY_PASSWORD, PASSWORD, Files
 
 RULES = r"RULE:^CN=([a-z]+),OU=Services$/$1/,RULE:^CN=(\w+) (\p{Alpha}+),O=(.*)$/$2.$1@$3/L,DEFAULT"

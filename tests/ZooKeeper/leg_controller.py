@@ -8,11 +8,10 @@ import pathlib
 import subprocess
 import time
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from judge import Wrong
-from node import Failed, barnabas
-from workload import compare_replicas, judge
+from harness.commands import barnabas
+from harness.layouts import ZooKeeperCluster
+from harness.waiting import Failed, Wrong, wait_until
+from harness.workload import compare_replicas, judge
 
 NEEDS_KAFKA = True
 

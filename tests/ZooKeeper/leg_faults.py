@@ -2,14 +2,12 @@
 the controller is paused beyond its session or deposed, and the ensemble loses its majority. The checker then looks
 for records that were lost, repeated or reordered, and the replicas must be equal."""
 
-import argparse
-import signal
 import time
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from faults import Faults
-from workload import compare_replicas, judge
+from harness.faults import Faults
+from harness.layouts import ZooKeeperCluster
+from harness.waiting import wait_until
+from harness.workload import compare_replicas, judge
 
 NEEDS_KAFKA = False
 SESSION_SECONDS = 6
@@ -20,7 +18,7 @@ MENU = [*KILLS, *KILLS, "kill_all", "kill_majority", "pause_controller", "depose
 class ZooKeeperFaults(Faults):
     def __init__(self, cluster, options):
         menu = KILLS if options.ci else MENU
-        super().__init__(cluster, None, None, argparse.Namespace(server=options.server, seed=options.seed, menu=menu))
+        super().__init__(cluster, options.server, options.seed, menu)
         self.ensemble = cluster.ensemble
 
     def each_kill_once(self):
@@ -65,10 +63,10 @@ class ZooKeeperFaults(Faults):
     def pause_controller(self, _):
         """It wakes up and believes that it is still the controller, and the leader of its partitions."""
         node = self.cluster.controller()
-        node.process.send_signal(signal.SIGSTOP)
+        node.server.freeze()
         time.sleep(SESSION_SECONDS + 2)
         self.some_seconds(3)
-        node.process.send_signal(signal.SIGCONT)
+        node.server.thaw()
 
     def depose(self, _):
         self.ensemble.delete("/controller")

@@ -5,11 +5,10 @@ back. In both attempts the active controller is killed."""
 import json
 import time
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from judge import Wrong
+from harness.layouts import ZooKeeperCluster
+from harness.waiting import Wrong, wait_until
+from harness.workload import compare_replicas, judge
 from quorum import Quorum, succeed
-from workload import compare_replicas, judge
 
 NEEDS_KAFKA = True
 SECRET = {"password.encoder.secret": "secret-of-this-test"}

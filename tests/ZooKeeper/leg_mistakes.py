@@ -2,9 +2,8 @@
 
 import pathlib
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from judge import Wrong
+from harness.layouts import ZooKeeperCluster
+from harness.waiting import Wrong, wait_until
 from quorum import FLAG, Quorum, refuse, succeed
 
 NEEDS_KAFKA = False
@@ -60,7 +59,7 @@ def after_the_copy(cluster, quorum):
     controller.stop()
     controller.configure({FLAG: None})
     controller.launch("barnabas")
-    wait_until(lambda: controller.process.poll() is not None, "the controller without the flag to end")
+    wait_until(lambda: controller.server.process.poll() is not None, "the controller without the flag to end")
     if "still in ZooKeeper mode: 1" not in pathlib.Path(controller.server_log()).read_text():
         raise Wrong(f"{controller.server_log()} does not name the broker")
 

@@ -3,14 +3,13 @@ server.properties, and then back, under load. In each mixed cluster both kinds a
 
 import contextlib
 import os
-import signal
 import time
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from node import Failed, barnabas
-from node import run as run_tool
-from workload import compare_replicas, judge
+from harness.commands import barnabas
+from harness.layouts import ZooKeeperCluster
+from harness.processes import run as run_tool
+from harness.waiting import Failed, wait_until
+from harness.workload import compare_replicas, judge
 
 NEEDS_KAFKA = True
 ELECTIONS_MAX = 20
@@ -27,12 +26,12 @@ def has_logs(node, topic):
 @contextlib.contextmanager
 def paused(nodes):
     for node in nodes:
-        node.process.send_signal(signal.SIGSTOP)
+        node.server.freeze()
     try:
         yield
     finally:
         for node in nodes:
-            node.process.send_signal(signal.SIGCONT)
+            node.server.thaw()
 
 
 def force_controller(cluster, wanted):

@@ -8,11 +8,10 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from brokers import ZooKeeperCluster
-from ensemble import wait_until
-from judge import Wrong
+from harness.layouts import ZooKeeperCluster
+from harness.ports import free_ports
+from harness.waiting import Wrong, wait_until
 from leg_security import DIGEST, JAAS, SASL_PROVIDER, certificate, write
-from node import free_ports
 from quorum import Quorum, refuse, succeed, tool
 
 NEEDS_KAFKA = False

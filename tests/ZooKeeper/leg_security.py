@@ -5,11 +5,12 @@ import os
 import pathlib
 import subprocess
 
-from brokers import ZooKeeperCluster
-from ensemble import kafka_libraries, wait_until
-from judge import Wrong
-from node import barnabas, free_ports, spawn
-from node import run as run_to_end
+from harness.commands import barnabas
+from harness.ensemble import kafka_libraries
+from harness.layouts import ZooKeeperCluster
+from harness.ports import free_ports
+from harness.processes import run as run_to_end, spawn
+from harness.waiting import Wrong, wait_until
 
 NEEDS_KAFKA = False
 NEEDS_FILES = {"/usr/sbin/kadmin.local": "krb5-admin-server", "/usr/bin/openssl": "openssl"}
@@ -59,7 +60,8 @@ def expect_refusal(broker, changes, message):
     broker.configure(changes)
     broker.launch("barnabas")
     log = pathlib.Path(broker.server_log())
-    wait_until(lambda: broker.process.poll() is not None or message in log.read_text(), f"'{message}' in {log}", 60)
+    wait_until(lambda: broker.server.process.poll() is not None or message in log.read_text(),
+               f"'{message}' in {log}", 60)
     if message not in log.read_text() or PASSWORD in log.read_text():
         raise Wrong(f"{changes}: '{message}' is missing in {log}, or it has the password")
     broker.kill()
@@ -118,8 +120,7 @@ def digest_and_tls(folder, with_kafka):
         browse(broker, connect)
         cluster.stop()
         if with_kafka:
-            environment = broker.environment("kafka")
-            broker.environment = lambda _: {**environment, "KAFKA_OPTS": f"-D{JAAS}={right}"}
+            broker.kafka_environment = {**broker.kafka_environment, "KAFKA_OPTS": f"-D{JAAS}={right}"}
             cluster.start("kafka")
             cluster.wait_in_sync()
             cluster.create_topic("by-kafka")

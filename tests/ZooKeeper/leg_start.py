@@ -6,9 +6,11 @@ import signal
 import socket
 import subprocess
 
-from ensemble import DEBIAN_JAR, wait_until
-from judge import Wrong
-from node import ROOT, Failed, barnabas, ports, spawn, tail
+from harness import ports
+from harness.commands import ROOT, barnabas
+from harness.ensemble import DEBIAN_JAR
+from harness.processes import spawn, tail
+from harness.waiting import Failed, Wrong, wait_until
 
 NEEDS_KAFKA = False
 NEEDS_FILES = {DEBIAN_JAR: "libzookeeper-java"}

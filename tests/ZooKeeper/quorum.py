@@ -1,15 +1,13 @@
 """KRaft controllers that migrate a cluster from ZooKeeper, and `barnabas migration` against them."""
 
 import json
-import os
-import pathlib
 import shutil
 import subprocess
 
-from brokers import Broker
-from ensemble import wait_until
-from judge import Wrong
-from node import Node, Place, barnabas, free_ports, run
+from harness.cluster import Cluster
+from harness.commands import barnabas
+from harness.nodes import loopback
+from harness.waiting import Wrong, wait_until
 
 FLAG = "zookeeper.metadata.migration.enable"
 PROTOCOLS = "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"
@@ -35,34 +33,24 @@ def refuse(reason, *arguments):
         raise Wrong(f"{' '.join(arguments)} did not fail with '{reason}': {done.stdout}{done.stderr}")
 
 
-class Controller(Node):
-    configure = Broker.configure
-
-
 class Quorum:
     """As a context manager it kills the controllers in the end."""
 
     def __init__(self, cluster, size=3, settings=None):
         self.cluster = cluster
-        places = [Place("127.0.0.1", port, port) for port in free_ports(size)]
-        self.nodes = [Controller(os.path.join(cluster.folder, f"controller-{FIRST_ID + index}"), 0, places, index + 1)
-                      for index in range(size)]
-        self.address = ",".join(node.address for node in self.nodes)
-        self.voters = ",".join(f"{FIRST_ID + index}@{node.address}" for index, node in enumerate(self.nodes))
-        for index, node in enumerate(self.nodes):
-            properties = {
-                "process.roles": "controller", "node.id": FIRST_ID + index, "log.dirs": node.data,
-                "listeners": f"CONTROLLER://{node.address}", "inter.broker.listener.name": "PLAINTEXT",
-                "default.replication.factor": 3, "min.insync.replicas": 2,
-                "zookeeper.connect": cluster.ensemble.connect, FLAG: "true", **self.addresses(), **(settings or {})}
-            pathlib.Path(node.properties).write_text("".join(f"{key}={value}\n" for key, value in properties.items()))
+        places = {FIRST_ID + index: loopback("controller") for index in range(size)}
+        self.controllers = Cluster(cluster.folder, places=places, settings={
+            "listener.security.protocol.map": PROTOCOLS, "inter.broker.listener.name": "PLAINTEXT",
+            "default.replication.factor": 3, "min.insync.replicas": 2,
+            "zookeeper.connect": cluster.ensemble.connect, FLAG: "true", **(settings or {})})
+        self.nodes, self.address = self.controllers.nodes, self.controllers.address
+        self.voters = ",".join(f"{node.number}@{node.address}" for node in self.nodes)
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
-        for node in self.nodes:
-            node.kill()
+        self.controllers.kill()
 
     def addresses(self):
         """The properties with which a broker finds the controllers."""
@@ -75,13 +63,11 @@ class Quorum:
         for node in self.nodes:
             node.kill()
             shutil.rmtree(node.data, ignore_errors=True)
-            run([*barnabas(), "storage", "format", "-t", cluster_id, "-c", node.properties], node.log_path("format"))
-        for node in self.nodes:
-            node.launch("barnabas")
+            node.format(cluster_id=cluster_id)
+        self.controllers.launch()
 
     def stop(self):
-        for node in self.nodes:
-            node.stop()
+        self.controllers.stop()
 
     def owner(self):
         """The controller that /controller names."""

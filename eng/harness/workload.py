@@ -8,16 +8,22 @@ import signal
 import subprocess
 import time
 
-from checker import check
-from clients import read_plainly
-from history import History, read_consumer_events, read_events, read_table, read_topic
-from judge import Wrong
-from node import PARTITIONS, Failed, barnabas, spawn, tail
+from harness.checker import check
+from harness.cluster import Cluster
+from harness.commands import barnabas
+from harness.foreign_clients import read_plainly
+from harness.history import History, read_consumer_events, read_events, read_table, read_topic
+from harness.nodes import PARTITIONS
+from harness.processes import spawn, tail
+from harness.waiting import Failed, Wrong
 
 LOAD = os.path.join(os.path.dirname(os.path.abspath(__file__)), "load.py")
 MEMBERS = "members"
 # Segments end after a second, and only full ones are compacted.
 COMPACTED = ["cleanup.policy=compact", "segment.ms=1000", "min.cleanable.dirty.ratio=0.01"]
+
+# Its name, the path of its output, and its process.
+Client = tuple[str, str, subprocess.Popen[bytes]]
 
 
 class Workload:
@@ -25,7 +31,7 @@ class Workload:
     two of either protocol that reads `source`, and a producer that changes the values of keys in the compacted topic
     `table`."""
 
-    def __init__(self, cluster, rate, has_kafka, group_protocol="consumer"):
+    def __init__(self, cluster: Cluster, rate: int, has_kafka: bool, group_protocol: str = "consumer") -> None:
         """`group_protocol`: that of the second reading group."""
         self.cluster = cluster
         # Apache Kafka answers OUT_OF_ORDER_SEQUENCE_NUMBER to a batch behind one that it has refused before it was the
@@ -44,7 +50,7 @@ class Workload:
             *barnabas(), "verifiable-consumer", "--bootstrap-server", cluster.address, "--topic", "source",
             "--group-id", MEMBERS, "--group-protocol", group_protocol, "--verbose"]) for name in ("m1", "m2")]
 
-    def set_in_flight(self, requests, seconds=200):
+    def set_in_flight(self, requests: int, seconds: float = 200) -> None:
         """Returns when every producer has had its answers and goes on with so many requests in flight: 1 or 5."""
         deadline = time.monotonic() + seconds
         for _, _, process in self.producers:
@@ -56,15 +62,15 @@ class Workload:
                         f"client {name} does not change to {requests} requests in flight; {tail(path + '.err')}")
                 time.sleep(0.2)
 
-    def client(self, name, what, *arguments):
+    def client(self, name: str, what: str, *arguments: str) -> Client:
         return self.start(name, ["/usr/bin/python3", LOAD, what, name, self.cluster.address, *arguments])
 
-    def start(self, name, command):
+    def start(self, name: str, command: list[str]) -> Client:
         path = self.cluster.log_path(name)
         with open(path, "wb") as out, open(path + ".err", "wb") as err:
             return name, path, spawn([*self.cluster.enter, *command], stdout=out, stderr=err)
 
-    def finish(self):
+    def finish(self) -> History:
         """Ends the producers, then those who read, and returns the history."""
         for clients in (self.producers, self.others, self.members):
             if clients is self.members:
@@ -79,16 +85,16 @@ class Workload:
                     raise Failed(f"client {name} does not end; {tail(path)}") from None
                 if code != 0:
                     raise Failed(f"client {name} ended with {code}; {tail(path + '.err')}")
-        topics = [read_topic(read_plainly(self.cluster, topic)) for topic in ("source", "copies")]
+        source, copies = (read_topic(read_plainly(self.cluster, topic)) for topic in ("source", "copies"))
         table, left = read_table(read_plainly(self.cluster, "table"))
         events = {name: read_events(path) for name, path, _ in self.producers + self.others}
         events.update((name, read_consumer_events(path)) for name, path, _ in self.members)
-        history = History(events, *topics, table)
+        history = History(events, source, copies, table)
         if left >= sum(kind == "kept" for _, kind, *_ in events["k1"]):
             raise Wrong(f"the compacted topic still has all of its {left} records")
         return history
 
-    def wait_for_members(self, seconds=90):
+    def wait_for_members(self, seconds: float = 90) -> None:
         """They end at once when they are told to: until then their group has to commit the ends of all partitions. If
         it does not, the checker tells what is missing."""
         deadline = time.monotonic() + seconds
@@ -103,12 +109,12 @@ class Workload:
             time.sleep(0.5)
 
 
-def judge(history):
+def judge(history: History) -> str:
     if findings := check(history):
         raise Wrong(f"{history.summary()}\n    " + "\n    ".join(findings))
     return history.summary()
 
 
-def compare_replicas(cluster):
+def compare_replicas(cluster: Cluster) -> None:
     for topic in ("source", "copies"):
         cluster.compare_replicas(topic)

@@ -1,21 +1,29 @@
 #!/usr/bin/python3
-"""A client that writes down what it did, for checker.py. One JSON array per line: time, kind, and what the kind tells.
+"""A client that records what it did, for checker.py. It prints one JSON array per line: time, kind, and fields.
 
     load.py produce NAME ADDRESS TOPIC PARTITIONS RATE IN_FLIGHT  an idempotent producer with acks=all
-    load.py keep    NAME ADDRESS TOPIC PARTITIONS RATE IN_FLIGHT  the same, with keys whose values change, and are deleted at times
-    load.py copy    NAME ADDRESS TOPIC GROUP TARGET               consume, process, produce: exactly once, by transactions
+    load.py keep    NAME ADDRESS TOPIC PARTITIONS RATE IN_FLIGHT  the same, with keys that are updated and deleted
+    load.py copy    NAME ADDRESS TOPIC GROUP TARGET               consume, process, produce: exactly once
     load.py read    NAME ADDRESS TOPIC GROUP                      a member of a group that commits what it has read
 
-SIGUSR1 makes a producer go on with five requests in flight, SIGUSR2 with one; it writes that down when it has changed.
-SIGTERM ends a producer when everything sent has been answered, the others when their group has committed the end of all partitions.
+SIGUSR1 makes a producer go on with five requests in flight, SIGUSR2 with one; it records the change. SIGTERM ends a
+producer when it has all responses, and the others when their group has committed the end of all partitions.
 """
 
 import json
 import signal
 import sys
 import time
+from collections.abc import Callable
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import (  # type: ignore[import]
+    Consumer,
+    KafkaError,
+    KafkaException,
+    Message,
+    Producer,
+    TopicPartition,
+)
 
 # A reader that has been told to end gives up after so long; what it has not read by then is a finding.
 LAST_SECONDS = 90
@@ -26,16 +34,17 @@ KEYS, DELETE_EVERY = 40, 7
 SIGNALS = {signal.SIGTERM, signal.SIGUSR1, signal.SIGUSR2}
 
 
-def assign_with_offsets(consumer, given):
-    """A partition without a committed offset is read from offset 0. If librdkafka looks that offset up itself, it may go back
-    to it later; see rewind.py."""
+def assign_with_offsets(consumer: Consumer, given: list[TopicPartition]) -> None:
+    """A partition without a committed offset is read from offset 0. If librdkafka looks that offset up itself, it may
+    go back to it later; see rewind.py."""
     deadline = time.monotonic() + 120
     while True:
         try:
             places = consumer.committed(given, timeout=5) if given else []
             if errors := [place.error for place in places if place.error]:
                 raise KafkaException(errors[0])
-            return consumer.assign([TopicPartition(place.topic, place.partition, max(place.offset, 0)) for place in places])
+            consumer.assign([TopicPartition(place.topic, place.partition, max(place.offset, 0)) for place in places])
+            return
         except KafkaException:
             if time.monotonic() > deadline:
                 raise
@@ -43,15 +52,15 @@ def assign_with_offsets(consumer, given):
 
 
 class Load:
-    def __init__(self, name, address):
+    def __init__(self, name: str, address: str) -> None:
         self.name, self.address = name, address
         self.deadline, self.in_flight = float("inf"), 5
-        self.wanted_in_flight = None
+        self.wanted_in_flight = 0
         signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
 
-    def receive_signals(self):
-        """Polls for them. The client library runs a handler even while it raises a fatal error, which the handler then turns
-        into a SystemError."""
+    def receive_signals(self) -> None:
+        """Polls for them. The client library runs a handler even while it raises a fatal error, which the handler
+        then turns into a SystemError."""
         while received := signal.sigtimedwait(SIGNALS, 0):
             if received.si_signo == signal.SIGTERM:
                 self.deadline = time.monotonic() + LAST_SECONDS
@@ -59,19 +68,19 @@ class Load:
                 self.wanted_in_flight = 5 if received.si_signo == signal.SIGUSR1 else 1
 
     @property
-    def ending(self):
+    def ending(self) -> bool:
         self.receive_signals()
         return self.deadline < float("inf")
 
-    def is_late(self):
+    def is_late(self) -> bool:
         return self.ending and time.monotonic() > self.deadline
 
-    def is_done(self, consumer):
+    def is_done(self, consumer: Consumer) -> bool:
         """A pause is no end: after a failure a client may wait for ten seconds before it connects again."""
         return self.ending and (self.is_late() or self.has_read_all(consumer))
 
     @staticmethod
-    def has_read_all(consumer):
+    def has_read_all(consumer: Consumer) -> bool:
         try:
             mine = consumer.assignment()
             return bool(mine) and all(max(p.offset, 0) == consumer.get_watermark_offsets(p, timeout=5)[1]
@@ -80,44 +89,45 @@ class Load:
             return False
 
     @staticmethod
-    def tell(kind, *what):
+    def tell(kind: str, *what: object) -> None:
         sys.stdout.write(json.dumps([round(time.monotonic(), 4), kind, *what]) + "\n")
 
-    def producer(self, **more):
+    def producer(self, **more: object) -> Producer:
         """Its standard error tells which response of which broker made it raise its epoch."""
-        return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True, "debug": "eos",
-                         "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000, "max.in.flight": self.in_flight, **more})
+        return Producer({"bootstrap.servers": self.address, "client.id": self.name, "enable.idempotence": True,
+                         "debug": "eos", "linger.ms": 5, "message.timeout.ms": 180000, "socket.timeout.ms": 10000,
+                         "max.in.flight": self.in_flight, **more})
 
-    def consumer(self, group, reset="earliest"):
+    def consumer(self, group: str, reset: str = "earliest") -> Consumer:
         return Consumer({"bootstrap.servers": self.address, "client.id": self.name, "group.id": group,
                          "auto.offset.reset": reset, "enable.auto.commit": False, "session.timeout.ms": 10000,
                          "isolation.level": "read_committed", "partition.assignment.strategy": "range"})
 
-    def answer(self, call, seconds):
-        """What a producer's call returns; None if the producer has given up. librdkafka before 2.3 does so when a request has timed
-        out and the next one has already met another leader, which then misses the first."""
+    def answer(self, call: Callable[[float], int], seconds: float) -> int | None:
+        """What a producer's call returns; None if the producer has given up. librdkafka before 2.3 does so when a
+        request has timed out and the next one has already met another leader, which then misses the first."""
         try:
             return call(seconds)
         except KafkaException as error:
             self.tell("gave up", str(error))
             return None
 
-    def successor(self, producer):
+    def successor(self, producer: Producer) -> Producer:
         """Of one that is of no more use: with an identity, and an order, of its own."""
         self.answer(producer.flush, 1)
         return self.producer()
 
-    def with_wanted_in_flight(self, producer):
+    def with_wanted_in_flight(self, producer: Producer) -> Producer:
         """A new producer, once everything that this one has sent is answered."""
-        self.in_flight, self.wanted_in_flight = self.wanted_in_flight, None
+        self.in_flight, self.wanted_in_flight = self.wanted_in_flight, 0
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
         self.tell("in flight", self.in_flight)
         sys.stdout.flush()
         return self.producer()
 
-    def produce(self, topic, partitions, rate, in_flight):
-        self.in_flight = in_flight
+    def produce(self, topic: str, partitions: str, rate: str, in_flight: str) -> None:
+        self.in_flight = int(in_flight)
         producer, number, generation = self.producer(), 0, 0
         began = time.monotonic()
         while not self.ending:
@@ -138,9 +148,9 @@ class Load:
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
 
-    def keep(self, topic, partitions, rate, in_flight):
+    def keep(self, topic: str, partitions: str, rate: str, in_flight: str) -> None:
         """Of `KEYS` keys one after the other gets a new value; each value has a number."""
-        self.in_flight = in_flight
+        self.in_flight = int(in_flight)
         producer, number = self.producer(), 0
         began = time.monotonic()
         while not self.ending:
@@ -148,7 +158,8 @@ class Load:
                 key, value = f"key {number % KEYS}", f"{self.name}:{number}" if number % DELETE_EVERY else None
                 self.tell("put", key, value)
                 try:
-                    producer.produce(topic, value, key, partition=number % KEYS % int(partitions), on_delivery=self.kept)
+                    producer.produce(topic, value, key, partition=number % KEYS % int(partitions),
+                                     on_delivery=self.kept)
                 except (KafkaException, BufferError) as error:
                     self.tell("refused", key, str(error))
                     if isinstance(error, KafkaException):
@@ -161,22 +172,22 @@ class Load:
         if left := self.answer(producer.flush, 180):
             self.tell("unanswered", left)
 
-    def kept(self, error, message):
+    def kept(self, error: KafkaError | None, message: Message) -> None:
         if error is None and message.offset() is not None and message.offset() >= 0:
             value = message.value()
             self.tell("kept", message.key().decode(), message.offset(), value and value.decode())
 
-    def delivered(self, error, message):
+    def delivered(self, error: KafkaError | None, message: Message) -> None:
         value = message.value().decode()
         if error:
             self.tell("unknown", value, str(error))
         else:
             self.tell("ack", message.partition(), message.offset(), value)
 
-    def read(self, topic, group):
+    def read(self, topic: str, group: str) -> None:
         consumer = self.consumer(group)
         consumer.subscribe([topic], on_assign=lambda _, given: self.tell("assign", [p.partition for p in given]))
-        positions = {}
+        positions: dict[int, int] = {}
         while not self.is_done(consumer):
             for message in consumer.consume(500, 0.2):
                 if not message.error():
@@ -186,7 +197,7 @@ class Load:
                 self.commit(consumer, topic, positions)
         consumer.close()
 
-    def commit(self, consumer, topic, positions):
+    def commit(self, consumer: Consumer, topic: str, positions: dict[int, int]) -> None:
         mine = {p.partition for p in consumer.assignment()}
         due = [TopicPartition(topic, partition, offset) for partition, offset in positions.items() if partition in mine]
         positions.clear()
@@ -197,7 +208,7 @@ class Load:
         except KafkaException as error:
             self.tell("not committed", str(error))
 
-    def copy(self, topic, group, target):
+    def copy(self, topic: str, group: str, target: str) -> None:
         """A value is copied as `value#transaction`, so that a copy tells whether its transaction was committed."""
         transaction, generation, done = 0, 0, False
         while not done and not self.is_late():
@@ -223,14 +234,15 @@ class Load:
                     consumer.close()
 
     @staticmethod
-    def without_errors(messages):
+    def without_errors(messages: list[Message]) -> list[Message]:
         """No broker may tell a copier that its position is out of range."""
         for message in messages:
             if message.error() and message.error().code() == KafkaError._AUTO_OFFSET_RESET:
                 sys.exit(f"{message.topic()}-{message.partition()}: {message.error()}")
         return [message for message in messages if not message.error()]
 
-    def copy_some(self, producer, consumer, messages, target, name, abort):
+    def copy_some(self, producer: Producer, consumer: Consumer, messages: list[Message], target: str, name: str,
+                  abort: bool) -> None:
         self.tell("begin", name)
         producer.begin_transaction()
         try:
@@ -258,12 +270,13 @@ class Load:
             consumer.seek(TopicPartition(*place, first))
 
     @staticmethod
-    def until_told(end):
+    def until_told(end: Callable[[float], None]) -> None:
         """Asks again as long as the library says that one may."""
         deadline = time.monotonic() + 120
         while True:
             try:
-                return end(30)
+                end(30)
+                return
             except KafkaException as error:
                 if not error.args[0].retriable() or time.monotonic() > deadline:
                     raise
@@ -272,5 +285,7 @@ class Load:
 if __name__ == "__main__":
     what, who, where, *arguments = sys.argv[1:]
     load = Load(who, where)
-    {"produce": load.produce, "keep": load.keep, "copy": load.copy, "read": load.read}[what](*arguments)
+    roles: dict[str, Callable[..., None]] = {
+        "produce": load.produce, "keep": load.keep, "copy": load.copy, "read": load.read}
+    roles[what](*arguments)
     sys.stdout.flush()

@@ -2,13 +2,15 @@
 
 import os
 import random
-import signal
 import subprocess
 import time
 
-from disks import FAILURES, why
-from judge import Wrong
-from node import tail
+from harness.cluster import Cluster
+from harness.disks import FAILURES, Disk, FaultControl, error_message
+from harness.network import Network
+from harness.nodes import Node
+from harness.processes import tail
+from harness.waiting import Wrong
 
 MENU = ["kill", "kill", "pause", "cut", "isolate", "fill", "fail_disk", "fail_disk", "kill_all"]
 # A server that has lost a log directory notices, tells it and hands the partitions over within this time.
@@ -16,14 +18,15 @@ DISK_SECONDS = 30
 
 
 class Faults:
-    def __init__(self, cluster, network, disks, options):
-        """`disks`: one for each node."""
-        self.cluster, self.network, self.disks, self.server = cluster, network, disks, options.server
-        self.random = random.Random(options.seed)
-        self.menu = [getattr(self, name) for name in options.menu]
-        self.counts = {}
+    """Faults of processes. `menu` names methods; one that is named twice is chosen twice as often."""
 
-    def go_on(self, seconds):
+    def __init__(self, cluster: Cluster, server: str, seed: int, menu: list[str]) -> None:
+        self.cluster, self.server = cluster, server
+        self.random = random.Random(seed)
+        self.menu = [getattr(self, name) for name in menu]
+        self.counts: dict[str, int] = {}
+
+    def go_on(self, seconds: float) -> None:
         """Faults until the time is over, then everything is healed and the cluster has to be whole again."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
@@ -37,18 +40,18 @@ class Faults:
                 self.cluster.wait_in_sync()
         self.cluster.wait_in_sync()
 
-    def told(self):
+    def told(self) -> str:
         return ", ".join(f"{count} x {name.replace('_', ' ')}" for name, count in sorted(self.counts.items()))
 
-    def some_seconds(self, most):
+    def some_seconds(self, most: float) -> None:
         time.sleep(self.random.uniform(0.2, most))
 
-    def kill(self, node):
+    def kill(self, node: Node) -> None:
         node.kill()
         self.some_seconds(4)
         node.launch(self.server)
 
-    def kill_all(self, _):
+    def kill_all(self, _: Node) -> None:
         """What was acknowledged is in the page cache of at least two, and that survives a process."""
         for node in self.cluster.nodes:
             node.kill()
@@ -57,48 +60,52 @@ class Faults:
         for node in self.cluster.nodes:
             node.wait_to_serve()
 
-    def pause(self, node):
+    def pause(self, node: Node) -> None:
         """Up to longer than the session of a broker."""
-        node.process.send_signal(signal.SIGSTOP)
+        node.server.freeze()
         self.some_seconds(14)
-        node.process.send_signal(signal.SIGCONT)
+        node.server.thaw()
 
-    def cut(self, node):
+
+class MachineFaults(Faults):
+    """Adds faults of the network and of the disks. `disks` has one for each node."""
+
+    def __init__(self, cluster: Cluster, server: str, seed: int, menu: list[str], network: Network,
+                 disks: list[Disk]) -> None:
+        super().__init__(cluster, server, seed, menu)
+        self.network, self.disks = network, disks
+
+    def cut(self, node: Node) -> None:
         """One direction between two nodes."""
         other = self.random.choice([other for other in self.cluster.nodes if other is not node])
         self.network.cut(node.number, other.number)
         self.some_seconds(14)
         self.network.heal()
 
-    def isolate(self, node):
+    def isolate(self, node: Node) -> None:
         """A node from the others, or the others from it, or both; clients reach all."""
         ways = self.random.choice([(True, False), (False, True), (True, True)])
         for other in self.cluster.nodes:
             if other is not node:
-                for way, (sender, receiver) in zip(ways, ((node, other), (other, node))):
+                for way, (sender, receiver) in zip(ways, ((node, other), (other, node)), strict=True):
                     if way:
                         self.network.cut(sender.number, receiver.number)
         self.some_seconds(14)
         self.network.heal()
 
-    def fill(self, node):
+    def fill(self, node: Node) -> None:
         """Its disk is full for a while. A server that has ended over it is started again, as an operator would."""
-        ballast = os.path.join(node.folder, "ballast")
-        with open(ballast, "wb", buffering=0) as file:
-            try:
-                while file.write(bytes(1 << 20)):
-                    pass
-            except OSError:
-                pass
+        disk = self.disks[node.number - 1]
+        disk.fill()
         self.some_seconds(8)
-        os.remove(ballast)
-        if node.process.poll() is not None:
+        disk.repair()
+        if node.server.process.poll() is not None:
             node.launch(self.server)
 
-    def fail_disk(self, node):
-        """One log directory, at times from the start on. A server that has lost the one with the metadata has to end by itself,
-        any other has to go on, and both have to say why. After a while an operator mends the disk and starts the server again."""
-        disk, directory = self.disks[node.number - 1], self.random.choice(node.directories)
+    def fail_disk(self, node: Node) -> None:
+        """One log directory fails, at times before a start. A server that loses the metadata must exit, any other
+        must go on, and both must log why. Later the disk is repaired and the server is started again."""
+        disk, directory = self.disks[node.number - 1].control, self.random.choice(node.directories)
         what = self.random.choice(list(FAILURES))
         # Apache Kafka does not always start then.
         finds_it = self.server == "barnabas" and self.random.random() < 0.3
@@ -114,7 +121,7 @@ class Faults:
             heard = 0
         if directory == node.data:
             self.wait_for_end(node)
-        self.wait_for_words(node, heard, directory, why(FAILURES[what]))
+        self.wait_for_words(node, heard, directory, error_message(FAILURES[what]))
         if was_whole:
             self.wait_for_leaders(node)
         self.some_seconds(8)
@@ -123,28 +130,28 @@ class Faults:
         disk.set(directory, 0)
         node.launch(self.server)
 
-    def take_down(self, node, disk, directory):
+    def take_down(self, node: Node, disk: FaultControl, directory: str) -> None:
         """A server that goes on without a directory."""
         if self.random.random() < 0.5:
             # The disk may not be used again before the next start: what was written meanwhile is missing there.
             disk.set(directory, 0)
             self.some_seconds(4)
-        if node.process.poll() is not None:
-            raise Wrong(f"node {node.number} ended with {node.process.returncode}, but only {directory} had failed; "
+        if (code := node.server.process.poll()) is not None:
+            raise Wrong(f"node {node.number} ended with {code}, but only {directory} had failed; "
                         f"{tail(node.server_log())}")
         self.random.choice([node.stop, node.kill])()
 
     @staticmethod
-    def wait_for_end(node):
+    def wait_for_end(node: Node) -> None:
         try:
-            code = node.process.wait(DISK_SECONDS)
+            code = node.server.process.wait(DISK_SECONDS)
         except subprocess.TimeoutExpired:
             raise Wrong(f"node {node.number} goes on without its metadata; {tail(node.server_log())}") from None
         if code <= 0:
             raise Wrong(f"node {node.number} ended with {code} when its disk failed; {tail(node.server_log())}")
 
     @staticmethod
-    def wait_for_words(node, position, *words):
+    def wait_for_words(node: Node, position: int, *words: str) -> None:
         deadline = time.monotonic() + DISK_SECONDS
         while time.monotonic() < deadline:
             with open(node.server_log(), "rb") as log:
@@ -155,14 +162,14 @@ class Faults:
             time.sleep(0.2)
         raise Wrong(f"node {node.number} does not say {words}; {tail(node.server_log())}")
 
-    def wait_for_leaders(self, failed):
+    def wait_for_leaders(self, failed: Node) -> None:
         """The others lead what the failed directory had."""
         other = next(node for node in self.cluster.nodes if node is not failed)
         deadline = time.monotonic() + DISK_SECONDS
         while time.monotonic() < deadline:
             topics = (other.metadata() or {"topics": []})["topics"]
-            lost = [f"{topic['topic']}-{partition['partition']}" for topic in topics for partition in topic["partitions"]
-                    if partition["leader"] < 1]
+            lost = [f"{topic['topic']}-{partition['partition']}" for topic in topics
+                    for partition in topic["partitions"] if partition["leader"] < 1]
             if topics and not lost:
                 return
             time.sleep(0.2)

@@ -2,18 +2,18 @@
 
 import shutil
 import time
+from collections.abc import Callable
 
-from judge import Wrong
-from node import Failed
+from harness.waiting import Failed, Wrong
 
 
 class Tally:
-    def __init__(self, folder):
+    def __init__(self, folder: str) -> None:
         """`folder` has the files of all legs. It is kept if one fails."""
         self.folder = folder
         self.passed = self.failed = self.skipped = 0
 
-    def leg(self, name, work):
+    def leg(self, name: str, work: Callable[[], object]) -> None:
         began = time.monotonic()
         try:
             verdict, told = "ok", work()
@@ -24,11 +24,11 @@ class Tally:
         seconds = time.monotonic() - began
         print(f"{verdict:5} {name}: {told} ({seconds:.0f} s)", flush=True)
 
-    def skip(self, name, why):
+    def skip(self, name: str, why: str) -> None:
         print(f"skip  {name}: {why}", flush=True)
         self.skipped += 1
 
-    def finish(self):
+    def finish(self) -> int:
         """Prints the last line and returns the exit code."""
         if self.failed:
             print(f"      kept: {self.folder}")

@@ -1,22 +1,26 @@
 """The rules. Each takes a history and yields what is wrong, as text; a sound history yields nothing."""
 
+from collections.abc import Iterator
 
-def number(value):
+from harness.history import Clients, History
+
+
+def number(value: str) -> tuple[str, int]:
     """Producer and place of a value in its order: `name.generation:number`."""
     producer, _, place = value.partition(":")
     return producer, int(place)
 
 
-def lost(history):
+def lost(history: History) -> Iterator[str]:
     """What was acknowledged is there."""
     stored = {value for records in history.source.values() for _, value in records}
     for value in history.acked.keys() - stored:
         yield f"{value} was acknowledged as {history.acked[value][1:]} and is not there"
 
 
-def twice(history):
+def twice(history: History) -> Iterator[str]:
     """Each value has one offset: producers are idempotent."""
-    places = {}
+    places: dict[str, tuple[int, int]] = {}
     for partition, records in history.source.items():
         for offset, value in records:
             if value in places:
@@ -24,17 +28,17 @@ def twice(history):
             places[value] = (partition, offset)
 
 
-def never_sent(history):
+def never_sent(history: History) -> Iterator[str]:
     for partition, records in history.source.items():
         for offset, value in records:
             if value not in history.sent or history.sent[value][1] != partition:
                 yield f"{value} at {(partition, offset)} was not sent there"
 
 
-def order(history):
+def order(history: History) -> Iterator[str]:
     """The values of one producer lie in the order in which it sent them."""
     for partition, records in history.source.items():
-        last = {}
+        last: dict[str, int] = {}
         for offset, value in records:
             producer, place = number(value)
             if last.get(producer, -1) >= place:
@@ -42,18 +46,18 @@ def order(history):
             last[producer] = place
 
 
-def moved(history):
+def moved(history: History) -> Iterator[str]:
     """An offset that was told once, in an acknowledgement or to a reader, has that value for ever."""
     stored = {(partition, offset): value for partition, records in history.source.items() for offset, value in records}
     for value, (_, partition, offset) in history.acked.items():
         if offset is not None and stored.get((partition, offset), value) != value:
             yield f"{value} was acknowledged at {(partition, offset)}, where {stored[partition, offset]} is"
-    for client, _, partition, offset, value in history.reads():
-        if stored.get((partition, offset)) != value:
-            yield f"{client} read {value} at {(partition, offset)}, where {stored.get((partition, offset))} is"
+    for client, _, partition, position, value in history.reads():
+        if stored.get((partition, position)) != value:
+            yield f"{client} read {value} at {(partition, position)}, where {stored.get((partition, position))} is"
 
 
-def real_time(history):
+def real_time(history: History) -> Iterator[str]:
     """What is sent after another value was acknowledged lies behind it."""
     for partition in history.source:
         placed = [(value, time, offset) for value, (time, at, offset) in history.acked.items()
@@ -68,7 +72,7 @@ def real_time(history):
                 yield f"{value} was sent when offset {highest} had been acknowledged, and lies at {(partition, offset)}"
 
 
-def skipped(history):
+def skipped(history: History) -> Iterator[str]:
     """Each group reads everything at least once."""
     for group, members in history.groups().items():
         read = {(what[0], what[1]) for events in members.values() for _, kind, *what in events if kind == "read"}
@@ -78,13 +82,13 @@ def skipped(history):
                     yield f"the {group} never read {value} at {(partition, offset)}"
 
 
-def gone_back(history):
+def gone_back(history: History) -> Iterator[str]:
     """Who gets a partition begins no earlier than at the offset that its group committed last."""
     for members in history.groups().values():
         yield from gone_back_in(members)
 
 
-def gone_back_in(members):
+def gone_back_in(members: Clients) -> Iterator[str]:
     commits = sorted((time, *what) for events in members.values() for time, kind, *what in events if kind == "commit")
     for client, events in members.items():
         awaited = {}
@@ -100,7 +104,7 @@ def gone_back_in(members):
                     yield f"{client} began at {(what[0], what[1])} where {committed} had been committed"
 
 
-def aborted_read(history):
+def aborted_read(history: History) -> Iterator[str]:
     """read_committed shows nothing of a transaction that was aborted."""
     for partition, records in history.copies.items():
         for offset, value in records:
@@ -108,7 +112,7 @@ def aborted_read(history):
                 yield f"{value} at {(partition, offset)} was aborted"
 
 
-def torn(history):
+def torn(history: History) -> Iterator[str]:
     """Of a transaction one sees all or nothing, and all if its commit was acknowledged."""
     seen = {value for records in history.copies.values() for _, value in records}
     for transaction, values in history.copied.items():
@@ -117,9 +121,9 @@ def torn(history):
             yield f"{transaction} ({history.outcomes[transaction]}): {found} of its {len(values)} records are there"
 
 
-def exactly_once(history):
+def exactly_once(history: History) -> Iterator[str]:
     """Each record has one committed copy."""
-    copies = {}
+    copies: dict[str, int] = {}
     for records in history.copies.values():
         for _, value in records:
             original = value.partition("#")[0]
@@ -130,8 +134,8 @@ def exactly_once(history):
                 yield f"{value} at {(partition, offset)} has {copies.get(value, 0)} copies"
 
 
-def compacted_away(history):
-    """Of each key one finds the value that was acknowledged last, or a later one; nothing is left of it only if it was deleted."""
+def compacted_away(history: History) -> Iterator[str]:
+    """Each key has its last acknowledged value or a later one. Only a deleted key may be missing."""
     for key, (offset, value) in history.kept.items():
         found, left = history.table.get(key, (None, None))
         if found is None and value is not None:
@@ -142,10 +146,11 @@ def compacted_away(history):
             yield f"{key} has {left} at {found}, which was never sent"
 
 
-RULES = [lost, twice, never_sent, order, moved, real_time, skipped, gone_back, aborted_read, torn, exactly_once, compacted_away]
+RULES = [lost, twice, never_sent, order, moved, real_time, skipped, gone_back, aborted_read, torn, exactly_once,
+         compacted_away]
 
 
-def check(history, told_at_most=5):
+def check(history: History, told_at_most: int = 5) -> list[str]:
     """All findings: one text per broken rule, with its first examples."""
     findings = []
     for rule in RULES:

@@ -1,23 +1,40 @@
 """What clients did and what lies in the topics at the end: the input of the checker."""
 
 import json
+from collections.abc import Iterator
+from operator import itemgetter
+from pathlib import Path
+from typing import Any
+
+# The time, the kind, and the fields of that kind; see load.py.
+Event = list[Any]
+Clients = dict[str, list[Event]]
+# The offsets and values of each partition, in order.
+Topic = dict[int, list[tuple[int, str]]]
+# The last offset and value of each key.
+Table = dict[str, tuple[int, str | None]]
 
 # The first letter of a client's name tells its group.
 READERS = {"r": "readers (classic protocol)", "m": "members (consumer protocol)"}
 
 
 class History:
-    """Of one topic of plain records (`source`), one of copies made by transactions (`copies`), and a compacted one (`table`)."""
+    """Of a topic of plain records (`source`), one of transactional copies (`copies`) and a compacted one (`table`)."""
 
-    def __init__(self, clients, source, copies, table):
-        """`clients`: name -> events in order. The topics: partition -> [(offset, value)] by offset, as read at the end; of `table`
-        key -> (offset, value) of its last record."""
+    def __init__(self, clients: Clients, source: Topic, copies: Topic, table: Table) -> None:
+        """The topics are as they were read at the end."""
         self.clients, self.source, self.copies, self.table = clients, source, copies, table
-        self.puts, self.kept = {}, {}
-        self.sent, self.acked, self.unknown = {}, {}, set()
-        self.copied, self.outcomes = {}, {}
+        self.puts: dict[str, set[str | None]] = {}
+        self.kept: Table = {}
+        # By value: the time, the partition and, once acknowledged, the offset.
+        self.sent: dict[str, tuple[float, int]] = {}
+        self.acked: dict[str, tuple[float, int, int | None]] = {}
+        self.unknown: set[str] = set()
+        # By transaction.
+        self.copied: dict[str, list[str]] = {}
+        self.outcomes: dict[str, str] = {}
         for events in clients.values():
-            transaction = None
+            transaction = ""
             for time, kind, *what in events:
                 if kind == "send":
                     partition, value = what
@@ -30,7 +47,7 @@ class History:
                     self.puts.setdefault(what[0], set()).add(what[1])
                 elif kind == "kept":
                     key, offset, value = what
-                    self.kept[key] = max(self.kept.get(key, (-1, None)), (offset, value), key=lambda record: record[0])
+                    self.kept[key] = max(self.kept.get(key, (-1, None)), (offset, value), key=itemgetter(0))
                 elif kind == "unknown":
                     self.unknown.add(what[0])
                 elif kind == "begin":
@@ -41,15 +58,15 @@ class History:
                 elif kind in ("committed", "aborted"):
                     self.outcomes[what[0]] = kind
 
-    def groups(self):
-        """The members of each group that reads `source`, with their events. A member has the name of its group, and a number."""
-        found = {}
+    def groups(self) -> dict[str, Clients]:
+        """The members of each group that reads `source`, with their events."""
+        found: dict[str, Clients] = {}
         for client, events in self.clients.items():
             if client[0] in READERS:
                 found.setdefault(READERS[client[0]], {})[client] = events
         return found
 
-    def reads(self):
+    def reads(self) -> Iterator[tuple[Any, ...]]:
         """Of the members of these groups: client, time, partition, offset, value."""
         for members in self.groups().values():
             for client, events in members.items():
@@ -57,18 +74,18 @@ class History:
                     if kind == "read":
                         yield client, time, *what
 
-    def summary(self):
+    def summary(self) -> str:
         ends = list(self.outcomes.values())
         return (f"{len(self.sent)} sent, {len(self.acked)} acknowledged, {len(self.unknown)} unknown; "
                 f"{len(ends)} transactions, {ends.count('committed')} committed, {ends.count('aborted')} aborted")
 
 
-def read_events(path):
+def read_events(path: str | Path) -> list[Any]:
     with open(path, encoding="utf-8") as file:
         return [json.loads(line) for line in file]
 
 
-def read_consumer_events(path):
+def read_consumer_events(path: str | Path) -> list[Event]:
     """What a verifiable consumer has printed, in the form that load.py has."""
     events = []
     for event in read_events(path):
@@ -82,19 +99,21 @@ def read_consumer_events(path):
     return events
 
 
-def read_table(path):
+def read_table(path: str | Path) -> tuple[Table, int]:
     """The last record of each key, from what kcat has printed; and the number of all records."""
-    table, count = {}, 0
+    table: Table = {}
+    count = 0
     with open(path, encoding="utf-8") as file:
         for line in file:
             _, offset, key, value = line.rstrip("\n").split("\t")
-            table[key], count = max(table.get(key, (-1, None)), (int(offset), value or None), key=lambda record: record[0]), count + 1
+            table[key] = max(table.get(key, (-1, None)), (int(offset), value or None), key=itemgetter(0))
+            count += 1
     return table, count
 
 
-def read_topic(path):
+def read_topic(path: str | Path) -> Topic:
     """What kcat has printed: partition, offset, key, value."""
-    topic = {}
+    topic: Topic = {}
     with open(path, encoding="utf-8") as file:
         for line in file:
             partition, offset, _, value = line.rstrip("\n").split("\t")

@@ -9,16 +9,16 @@ import subprocess
 MISSING = "needs root, iproute2 and nftables"
 
 
-def is_possible():
+def is_possible() -> bool:
     return os.geteuid() == 0 and all(shutil.which(tool) for tool in ("ip", "nft"))
 
 
-def call(*command):
+def call(*command: str) -> None:
     subprocess.run(command, check=True, capture_output=True)
 
 
 class Network:
-    def __init__(self, count):
+    def __init__(self, count: int) -> None:
         self.prefix = f"barnabas-{os.getpid()}"
         self.clients = f"{self.prefix}-0"
         self.count = count
@@ -37,31 +37,31 @@ class Network:
                 self.ip(node, "link", "set", device, "up")
             self.filter(node, "add table ip cuts; add chain ip cuts from { type filter hook input priority 0; }")
 
-    def name(self, node):
+    def name(self, node: int) -> str:
         return f"{self.prefix}-{node}"
 
     @staticmethod
-    def host(node):
+    def host(node: int) -> str:
         return f"10.77.0.{node}"
 
-    def enter(self, node):
+    def enter(self, node: int) -> tuple[str, ...]:
         """The command before a command that puts it into a node's namespace, 0: that of the clients."""
         return ("ip", "netns", "exec", self.name(node))
 
-    def ip(self, node, *arguments):
+    def ip(self, node: int, *arguments: str) -> None:
         call("ip", "-n", self.name(node), *arguments)
 
-    def filter(self, node, rules):
+    def filter(self, node: int, rules: str) -> None:
         call(*self.enter(node), "nft", rules)
 
-    def cut(self, sender, receiver):
+    def cut(self, sender: int, receiver: int) -> None:
         """Nothing that `sender` sends arrives at `receiver`; the other direction goes on."""
         self.filter(receiver, f"add rule ip cuts from ip saddr {self.host(sender)} drop")
 
-    def heal(self):
+    def heal(self) -> None:
         for node in range(1, self.count + 1):
             self.filter(node, "flush chain ip cuts from")
 
-    def remove(self):
+    def remove(self) -> None:
         for node in range(self.count + 1):
             subprocess.run(["ip", "netns", "del", self.name(node)], capture_output=True, check=False)
