@@ -186,6 +186,26 @@ public sealed class LostQuorumTests
     }
 
     [Fact]
+    public void An_expired_session_is_no_crash_although_the_broker_was_killed_earlier()
+    {
+        _rig.WithTopic();
+        Array.ForEach(Cluster.Brokers, static broker => broker.Stop(SimulatedEnd.Kill));
+        _rig.Start(1);
+        _rig.Start(2);
+        _rig.Pause();
+        _rig.Quorum.Controllers.ForEach(static node => node.Start());
+        _rig.Quorum.AssertSameMetadata();
+        _rig.AwaitInSync(2);
+        _rig.Quorum.Stop();
+        Cluster.Tree.ExpireOwnerOf("/brokers/ids/1");
+        Wait();
+
+        Release();
+
+        Assert.Null(Cluster.Tree.Get(ZnodePaths.RetentionPaused));
+    }
+
+    [Fact]
     public void The_command_names_the_brokers_to_start_first()
     {
         _rig.WithTopic();

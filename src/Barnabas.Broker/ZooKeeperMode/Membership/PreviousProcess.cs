@@ -16,6 +16,7 @@ internal sealed class PreviousProcess(LogDirectories directories, BrokerId self)
     private readonly MirroredFile _unproven = new(directories, ".barnabas-unproven");
 
     private bool _isMarked;
+    private long? _knownEpoch;
 
     /// <summary>The znodes with the broker's last epoch; <see cref="TreeStamp"/> writes the first.</summary>
     public IReadOnlyList<string> Paths { get; } = [ZnodePaths.BrokerStamp(self), ZnodePaths.FormerBrokerStamp(self)];
@@ -47,10 +48,18 @@ internal sealed class PreviousProcess(LogDirectories directories, BrokerId self)
     }
 
     /// <summary>No replica is unproven any more.</summary>
-    public void OnProven() => Mark(isUnproven: false);
+    public void OnProven()
+    {
+        Mark(isUnproven: false);
+        IntactEpoch = _knownEpoch ?? IntactEpoch;
+    }
 
     /// <summary>A controller knows this process by this epoch.</summary>
-    public void OnKnown(long epoch) => IntactEpoch = _isMarked ? -1 : epoch;
+    public void OnKnown(long epoch)
+    {
+        _knownEpoch = epoch;
+        IntactEpoch = _isMarked ? -1 : epoch;
+    }
 
     /// <param name="isCutOff">
     /// The broker could not reach ZooKeeper. The others may have gone on without it, and a backup would not show that.
