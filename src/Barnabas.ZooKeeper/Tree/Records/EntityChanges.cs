@@ -18,7 +18,7 @@ public static class EntityChanges
         IEnumerable<string>? paths,
         ICollection<ZnodeProblem> problems) =>
     [
-        .. Between(tree, image, passwords, paths, problems)
+        .. Compare(tree, image, passwords, paths, problems, EntityPaths.Canonical)
             .Where(static difference => !difference.IsUnknownInTree)
             .Select(static difference => difference.InTree?.Record ?? difference.InImage!.Removal),
     ];
@@ -33,9 +33,21 @@ public static class EntityChanges
         MetadataImage image,
         PasswordEncoder passwords,
         IEnumerable<string>? paths,
-        ICollection<ZnodeProblem> problems)
+        ICollection<ZnodeProblem> problems) => Compare(tree, image, passwords, paths, problems, static path => path);
+
+    /// <param name="entityOf">The entity that a znode stands for, unless that entity's own znode has data.</param>
+    private static List<EntityDifference> Compare(
+        ZnodeTree tree,
+        MetadataImage image,
+        PasswordEncoder passwords,
+        IEnumerable<string>? paths,
+        ICollection<ZnodeProblem> problems,
+        Func<string, string> entityOf)
     {
-        SortedSet<string> wanted = new(paths ?? EntityPaths.In(tree), StringComparer.Ordinal);
+        bool HasData(string path) => tree.Find(path)?.Data is { Length: > 0 };
+
+        ILookup<string, string> znodes = (paths ?? EntityPaths.In(tree)).ToLookup(entityOf, StringComparer.Ordinal);
+        SortedSet<string> wanted = new(znodes.Select(static group => group.Key), StringComparer.Ordinal);
         ILookup<string, EntityItem> inImage = EntityItem.In(image, paths is null ? null : wanted)
             .Where(static item => item.Path is not null)
             .ToLookup(static item => item.Path!, StringComparer.Ordinal);
@@ -43,7 +55,7 @@ public static class EntityChanges
         List<EntityDifference> differences = [];
         foreach (string path in wanted)
         {
-            var content = new EntityContent(path, tree, passwords);
+            var content = new EntityContent(znodes[path].Prepend(path).FirstOrDefault(HasData, path), tree, passwords);
             content.Problems.ForEach(problems.Add);
             foreach (EntityItem item in inImage[path])
             {

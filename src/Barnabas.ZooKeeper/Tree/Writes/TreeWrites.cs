@@ -84,7 +84,7 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
 
         IEnumerable<EntityItem> items = EntityChanges
             .Between(tree, image, passwords, ChangedEntities(written, image, delta), [])
-            .Select(static difference => difference.InImage ?? difference.InTree! with { Value = null });
+            .Select(static found => found.InImage ?? found.InTree! with { Path = found.Path, Value = null });
         AddItems(items, new EntityWrites(tree, passwords, _plan) { ReplacesMalformed = true }, image);
         AddChangedTopics(topics, delta, image);
         AddProducerIds(BrokerId.None, image.NextProducerId);
@@ -129,6 +129,7 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
 
     private void AddItems(IEnumerable<EntityItem> items, EntityWrites entities, MetadataImage after)
     {
+        List<string> renamed = [];
         foreach (IGrouping<string?, EntityItem> entity in items.GroupBy(static item => item.Path))
         {
             if (entity.Key is not { } path)
@@ -143,8 +144,16 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
                 && tree.Contains(ZnodePaths.Topics)
                 && !tree.Contains(ZnodePaths.Topic(resource.Name))
                 && after.Topics.TryGet(resource.Name, out _);
-            entities.Add(path, entity, notifies: !isOfNewTopic);
+            // A notice for another spelling, which is emptied, would make the brokers drop the entity's values.
+            string canonical = EntityPaths.Canonical(path);
+            entities.Add(path, entity, notifies: !isOfNewTopic && path == canonical);
+            if (path != canonical)
+            {
+                renamed.Add(canonical);
+            }
         }
+
+        renamed.ForEach(_plan.Announce);
     }
 
     private void AddProducerIds(BrokerId broker, long next)

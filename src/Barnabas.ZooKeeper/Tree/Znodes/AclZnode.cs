@@ -8,7 +8,12 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
 {
     public static Decoded<AclZnode> Decode(string path, byte[]? data) => data is null or []
         ? new(new AclZnode([]), null)
-        : ZnodeJson.Decode(path, data, static json => new AclZnode([.. json.Items("acls").Select(Read).Distinct()]));
+        : ZnodeJson.Decode(path, data, static json =>
+        {
+            var acls = new AclZnode([.. json.Items("acls").Select(Read).Distinct()]);
+            ZnodeJson.Require(json.Int("version") == 1, "'version' is not 1");
+            return acls;
+        });
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
     {

@@ -48,7 +48,7 @@ public static class ChangeNotices
     {
         ZnodePaths.ConfigChanges => ZnodeJson.Decode(noticePath, data, ReadConfigNotice),
         ZnodePaths.PrefixedAclChanges => ZnodeJson.Decode(noticePath, data, static json =>
-            AclPath(json.Text("resourceType"), AclNames.Prefixed, json.Text("name"))
+            AclPath(json.Text("resourceType"), PatternOf(json), json.Text("name"))
             ?? throw new FormatException("the notice names no resource")),
         ZnodePaths.LiteralAclChanges when Encoding.UTF8.GetString(data ?? []).Split(':', 2) is [var type, var name]
             && AclPath(type, AclNames.Literal, name) is { } path => new(path, null),
@@ -57,13 +57,16 @@ public static class ChangeNotices
         _ => ZnodeJson.Malformed<string>(noticePath, "the notice names no entity"),
     };
 
+    private static sbyte PatternOf(JsonElement json) =>
+        json.Has("patternType") && json.Text("patternType") == "LITERAL" ? AclNames.Literal : AclNames.Prefixed;
+
     private static string? AclPath(string type, sbyte pattern, string name) =>
         EntityPaths.OfAcls(AclNames.ResourceTypes.NumberOf(type), pattern, name);
 
     private static string ReadConfigNotice(JsonElement json)
     {
         // Version 1 is what tools before 0.10.1 write.
-        string entity = json.Has("entity_type")
+        string entity = json.Has("entity_type") && !(json.Has("entity_path") && json.Text("entity_path").Length > 0)
             ? $"{json.Text("entity_type")}/{json.Text("entity_name")}"
             : json.Text("entity_path");
         string path = $"{ZnodePaths.Config}/{entity}";

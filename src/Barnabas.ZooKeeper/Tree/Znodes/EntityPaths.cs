@@ -47,11 +47,16 @@ public static class EntityPaths
             ZnodePaths.TopicConfigs, ZnodePaths.BrokerConfigs, ZnodePaths.UserConfigs, ZnodePaths.ClientConfigs,
             ZnodePaths.IpConfigs, ZnodePaths.Tokens,
             .. tree.ChildPaths(ZnodePaths.UserConfigs).Select(static user => $"{user}/clients"),
-            .. tree.ChildPaths(ZnodePaths.LiteralAcls),
-            .. tree.ChildPaths(ZnodePaths.PrefixedAcls),
+            .. tree.ChildPaths(ZnodePaths.LiteralAcls).Where(IsAclFolder),
+            .. tree.ChildPaths(ZnodePaths.PrefixedAcls).Where(IsAclFolder),
         ];
         return folders.SelectMany(tree.ChildPaths);
     }
+
+    /// <summary>The path that brokers write for an entity. A tool may not have percent-encoded its name.</summary>
+    public static string Canonical(string path) => ParseQuotaEntity(path) is null
+        ? path
+        : string.Join('/', path.Split('/').Select(static name => EntityNames.Encode(EntityNames.Decode(name))));
 
     public static bool IsAcl(string path) =>
         ZnodePaths.IsBelow(path, ZnodePaths.LiteralAcls) || ZnodePaths.IsBelow(path, ZnodePaths.PrefixedAcls);
@@ -89,6 +94,13 @@ public static class EntityPaths
             [Part(ClientQuotaRules.User, user), Part(ClientQuotaRules.ClientId, client)],
         _ => null,
     };
+
+    /// <summary>False for another spelling of a resource type, such as TOPIC, which Apache Kafka ignores.</summary>
+    private static bool IsAclFolder(string path)
+    {
+        string name = ZnodePaths.NameOf(path);
+        return AclNames.ResourceTypes.Contains(name) || AclNames.ResourceTypes.NumberOf(name) < 0;
+    }
 
     private static ClientQuotaRecord.EntityData Part(string type, string encoded) =>
         new() { EntityType = type, EntityName = EntityNames.Decode(encoded) };
