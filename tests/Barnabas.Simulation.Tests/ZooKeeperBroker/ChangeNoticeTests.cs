@@ -329,6 +329,25 @@ public sealed class ChangeNoticeTests
         rig.Await(() => rig[2].Image.Acls.Count == 0);
     }
 
+    [Theory]
+    [InlineData(600, false)]
+    [InlineData(2_000_000, true)]
+    public void An_imported_notice_below_a_copied_one_is_not_followed(int copied, bool warns)
+    {
+        BrokerRig rig = new(1, Properties);
+        (string prefix, byte[] notice) = ChangeNotices.For(AclPath);
+        rig.Tree.Put($"{prefix}{copied:D10}", notice, default);
+        rig.Start().World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(
+            warns, rig[1].Problems.Any(static text => text.Contains("Delete the children", StringComparison.Ordinal)));
+
+        rig.Tree.Put(AclPath, Acl);
+        rig.Tree.Put($"{prefix}0000000001", notice, default);
+
+        rig.AwaitLine(1, $"does not use what ZooKeeper has in {AclPath}");
+        Assert.Empty(rig[1].Image.Acls);
+    }
+
     private static string Retention(string ms) => $$"""{"version":1,"config":{"retention.ms":"{{ms}}"} }""";
 
     private static BrokerRig WithRecord(string retentionMs, int brokers = 1)

@@ -14,7 +14,12 @@ internal sealed class NoticeCounter
     private long _folderZxid;
     private long _next;
     private long _highestSeen = -1;
-    private bool _wasRecreated;
+
+    /// <summary>True if the folder's next notice would not be followed.</summary>
+    public bool IsBehind => _next <= _highestSeen;
+
+    /// <summary>How many numbers the folder must skip to pass the notices that were copied into it.</summary>
+    public long Gap => _names.Select(name => NumberOf(name) - _next + 1).Append(0).Max();
 
     /// <summary>True if the folder was deleted and created again since the last listing.</summary>
     public bool IsRecreated(ZooKeeperResult listing) => _folderZxid != 0 && listing.Stat.Czxid != _folderZxid;
@@ -27,11 +32,9 @@ internal sealed class NoticeCounter
         (long first, HashSet<string> known) = listing.Stat.Czxid == _folderZxid ? (_next, _names) : (0, []);
         // Each creation and each deletion of a child has raised its parent's version.
         long next = ((long)listing.Stat.Cversion + listing.Stat.ChildCount) / 2;
-        _wasRecreated |= IsRecreated(listing);
 
-        // Apache Kafka follows only numbers above the highest that it has seen. In a folder that was created again,
-        // a lower one may be imported. Otherwise it is new if the folder has just issued it: the highest was a copy.
-        bool IsNew(long number) => number >= first && (number > _highestSeen || (!_wasRecreated && number < next));
+        // As in Apache Kafka, only numbers above the highest are followed. A lower one may be imported.
+        bool IsNew(long number) => number >= first && number > _highestSeen;
 
         List<string> added = [.. listing.Children.Where(name => !known.Contains(name) && IsNew(NumberOf(name)))];
         isComplete = added.Count >= next - first && !IsRecreated(listing);

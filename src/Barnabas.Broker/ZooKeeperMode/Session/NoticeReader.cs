@@ -12,10 +12,12 @@ internal sealed class NoticeReader
     private readonly SortedSet<string> _unlisted = new(ChangeNotices.Folders, StringComparer.Ordinal);
     private readonly SortedSet<string> _unread = new(StringComparer.Ordinal);
     private readonly Action<WatchEvent> _watch;
+    private readonly CopiedNotices _copied;
 
     /// <param name="whenDue">Called when <see cref="Read"/> may find something new.</param>
-    public NoticeReader(TreeSession session, Action whenDue)
+    public NoticeReader(TreeSession session, ZooKeeperProblems problems, Action whenDue)
     {
+        _copied = new CopiedNotices(problems);
         _watch = changed =>
         {
             _unlisted.Add(changed.Path);
@@ -54,10 +56,21 @@ internal sealed class NoticeReader
             ZnodeCalls.ForEach([.. _unread], (path, then) => tree.GetData(path, then), notices =>
             {
                 notices.ForEach(OnNotice);
-                done(failure ?? listings.Find(ZnodeCalls.HasFailed) ?? notices.Find(ZnodeCalls.HasFailed));
+                failure ??= listings.Find(ZnodeCalls.HasFailed) ?? notices.Find(ZnodeCalls.HasFailed);
+                SkipCopied(tree, listings, () => done(failure));
             });
         });
     });
+
+    private void SkipCopied(IZooKeeper tree, List<ZooKeeperResult> listings, Action done) => ZnodeCalls.ForEach(
+        [.. listings.Where(static listing => listing.IsOk).Select(static listing => listing.Path)],
+        (folder, then) => _copied.Skip(tree, folder, _counters[folder], then),
+        results =>
+        {
+            // The next read tries again.
+            _unlisted.UnionWith(results.Exists(ZnodeCalls.HasFailed) ? ChangeNotices.Folders : []);
+            done();
+        });
 
     private void OnListed(ZooKeeperResult listing)
     {

@@ -50,7 +50,7 @@ internal sealed class TreeEntities
         _problems = problems;
         _missed = new MissedChanges(problems);
         _retry = new ActionTimer(Read);
-        _notices = new NoticeReader(session, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
+        _notices = new NoticeReader(session, problems, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
         session.Ended += () => _isReading = false;
     }
 
@@ -284,7 +284,7 @@ internal sealed class TreeEntities
         List<ZnodeProblem> problems = [];
         List<IRecordMessage> records = EntityChanges.ToImage(tree, _images.Image, _passwords, paths, problems);
         (paths ?? [.. _warnings.Keys]).ForEach(path => _warnings.Remove(path));
-        _missed.Remove(paths);
+        _missed.Remove(paths?.ConvertAll(EntityPaths.Canonical));
         string own = ZnodePaths.Child(ZnodePaths.BrokerConfigs, $"{_self}");
         if (paths?.Contains(own) != false)
         {
