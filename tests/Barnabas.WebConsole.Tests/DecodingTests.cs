@@ -126,7 +126,7 @@ public sealed class DecodingTests(OpenNode node, ITestOutputHelper output)
             .Message);
 
     [Fact]
-    public async Task An_ambiguous_message_type_is_reported_with_the_record_and_the_search()
+    public async Task An_ambiguous_message_type_is_reported_in_records_searches_and_exports()
     {
         const string Response = """
             {"schemaType":"PROTOBUF",
@@ -149,6 +149,12 @@ public sealed class DecodingTests(OpenNode node, ITestOutputHelper output)
         Assert.Contains("O.B or O.A", page.At("records.0.value.error"));
         var events = await browser.EventsAsync("records/search?topic=ambiguous&where=a%3D7").ToListAsync();
         Assert.Contains("O.B or O.A", events[^1].Data.At("warnings.0"));
+
+        await node.ProduceAsync([new Client.ProducerRecord("ambiguous") { Key = value[..^2] }]);
+        string csv = await browser.Http.GetStringAsync("api/records/export?topic=ambiguous&format=csv");
+        csv = csv.Replace("\"\"", "'", StringComparison.Ordinal);
+        Assert.Matches("{'@warning':'[^']*O.B or O.A[^']*','b':7}", csv);
+        Assert.Matches("{'@warning':'[^']*O.B or O.A[^']*'}", csv);
     }
 
     [Fact]

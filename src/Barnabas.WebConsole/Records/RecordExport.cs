@@ -108,7 +108,7 @@ internal sealed class RecordExport(ApiCall call, TopicReader reader, RecordMatch
             string headers =
                 string.Join('\n', view.Headers.Select(static header => $"{header.Name}={header.Value?.Text}"));
             Download.WriteRow(
-                output, record.Partition, record.Offset, record.Timestamp, view.Key?.Text, view.Value?.Text, headers);
+                output, record.Partition, record.Offset, record.Timestamp, Cell(view.Key), Cell(view.Value), headers);
             return;
         }
 
@@ -119,6 +119,12 @@ internal sealed class RecordExport(ApiCall call, TopicReader reader, RecordMatch
 
         output.Write("\n"u8);
     }
+
+    /// <summary>An ambiguous message gets its warning as a member, because programs rely on the columns.</summary>
+    private static string? Cell(Payload? payload) =>
+        payload is { Format: "protobuf", Error: { } warning, Text: ['{', .. var rest] }
+            ? $"{{\"@warning\":\"{JsonEncodedText.Encode(warning)}\"{(rest == "}" ? "" : ",")}{rest}"
+            : payload?.Text;
 
     private static ApiException TookTooLong() =>
         new(ApiError.Unavailable, "The export took too long. Narrow it by partition or time.");
