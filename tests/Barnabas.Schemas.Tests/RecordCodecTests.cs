@@ -232,6 +232,7 @@ public class RecordCodecTests
     [InlineData("0400000A0178", "{'a':'x'}", "O.A", false)]
     [InlineData("0400020A0178", "{'a':'x'}", "O.A", true)] // The map is counted.
     [InlineData("0400020807", "{'b':7}", "O.B", true)]
+    [InlineData("0400021007", "{'c':7}", "O.A O.B", true)] // B would take it for an unknown field.
     [InlineData("040002", "{}", "O.B O.A", true)]
     [InlineData("0400040807", "{'b':7}", "O.B", false)] // Exists only if the map is counted.
     public void Nested_messages_may_be_numbered_with_map_entries(string hex, string json, string names, bool warns)
@@ -239,7 +240,7 @@ public class RecordCodecTests
         RecordCodec codec = Samples.Codec(Protobuf, """
             syntax = 'proto3';
             message O { map<string, string> m = 1;
-              message A { optional string a = 1; } message B { optional int32 b = 1; } }
+              message A { optional string a = 1; optional int32 c = 2; } message B { optional int32 b = 1; } }
             """);
         byte[] data = Convert.FromHexString(hex);
         Validate(codec, data);

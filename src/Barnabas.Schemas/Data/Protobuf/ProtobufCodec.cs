@@ -66,7 +66,7 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
         string? first = null;
         foreach (ProtoType type in types)
         {
-            if (ProblemOf(type, data, budget) is not { } problem)
+            if (ProblemOf(type, data, budget, out _) is not { } problem)
             {
                 return;
             }
@@ -77,7 +77,9 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
         throw new FormatException(first);
     }
 
-    /// <summary>The candidates that the body fits, or all of them if it is not known to fit any.</summary>
+    /// <summary>
+    /// The candidates that the body fits, first those that declare all its fields; or all if none is known to fit.
+    /// </summary>
     private List<ProtoType> Narrow(List<ProtoType> types, ReadOnlySpan<byte> body, WorkBudget? budget = null)
     {
         if (types.Count == 1)
@@ -87,13 +89,14 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
 
         budget ??= new WorkBudget(StepsFor(body.Length));
         List<ProtoType> fitting = [];
+        int exact = 0;
         try
         {
             foreach (ProtoType type in types)
             {
-                if (ProblemOf(type, body, budget) is null)
+                if (ProblemOf(type, body, budget, out bool hasUnknownFields) is null)
                 {
-                    fitting.Add(type);
+                    fitting.Insert(hasUnknownFields ? fitting.Count : exact++, type);
                 }
             }
         }
@@ -105,11 +108,14 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
         return fitting.Count > 0 ? fitting : types;
     }
 
-    private string? ProblemOf(ProtoType type, ReadOnlySpan<byte> body, WorkBudget budget)
+    private string? ProblemOf(ProtoType type, ReadOnlySpan<byte> body, WorkBudget budget, out bool hasUnknownFields)
     {
+        hasUnknownFields = false;
         try
         {
-            new ProtobufValidator(budget).Validate(messages[type], body);
+            ProtobufValidator validator = new(budget);
+            validator.Validate(messages[type], body);
+            hasUnknownFields = validator.HasUnknownFields;
             return null;
         }
         catch (FormatException failure)

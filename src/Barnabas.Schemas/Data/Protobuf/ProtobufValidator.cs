@@ -11,6 +11,8 @@ internal struct ProtobufValidator(WorkBudget budget)
 
     private string? _field;
 
+    public bool HasUnknownFields { get; private set; }
+
     public void Validate(ProtoMessage message, ReadOnlySpan<byte> data)
     {
         try
@@ -56,6 +58,7 @@ internal struct ProtobufValidator(WorkBudget budget)
 
             ProtoMessage.Field? field = message?.ByNumber.GetValueOrDefault(number);
             _field = field?.Name ?? outer;
+            HasUnknownFields |= field is null;
             seen?.Add(number);
             SkipValue(field, number, wireType, ref input, depth);
             _field = outer;
