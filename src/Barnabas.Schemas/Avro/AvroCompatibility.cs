@@ -59,6 +59,10 @@ internal sealed class AvroCompatibility(Comparison comparison)
             comparison.Report($"the reader's decimal has precision {reader.Precision} and scale {reader.Scale}, "
                 + $"the writer's {writer.Precision} and {writer.Scale}");
         }
+        else if ((reader.IsBigDecimal && writer.Scale is not null) || (writer.IsBigDecimal && reader.Scale is not null))
+        {
+            comparison.Report("a decimal and a big-decimal have different encodings");
+        }
         else if (reader.TimeUnit is not null && writer.TimeUnit is not null && reader.TimeUnit != writer.TimeUnit)
         {
             comparison.Report($"the reader's time has another unit: {reader.TimeUnit} instead of {writer.TimeUnit}");

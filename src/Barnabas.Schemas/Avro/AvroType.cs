@@ -49,12 +49,17 @@ internal sealed class AvroType(string kind, JsonElement source)
     public int? Precision { get; } =
         kind is "bytes" or "fixed" && int.TryParse(Attribute(source, "precision"), out int digits) ? digits : null;
 
+    /// <summary>Each value has its own scale, so the bytes differ from those of a decimal.</summary>
+    public bool IsBigDecimal { get; } = kind == "bytes" && Attribute(source, "logicalType") == "big-decimal";
+
     /// <summary>What the number counts, if it is a date or a time.</summary>
     public string? TimeUnit { get; } = (kind, Attribute(source, "logicalType")) switch
     {
         ("int", "date") => "days",
-        ("int", "time-millis") or ("long", "timestamp-millis" or "local-timestamp-millis") => "milliseconds",
-        ("long", "time-micros" or "timestamp-micros" or "local-timestamp-micros") => "microseconds",
+        ("int", "time-millis") => "milliseconds since midnight",
+        ("long", "time-micros") => "microseconds since midnight",
+        ("long", "timestamp-millis" or "local-timestamp-millis") => "milliseconds",
+        ("long", "timestamp-micros" or "local-timestamp-micros") => "microseconds",
         ("long", "timestamp-nanos" or "local-timestamp-nanos") => "nanoseconds",
         _ => null,
     };
