@@ -113,7 +113,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
         }
 
         RegistryRecord record = RegistryRecord.Schema(key, id, content, guid);
-        bool opensContext = subject.Context != Subject.DefaultContext && _state.MaxId(subject.Context) == 0;
+        bool opensContext = subject.Context != Subject.DefaultContext && !_state.HasHadSchemas(subject.Context);
         return Decision.Write(
             ApiCall.Describe(key, id, guid ?? content.ComputeGuid(), content),
             subject,

@@ -12,6 +12,7 @@ internal sealed class RegistryState
     private readonly ConcurrentDictionary<IdKey, ImmutableList<SchemaVersion>> _ids = new();
     private readonly Dictionary<VersionKey, HashSet<SchemaVersion>> _referrers = [];
     private readonly Dictionary<string, int> _maxIds = [];
+    private readonly HashSet<string> _usedContexts = [];
     private int _revocations;
 
     public RegistryState() => Index = new SchemaIndex(Find);
@@ -28,8 +29,10 @@ internal sealed class RegistryState
     /// <summary>Those with a version, deleted or not.</summary>
     public IEnumerable<Subject> Subjects => _subjects.Keys;
 
-    /// <summary>Those that have ever had a schema.</summary>
+    /// <summary>Those that have ever had a schema or reserved ids.</summary>
     public IEnumerable<string> Contexts => _maxIds.Keys;
+
+    public bool HasHadSchemas(string context) => _usedContexts.Contains(context);
 
     public int MaxId(string context) => _maxIds.GetValueOrDefault(context);
 
@@ -149,6 +152,7 @@ internal sealed class RegistryState
 
         versions[version.Version] = version;
         string context = version.Subject.Context;
+        _usedContexts.Add(context);
         _ids[new IdKey(context, version.Id)] = WithId(context, version.Id).Insert(0, version);
         foreach (VersionKey target in version.References)
         {

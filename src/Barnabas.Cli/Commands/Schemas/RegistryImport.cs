@@ -6,6 +6,7 @@ namespace Barnabas.Cli;
 internal sealed class RegistryImport(RegistryConnection source, RegistryConnection target)
 {
     private const int ReferenceDepthMax = 100;
+    private const int ListLengthMax = 10_000_000;
 
     private static readonly string[] CopiedFields =
         ["id", "guid", "version", "schemaType", "references", "metadata", "ruleSet", "schema"];
@@ -22,8 +23,8 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         // Registries differ in whether the plain list has all contexts, and in whether they know this prefix.
         string[] subjects =
         [
-            .. (await source.GetAsync("subjects?deleted=true")).Texts()
-                .Union((await source.GetAsync("subjects?deleted=true&subjectPrefix=:*:")).Texts()),
+            .. (await ListAsync("subjects?deleted=true"))
+                .Union(await ListAsync("subjects?deleted=true&subjectPrefix=:*:")),
         ];
         string[] contexts = [.. subjects.Select(ContextOf).Prepend("").Distinct()];
         await ReadConfigsAsync(contexts.Concat(subjects));
@@ -35,7 +36,7 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         }
 
         int versions = _pending.Count;
-        await SetModeAsync(contexts, "IMPORT", maxIds: []);
+        await SetModeAsync(contexts, "IMPORT", maxIds);
         try
         {
             await WriteAsync();
@@ -48,10 +49,11 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
                     $"{_written.Count} versions are imported. The registry stays in IMPORT mode, so that new schemas "
                         + "do not take the remaining ids.",
                     "Repeat the command with --force, or give up with PUT /mode and {\"mode\":\"READWRITE\"}.",
+                    .. contexts.Skip(1).Select(static context => $"To give up, send the same to /mode/{context} too."),
                 ]);
         }
 
-        await SetModeAsync(contexts, "READWRITE", maxIds);
+        await SetModeAsync(contexts, "READWRITE", maxIds: []);
         return (subjects.Length, versions);
     }
 
@@ -65,14 +67,34 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
     private static string SettingPath(string kind, string scope) =>
         scope == "" ? kind : $"{kind}/{Uri.EscapeDataString(scope)}";
 
+    /// <summary>Some registries cut lists off silently. Others ignore the offset, and repeat the whole list.</summary>
+    private async Task<List<string>> ListAsync(string path, bool mayBeMissing = false)
+    {
+        List<string> items = [];
+        HashSet<string> seen = [];
+        string[] page = (mayBeMissing ? await source.FindAsync(path) : await source.GetAsync(path)).Texts();
+        while (Array.FindAll(page, seen.Add) is [_, ..] added)
+        {
+            items.AddRange(added);
+            if (items.Count > ListLengthMax)
+            {
+                throw new CommandFailure($"{source}/{path} lists more than {ListLengthMax} items.");
+            }
+
+            page = (await source.FindAsync($"{path}{(path.Contains('?') ? '&' : '?')}offset={items.Count}")).Texts();
+        }
+
+        return items;
+    }
+
     private async Task ReadVersionsAsync(string[] subjects)
     {
         foreach (string subject in subjects)
         {
             string versions = $"{RegistryConnection.PathOf(subject)}/versions";
             // In this order, a version that is added meanwhile is not taken for a deleted one.
-            string[] all = (await source.GetAsync($"{versions}?deleted=true")).Texts();
-            HashSet<string> live = [.. (await source.FindAsync(versions)).Texts()];
+            List<string> all = await ListAsync($"{versions}?deleted=true");
+            HashSet<string> live = [.. await ListAsync(versions, mayBeMissing: true)];
             foreach (string version in all)
             {
                 JsonObject json = (await source.GetAsync($"{PathOf(subject, version)}?deleted=true")).Members();
