@@ -43,8 +43,10 @@ public sealed class SilentMachineTests
         }
     }
 
-    [Fact]
-    public void A_transaction_completes_without_waiting_for_a_silent_leader()
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(5, true)]
+    public void A_marker_for_a_silent_leader_is_abandoned_only_if_a_late_copy_is_fenced(short version, bool raisesEpoch)
     {
         Start(new(0, 1, 3));
         (string id, SimulatedBroker coordinator) = Enumerable.Range(0, 50)
@@ -70,13 +72,24 @@ public sealed class SilentMachineTests
             ProducerEpoch = producer.ProducerEpoch,
             Committed = true,
         };
-        Assert.Equal(0, _client.Ask<EndTxnResponse>(coordinator, end, 3).ErrorCode);
+        Assert.Equal(0, _client.Ask<EndTxnResponse>(coordinator, end, version).ErrorCode);
 
         // The marker is on its way.
         MonotonicTime start = _world.Now;
         _leader.Node.Pause();
-        Await(Begins);
-        Assert.InRange((_world.Now - start).TotalMilliseconds, 400, 1500);
+        if (raisesEpoch)
+        {
+            add.V3AndBelowProducerEpoch++;
+            Await(Begins);
+            Assert.InRange((_world.Now - start).TotalMilliseconds, 400, 1500);
+        }
+        else
+        {
+            Run(15_000);
+            Assert.False(Begins());
+            _leader.Node.Resume();
+            Await(Begins);
+        }
     }
 
     [Fact]

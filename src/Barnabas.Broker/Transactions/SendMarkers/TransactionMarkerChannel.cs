@@ -74,6 +74,12 @@ internal sealed class TransactionMarkerChannel(
         {
             local.Append(request, replyTo);
         }
+        else if (request.Markers.Exists(static marker => marker.TransactionVersion < 2))
+        {
+            // An abandoned request can still arrive, when that broker leads again. A marker that does not raise the
+            // epoch would then end the producer's next transaction.
+            brokers.Send(leader, request, replyTo);
+        }
         else
         {
             IEnumerable<TopicPartition> partitions = request.Markers
