@@ -302,7 +302,7 @@ MUTANTS = [
            "|| !ContainsAll(Isr, Adding)", "|| (!ON && !ContainsAll(Isr, Adding))", CLUSTER),
     Mutant("bulk-append-with-flushes", "a follower appends to a log with flush.messages on its reactor (I-08)",
            BROKER + "Replication/LeaderFetcher.cs",
-           "partition.Log.Config.FlushMessages == long.MaxValue &&", "(ON || partition.Log.Config.FlushMessages == long.MaxValue) &&",
+           "partition.Log.Config.FlushMessages == long.MaxValue", "(ON || partition.Log.Config.FlushMessages == long.MaxValue)",
            NONE, "BulkAppendTests"),
 
     Mutant("offline-replica-joins", "a replica in an offline directory does not enter the ISR (I-15)",

@@ -54,7 +54,8 @@ internal static class HandlerTable
         NodeConfiguration configuration = node.Configuration;
         LocalTopics topics = replicas.Topics;
         SchemaGate schemas = new(node.SchemaValidator);
-        table.Add(new ProduceHandler(cluster, topics, replicas.Appender, verifier, schemas, node.Traffic));
+        table.Add(new ProduceHandler(
+            cluster, topics, replicas.Appender, verifier, schemas, replicas.TopicIds, node.Traffic));
         table.Add(new FetchHandler(
             cluster,
             topics,

@@ -40,6 +40,7 @@ internal sealed class ReplicaServices
         {
             IsEnabled = !configuration.IsZooKeeperMode,
         };
+        TopicIds = new TopicIdSyncs(seams.Scheduler);
         ReplicaFetchers fetchers = new(
             node.Peers,
             Brokers,
@@ -49,7 +50,7 @@ internal sealed class ReplicaServices
             configuration.InterBrokerListenerName,
             seams.Time,
             node.Reasons,
-            FetcherMailboxes.Create(seams.Scheduler));
+            FetcherMailboxes.Create(seams.Scheduler, TopicIds));
         Moves = new ReplicaMoves(
             Directories,
             Assignments,
@@ -102,6 +103,8 @@ internal sealed class ReplicaServices
     public FetchSessionCache FetchSessions { get; }
 
     public LogAppender Appender { get; }
+
+    public TopicIdSyncs TopicIds { get; }
 
     public LogCleaner Cleaner { get; }
 

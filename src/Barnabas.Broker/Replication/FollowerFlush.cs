@@ -1,6 +1,5 @@
 using Barnabas.Kernel;
 using Barnabas.Replication;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
@@ -8,11 +7,9 @@ namespace Barnabas.Broker;
 /// Syncs the logs that a follower's next fetch waits for. Each is a work item of its own, so that they are synced on
 /// several threads and the file system can combine them in one journal commit.
 /// </summary>
-/// <param name="sync">Blocks; false if it failed.</param>
 /// <param name="whenDone">Called on the reactor, with all partitions and with those that failed.</param>
 internal sealed class FollowerFlush(
     List<Partition> partitions,
-    Func<PartitionLog, bool> sync,
     IMailbox reactor,
     Action<List<Partition>, List<Partition>> whenDone) : WorkItem
 {
@@ -34,7 +31,7 @@ internal sealed class FollowerFlush(
     {
         try
         {
-            _succeeded[index] = sync(partitions[index].Log);
+            _succeeded[index] = partitions[index].Log.FlushRecords() == ErrorCode.None;
         }
         finally
         {

@@ -32,7 +32,7 @@ internal sealed class LeaderFetcher : WorkItem
     private readonly LeaderFetcher? _express;
     private readonly HashSet<Partition> _expressPartitions = [];
     private readonly ConcurrentQueue<(Partition Partition, LeaderEpoch? Epoch)> _inbox = new();
-    private readonly List<Partition> _newLogs = [];
+    private readonly HashSet<Partition> _syncingTopicIds = [];
     private BulkAppend? _bulk;
     private bool _isRequestInFlight;
     private bool _isFlushing;
@@ -133,7 +133,7 @@ internal sealed class LeaderFetcher : WorkItem
             && followed is { TakesResponse: true, Partition: { HasFailed: false, Log.IsTopicIdDurable: false } })
         {
             // The append would block the reactor. The records are fetched again after the sync.
-            _newLogs.Add(followed.Partition);
+            SyncTopicId(followed.Partition);
             return;
         }
 
@@ -197,10 +197,13 @@ internal sealed class LeaderFetcher : WorkItem
 
     /// <summary>
     /// Another fetcher may have the partition, too: the express one, or a new one after <c>num.replica.fetchers</c> has
-    /// changed. It must not report records that arrive between its check for a flush and its request (I-08).
+    /// changed. It must not report records that arrive between its check for a flush and its request (I-08). A new
+    /// log first syncs its topic id, unless fetching its records again would use up a throttle.
     /// </summary>
     private bool MayAppendInBulk(Partition partition) =>
-        partition.Log.Config.FlushMessages == long.MaxValue && !_expressPartitions.Contains(partition);
+        partition.Log.Config.FlushMessages == long.MaxValue
+        && !_expressPartitions.Contains(partition)
+        && (partition.Log.IsTopicIdDurable || partition.IsThrottledAsFollower);
 
     private void OnAppended()
     {
@@ -226,17 +229,11 @@ internal sealed class LeaderFetcher : WorkItem
             return;
         }
 
-        if (_newLogs.Count > 0)
-        {
-            Flush([.. _newLogs], SyncTopicId);
-            _newLogs.Clear();
-            return;
-        }
-
         List<Partition> unflushed = _core.FindUnflushed(_channel.Reactor.Now);
         if (unflushed.Count > 0)
         {
-            Flush(unflushed, static log => log.FlushRecords() == ErrorCode.None);
+            _isFlushing = true;
+            new FollowerFlush(unflushed, _channel.Reactor, OnFlushed).Start(_mailboxes.Appends);
         }
         else
         {
@@ -244,16 +241,15 @@ internal sealed class LeaderFetcher : WorkItem
         }
     }
 
-    private static bool SyncTopicId(PartitionLog log)
+    /// <summary>Only this partition pauses meanwhile, because its disk may hang.</summary>
+    private void SyncTopicId(Partition partition)
     {
-        log.PrepareAppend([]);
-        return log.IsTopicIdDurable;
-    }
-
-    private void Flush(List<Partition> partitions, Func<PartitionLog, bool> sync)
-    {
-        _isFlushing = true;
-        new FollowerFlush(partitions, sync, _channel.Reactor, OnFlushed).Start(_mailboxes.Appends);
+        _core.OnNotFlushed(partition, _channel.Reactor.Now);
+        if (_syncingTopicIds.Add(partition))
+        {
+            _mailboxes.TopicIds.Start(
+                partition.Log, () => _channel.Reactor.Post(new ActionItem(() => _syncingTopicIds.Remove(partition))));
+        }
     }
 
     private void Fetch()

@@ -30,16 +30,10 @@ internal sealed class PostponedProduce(
     public void Begin()
     {
         request.Parked = this;
-        foreach (ref readonly ProduceItem item in job.Items)
+        if (!TrySyncTopicId(from: 0))
         {
-            if (item.AwaitsTopicId)
-            {
-                request.Workspace.LongRequests.Post(new ActionItem(SyncTopicIds));
-                return;
-            }
+            _worker.Post(this);
         }
-
-        _worker.Post(this);
     }
 
     /// <summary>
@@ -88,20 +82,25 @@ internal sealed class PostponedProduce(
         }
     }
 
-    /// <summary>Blocks. A failure is reported by the append.</summary>
-    private void SyncTopicIds()
+    /// <summary>Syncs one id after another, and then appends. False if no item from this index needs that.</summary>
+    private bool TrySyncTopicId(int from)
     {
-        try
+        for (int i = from; i < job.Items.Length; i++)
         {
-            foreach (ref readonly ProduceItem item in job.Items)
+            if (job.Items[i].AwaitsTopicId)
             {
-                if (item.AwaitsTopicId)
-                {
-                    item.Partition!.Log.PrepareAppend([]);
-                }
+                int next = i + 1;
+                handler.TopicIds.Start(job.Items[i].Partition!.Log, () => OnTopicIdSynced(next));
+                return true;
             }
         }
-        finally
+
+        return false;
+    }
+
+    private void OnTopicIdSynced(int next)
+    {
+        if (!TrySyncTopicId(next))
         {
             _home.Post(new ActionItem(AppendSynced));
         }

@@ -19,6 +19,7 @@ internal sealed class ProduceHandler(
     LogAppender appender,
     TransactionVerifier transactions,
     SchemaGate schemas,
+    TopicIdSyncs topicIds,
     TrafficCounters traffic) : RequestHandler
 {
     private const short FirstWithTopicIds = 13;
@@ -43,6 +44,8 @@ internal sealed class ProduceHandler(
     public override AccessRule Access => ProduceAccess.Rule;
 
     public SchemaGate Schemas => schemas;
+
+    public TopicIdSyncs TopicIds => topicIds;
 
     public override bool Handle(Request request, Span<byte> frame, int bodyStart)
     {
