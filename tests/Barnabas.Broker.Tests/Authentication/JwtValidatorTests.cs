@@ -113,6 +113,7 @@ public sealed class JwtValidatorTests : IDisposable
     [Theory]
     [InlineData("'e':'AQAB','x5c':['@','@'],'x5u':'a','d':'AQAB'", true)]
     [InlineData("'e':'AQAB','x5c':[],'x5u':null,'p':5", true)]
+    [InlineData("'e':'AQAB','x5c':['%','%']", true)]
     [InlineData("'e':'Aw','x5c':['@']", false)]
     [InlineData("'e':'AQAB','x5c':'@'", false)]
     [InlineData("'e':'AQAB','x5c':['@','AAAA']", false)]
@@ -129,6 +130,7 @@ public sealed class JwtValidatorTests : IDisposable
             new CertificateRequest("CN=a", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
                 .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow);
         string key = $"{{'kty':'RSA','n':'{Base64Url.EncodeToString(rsa.ExportParameters(false).Modulus)}',{members}}}"
+            .Replace("%", Base64Url.EncodeToString(certificate.RawData))
             .Replace("@", Convert.ToBase64String(certificate.RawData)).Replace('\'', '"');
         Assert.Equal(isUsed, SigningKey.Parse(JsonElement.Parse(key)) is not null);
     }

@@ -33,7 +33,7 @@ internal sealed class SigningKey
         (_sha1Thumbprint, _sha256Thumbprint) = (key.Text("x5t"), key.Text("x5t#S256"));
         if (key.Texts("x5c") is [var first, ..])
         {
-            using X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(Convert.FromBase64String(first));
+            using X509Certificate2 certificate = LoadCertificate(first);
             if (!Certifies(certificate, numbers))
             {
                 throw new FormatException();
@@ -79,7 +79,7 @@ internal sealed class SigningKey
         JwtObject key = new(json);
         foreach (string certificate in key.Texts("x5c").Skip(1))
         {
-            X509CertificateLoader.LoadCertificate(Convert.FromBase64String(certificate)).Dispose();
+            LoadCertificate(certificate).Dispose();
         }
 
         string[] privateNumbers = !json.TryGetProperty("d", out _) ? []
@@ -88,6 +88,14 @@ internal sealed class SigningKey
         return (!json.TryGetProperty("x5c", out JsonElement chain) || chain.ValueKind == JsonValueKind.Array)
             && key["x5u"].ValueKind is JsonValueKind.Undefined or JsonValueKind.String
             && Array.TrueForAll(privateNumbers, name => key.Text(name) is not null);
+    }
+
+    /// <summary>Like Apache Kafka, accepts both alphabets of base64, with or without padding.</summary>
+    private static X509Certificate2 LoadCertificate(string text)
+    {
+        string digits = string.Concat(text.Split()).TrimEnd('=').Replace('-', '+').Replace('_', '/');
+        return X509CertificateLoader.LoadCertificate(
+            Convert.FromBase64String(digits.PadRight((digits.Length + 3) / 4 * 4, '=')));
     }
 
     private static bool Certifies(X509Certificate2 certificate, JsonWebKey key)

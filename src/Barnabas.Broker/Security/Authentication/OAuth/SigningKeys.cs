@@ -94,7 +94,7 @@ internal sealed class SigningKeys(string name, Func<string> read, TimeProvider t
 
         failure = found is not null ? null
             : isCurrent ? new LoginFailure(
-                $"the key that has signed the token is not in {name}",
+                $"the key that has signed the token is not in {name}, or is unusable",
                 $"Check that {SaslKeys.JwksUrl.Name} belongs to the client's provider")
             : new LoginFailure($"the keys of {name} are not available", "Check that this node can reach the provider")
             {
