@@ -50,9 +50,10 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
     /// <summary>The broker accepts no connection from this address.</summary>
     public bool IsBanned(IPAddress address) => _broker?.IsBanned(address) ?? false;
 
-    /// <summary>ACLs may give the user fewer rights at this address, null if unknown, than at another.</summary>
-    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
-        _broker?.IsRestrictedByHost(principal, mayHaveGroups, address) ?? true;
+    /// <summary>ACLs may give the user fewer rights at this address than at the others. Null is unknown.</summary>
+    public bool IsRestrictedByHost(
+        string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
+        _broker?.IsRestrictedByHost(principal, groups, address, others) ?? true;
 
     public TlsParameters? TlsOf(string listener) =>
         _broker?.Tls.FirstOrDefault(status => status.Name == listener)?.Parameters;

@@ -98,7 +98,7 @@ public sealed class ConsoleApplication : IAsyncDisposable
 
         await RequireCredentialsAsync(session, route);
         HostAclGuard hosts = new(_options, context, session);
-        hosts.Check();
+        await hosts.CheckAsync();
         using CancellationTokenSource cancellation =
             CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, session.Ended);
         cancellation.CancelAfter(route.Timeout);

@@ -33,10 +33,14 @@ public sealed record ConsoleOptions
     public Func<IPAddress, bool> IsBanned { get; init; } = static _ => false;
 
     /// <summary>
-    /// Whether ACLs with a host restrict a user, so that the API refuses her. Takes the principal, whether it may have
-    /// groups, and the browser's address. Null stands for unknown.
+    /// Whether ACLs with a host restrict a user, so that the API refuses her. Takes the principal, its groups,
+    /// the browser's address, and those at which the brokers see the console. Null stands for unknown.
     /// </summary>
-    public Func<string?, bool, IPAddress?, bool> IsRestrictedByHost { get; init; } = static (_, _, _) => false;
+    public Func<string?, string[]?, IPAddress?, IPAddress[]?, bool> IsRestrictedByHost { get; init; } =
+        static (_, _, _, _) => false;
+
+    /// <summary>A token that is valid for longer is refused, even if the brokers accept it.</summary>
+    public TimeSpan? TokenLifetimeMax { get; init; }
 
     /// <summary>Accept passwords over HTTP without TLS also from other machines.</summary>
     public bool AllowsPlainHttp { get; init; }

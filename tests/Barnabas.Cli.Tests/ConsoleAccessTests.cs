@@ -57,7 +57,7 @@ public class ConsoleAccessTests
         "B, OAUTHBEARER")]
     [InlineData(
         Three + "sasl.enabled.mechanisms=OAUTHBEARER;listener.name.b.oauthbearer.connections.max.reauth.ms=9",
-        "refused, local")]
+        "B, OAUTHBEARER")]
     [InlineData(Three + "sasl.enabled.mechanisms=OAUTHBEARER;connections.max.reauth.ms=9", "B, OAUTHBEARER")]
     [InlineData("", "IN, local")]
     [InlineData("barnabas.metrics.listener=localhost:9404", "IN, local")]

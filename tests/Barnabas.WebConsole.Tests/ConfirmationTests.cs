@@ -103,6 +103,16 @@ public sealed class ConfirmationTests
         using Browser browser = await console.OpenAsync();
         var login = new { token = $"{signed}.{Base64Url.EncodeToString(signature)}" };
         Assert.Equal("bob", (await browser.PostAsync("login", login)).At("user"));
+
+        await using Served strict = new(Served.OptionsFor(cluster) with
+        {
+            Mechanisms = ["OAUTHBEARER"],
+            Time = _time,
+            TokenLifetimeMax = TimeSpan.FromSeconds(500),
+        });
+        using Browser refused = await strict.OpenAsync();
+        Assert.StartsWith("401", await refused.ErrorAsync("login", login), StringComparison.Ordinal);
+
         _time.Now += TimeSpan.FromSeconds(600);
         Assert.Equal("401 unauthenticated", await browser.ErrorAsync("topics"));
 

@@ -1,11 +1,11 @@
 using System.Net;
-using Barnabas.Client;
 using Barnabas.Metadata;
 
 namespace Barnabas.WebConsole.Tests;
 
 /// <summary>The console is no way around ACLs with a host.</summary>
-public sealed class HostAclTests
+[Collection(nameof(OpenNode))]
+public sealed class HostAclTests(OpenNode node)
 {
     [Theory]
     [InlineData("Allow User:ann * Read;Deny User:ann * Write", false)]
@@ -22,7 +22,30 @@ public sealed class HostAclTests
     public void Fewer_rights_than_elsewhere_are_a_restriction(
         string acls, bool expected, bool mayHaveGroups = false, string? principal = "User:ann") =>
         Assert.Equal(
-            expected, HostLimits.Restrict(Parse(acls), principal, mayHaveGroups, IPAddress.Parse("127.0.0.2")));
+            expected,
+            HostLimits.Restrict(Parse(acls), principal, mayHaveGroups ? null : [], IPAddress.Parse("127.0.0.2"), null));
+
+    [Theory]
+    [InlineData("Allow User:* 127.0.0.9 Read", false)]
+    [InlineData("Allow User:* 127.0.0.5 Read", true)]
+    [InlineData("Deny User:* 127.0.0.0/24 Read", false)]
+    [InlineData("Deny User:* 127.0.0.0/30 Read", true)]
+    [InlineData("Deny Group:a 127.0.0.2 Read", true)]
+    [InlineData("Deny Group:b 127.0.0.2 Read", false)]
+    public void Only_what_the_user_gains_through_the_console_counts(string acls, bool expected)
+    {
+        IPAddress[] console = [IPAddress.Loopback, IPAddress.Parse("127.0.0.5")];
+        Assert.Equal(
+            expected, HostLimits.Restrict(Parse(acls), "User:ann", ["a"], IPAddress.Parse("127.0.0.2"), console));
+    }
+
+    [Fact]
+    public void All_brokers_must_report_an_address_and_the_same_groups()
+    {
+        Assert.Null(SessionIdentity.Of([new() { ClientAddress = "::1" }, new()]).Addresses);
+        Assert.Null(SessionIdentity.Of(
+            [new() { ClientAddress = "::1", UserGroups = ["a"] }, new() { ClientAddress = "::1" }]).Groups);
+    }
 
     [Theory]
     [InlineData("X-Forwarded-For", "127.0.0.2", true)]
@@ -31,11 +54,10 @@ public sealed class HostAclTests
     [InlineData("Accept", "*/*", false)]
     public async Task A_new_ACL_applies_to_an_open_session(string header, string value, bool isRefused)
     {
-        AclIndex acls = AclIndex.Empty;
-        await using Served console = new(new ConsoleOptions
+        AclIndex acls = Parse("Allow User:* 127.0.0.9 Read");
+        await using Served console = new(Served.OptionsFor(node.Cluster) with
         {
-            Cluster = static () => new ClientOptions { BootstrapServers = ClosedPort.Address },
-            IsRestrictedByHost = (user, groups, address) => HostLimits.Restrict(acls, user, groups, address),
+            IsRestrictedByHost = (user, groups, address, own) => HostLimits.Restrict(acls, user, groups, address, own),
         });
         using Browser browser = new(console.Address);
 

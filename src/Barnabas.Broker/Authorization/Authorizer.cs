@@ -88,10 +88,11 @@ internal sealed class Authorizer(
         return cluster.Image.AclIndex.Matching(denying).Any(acl => groups.Contains(acl.Principal));
     }
 
-    /// <summary>ACLs may give the user fewer rights at this address, null if unknown, than at another.</summary>
-    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
-        !settings.OnlyLogs && !_policy.Identify(principal ?? "", [], IPAddress.None).IsSuperUser
-        && HostLimits.Restrict(cluster.Image.AclIndex, principal, mayHaveGroups, address);
+    /// <summary>ACLs may give the user fewer rights at this address than at the others. Null is unknown.</summary>
+    public bool IsRestrictedByHost(
+        string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
+        !settings.OnlyLogs && !_policy.Identify(principal ?? "", groups ?? [], IPAddress.None).IsSuperUser
+        && HostLimits.Restrict(cluster.Image.AclIndex, principal, groups, address, others);
 
     private bool Conclude(
         AccessDecision decision,

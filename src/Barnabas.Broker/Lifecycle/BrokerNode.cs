@@ -191,9 +191,10 @@ public sealed class BrokerNode
     /// <summary>The broker accepts no connection from this address.</summary>
     public bool IsBanned(IPAddress address) => _opened?.Runtime?.IsBanned(address) ?? false;
 
-    /// <summary>ACLs may give the user fewer rights at this address, null if unknown, than at another.</summary>
-    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
-        _opened?.Runtime?.IsRestrictedByHost(principal, mayHaveGroups, address) ?? true;
+    /// <summary>ACLs may give the user fewer rights at this address than at the others. Null is unknown.</summary>
+    public bool IsRestrictedByHost(
+        string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
+        _opened?.Runtime?.IsRestrictedByHost(principal, groups, address, others) ?? true;
 
     /// <summary>
     /// Leaves the cluster and closes the connections and logs. <paramref name="whenClosed"/> is called on a mailbox

@@ -75,8 +75,9 @@ internal sealed class NodeRuntime
 
     public bool IsBanned(IPAddress address) => _listeners?.BrokerQuota.IsBanned(address) ?? false;
 
-    public bool IsRestrictedByHost(string? principal, bool mayHaveGroups, IPAddress? address) =>
-        _shared.Authorizer?.IsRestrictedByHost(principal, mayHaveGroups, address) ?? false;
+    public bool IsRestrictedByHost(
+        string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
+        _shared.Authorizer?.IsRestrictedByHost(principal, groups, address, others) ?? false;
 
     public ClusterGateway CreateGateway(string name) =>
         new(name, _node.Seams, _node.Codecs, _shared.Cluster, _shared.Configs, _node.Peers, Source)

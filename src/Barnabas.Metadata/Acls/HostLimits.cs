@@ -10,9 +10,11 @@ public static class HostLimits
 
     /// <summary>True if in doubt. Visits all ACLs.</summary>
     /// <param name="principal">Null if it is unknown, so that all ACLs count.</param>
-    /// <param name="mayHaveGroups">The ACLs of every group count, because the user's groups are unknown.</param>
+    /// <param name="groups">Null if they are unknown, so that the ACLs of every group count.</param>
     /// <param name="address">Null if it is unknown.</param>
-    public static bool Restrict(AclIndex acls, string? principal, bool mayHaveGroups, IPAddress? address)
+    /// <param name="others">The addresses to compare it with; null for all.</param>
+    public static bool Restrict(
+        AclIndex acls, string? principal, string[]? groups, IPAddress? address, IPAddress[]? others)
     {
         HashSet<AccessControlEntry> allowedHere = [];
         List<AccessControlEntry> allowedElsewhere = [];
@@ -24,24 +26,30 @@ public static class HostLimits
                 continue;
             }
 
-            bool isHere = isEverywhere
-                || (address is not null && hosts.Contains(HostRange.NumberOf(address, out bool isV4), isV4));
+            bool isHere = isEverywhere || (address is not null && Matches(address));
             if (acl.PermissionType == AclPermissionType.Allow)
             {
-                ICollection<AccessControlEntry> allowed = isHere ? allowedHere : allowedElsewhere;
-                allowed.Add(acl with { Host = AccessControlEntry.Wildcard });
+                if (isHere || others is null || Array.Exists(others, Matches))
+                {
+                    ICollection<AccessControlEntry> allowed = isHere ? allowedHere : allowedElsewhere;
+                    allowed.Add(acl with { Host = AccessControlEntry.Wildcard });
+                }
             }
-            else if (!isEverywhere && (isHere || address is null))
+            else if (!isEverywhere && (isHere || address is null)
+                && (others is null || !Array.TrueForAll(others, Matches)))
             {
                 return true;
             }
+
+            bool Matches(IPAddress host) => hosts.Contains(HostRange.NumberOf(host, out bool isV4), isV4);
         }
 
         return allowedElsewhere.Exists(acl => !allowedHere.Overlaps(Covering(acl, principal ?? acl.Principal)));
 
         bool MayApply(AccessControlEntry acl) => principal is null || acl.Principal == principal
             || acl.Principal == AccessControlEntry.Everybody
-            || (mayHaveGroups && acl.Principal.StartsWith(AccessPolicy.GroupPrefix, StringComparison.Ordinal));
+            || (acl.Principal.StartsWith(AccessPolicy.GroupPrefix, StringComparison.Ordinal)
+                && (groups is null || groups.Contains(acl.Principal[AccessPolicy.GroupPrefix.Length..])));
     }
 
     /// <summary>ACLs that allow the user at least as much as this one.</summary>

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Barnabas.WebConsole;
 
 /// <summary>
-/// Keeps a request from bypassing ACLs with a host. The brokers see the console's address, which routing and NAT
-/// choose, so the user must have all rights at the browser's address that she has at any other.
+/// Keeps a request from bypassing ACLs with a host. The brokers see the console's address, so the user must have
+/// all rights at the browser's address that she has there.
 /// </summary>
 internal sealed class HostAclGuard(ConsoleOptions options, HttpContext context, UserSession session)
 {
@@ -13,9 +13,9 @@ internal sealed class HostAclGuard(ConsoleOptions options, HttpContext context, 
 
     private readonly IPAddress?[] _addresses = AddressesOf(context, options.TrustedProxies);
 
-    public void Check()
+    public async Task CheckAsync()
     {
-        if (Array.FindAll(_addresses, IsRestricted) is [var address, ..])
+        if (await FindRestrictedAsync(context.RequestAborted) is [var address, ..])
         {
             string where = address is null
                 ? "behind a proxy that does not report your address or is not in barnabas.console.trusted.proxies"
@@ -30,14 +30,20 @@ internal sealed class HostAclGuard(ConsoleOptions options, HttpContext context, 
     /// <summary>Cancels a long request, such as a live view, when a new ACL restricts its user.</summary>
     public async Task WatchAsync(CancellationTokenSource request)
     {
-        while (_addresses is not [] && !request.IsCancellationRequested)
+        try
         {
-            await Task.Delay(WatchInterval, options.Time, request.Token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!request.IsCancellationRequested && Array.Exists(_addresses, IsRestricted))
+            while (_addresses is not [])
             {
-                await request.CancelAsync();
+                await Task.Delay(WatchInterval, options.Time, request.Token);
+                if (await FindRestrictedAsync(request.Token) is not [])
+                {
+                    await request.CancelAsync();
+                }
             }
+        }
+        catch (OperationCanceledException)
+        {
+            await request.CancelAsync();
         }
     }
 
@@ -56,11 +62,22 @@ internal sealed class HostAclGuard(ConsoleOptions options, HttpContext context, 
         };
     }
 
-    private bool IsRestricted(IPAddress? address)
+    private async Task<IPAddress?[]> FindRestrictedAsync(CancellationToken cancellation)
     {
         // Only the brokers know whom a token names.
         bool hasToken = session.Options.Sasl?.Mechanism == "OAUTHBEARER";
         string? user = hasToken ? session.Credentials?.User : session.User ?? "ANONYMOUS";
-        return options.IsRestrictedByHost(user is null ? null : $"User:{user}", hasToken, address);
+        string? principal = user is null ? null : $"User:{user}";
+        string[]? groups = hasToken ? null : [];
+        if (!Array.Exists(_addresses, address => options.IsRestrictedByHost(principal, groups, address, null)))
+        {
+            return [];
+        }
+
+        SessionIdentity seen =
+            await session.Caches.GetAsync("identity", ended => SessionIdentity.ReadAsync(session, ended), cancellation);
+        return Array.FindAll(
+            _addresses,
+            address => options.IsRestrictedByHost(principal, groups ?? seen.Groups, address, seen.Addresses));
     }
 }

@@ -71,6 +71,12 @@ internal sealed class SessionStore : IAsyncDisposable
             throw new KafkaException(ErrorCode.SaslAuthenticationFailed, "the token has expired");
         }
 
+        if (form.Token is { } claims
+            && (claims.Expiry ?? DateTimeOffset.MaxValue) - _options.Time.GetUtcNow() > _options.TokenLifetimeMax)
+        {
+            throw new KafkaException(ErrorCode.SaslAuthenticationFailed, "the token is valid for too long");
+        }
+
         UserSession session = new(
             form.User, UserSession.NewSecret(), Cluster() with { Sasl = credentials }, _options.Time.GetUtcNow());
         try

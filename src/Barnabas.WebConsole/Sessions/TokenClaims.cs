@@ -11,6 +11,7 @@ internal sealed record TokenClaims(string Subject, string Label, DateTimeOffset?
 {
     private const string NoSubject = "token";
     private const int FingerprintBytes = 8;
+    private const double ExpirySecondsMax = 2e11;
 
     public static TokenClaims Of(string token)
     {
@@ -29,7 +30,7 @@ internal sealed record TokenClaims(string Subject, string Label, DateTimeOffset?
             return (
                 claims.TryGetProperty("sub", out JsonElement subject) ? subject.GetString() ?? NoSubject : NoSubject,
                 claims.TryGetProperty("exp", out JsonElement end)
-                    ? DateTimeOffset.UnixEpoch.AddSeconds(Math.Clamp(end.GetDouble(), 0, uint.MaxValue))
+                    ? DateTimeOffset.UnixEpoch.AddSeconds(Math.Clamp(end.GetDouble(), 0, ExpirySecondsMax))
                     : null);
         }
         catch (Exception failure) when (failure is FormatException or JsonException or InvalidOperationException)

@@ -72,6 +72,8 @@ internal sealed class DescribeClusterHandler(
         if (message.IncludeLogin)
         {
             response.User = request.Context.Principal.Name;
+            response.UserGroups = [.. request.Context.Principal.Groups];
+            response.ClientAddress = request.Context.Address.ToString();
             response.CredentialFreshness = (sbyte)(image.ScramCredentials == source.CommittedImage.ScramCredentials
                 ? source.Freshness
                 : MetadataFreshness.Stale);

@@ -20,6 +20,9 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
     /// <summary>There is no login, and nobody has decided to serve other machines anyway.</summary>
     public bool IsLocalOnly { get; private init; }
 
+    /// <summary>The limit of another listener, if the chosen one has none.</summary>
+    public TimeSpan? TokenLifetimeMax { get; private init; }
+
     /// <summary>Why there is no listener.</summary>
     public string? Refusal { get; private init; }
 
@@ -74,12 +77,16 @@ internal sealed record ConsoleAccess(string? Listener, IReadOnlyList<string> Mec
         [
             .. ConsoleOptions.SupportedMechanisms.Where(mechanism =>
                 candidates.TrueForAll(each => each.Admits(mechanism))
-                && AcceptedCredentials.AreSame(configuration, withSasl, mechanism)
-                && !AcceptedCredentials.HasLaxerExpiry(configuration, chosen.Name, withSasl, mechanism)),
+                && AcceptedCredentials.AreSame(configuration, withSasl, mechanism)),
         ];
         if (mechanisms is not [])
         {
-            return new ConsoleAccess(chosen!.Name, mechanisms);
+            bool isLaxer = mechanisms.Exists(
+                mechanism => AcceptedCredentials.HasLaxerExpiry(configuration, chosen!.Name, withSasl, mechanism));
+            return new ConsoleAccess(chosen!.Name, mechanisms)
+            {
+                TokenLifetimeMax = isLaxer ? TimeSpan.FromTicks(long.MaxValue / TimeSpan.NanosecondsPerTick) : null,
+            };
         }
 
         ListenerDemands? weaker = secured.Find(

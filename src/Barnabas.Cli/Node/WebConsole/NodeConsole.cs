@@ -97,6 +97,7 @@ internal sealed class NodeConsole
     {
         Cluster = Cluster,
         Mechanisms = _access.Mechanisms,
+        TokenLifetimeMax = _access.TokenLifetimeMax,
         LoginRefusal = _access.Refusal,
         AllowedHosts =
         [
