@@ -2,7 +2,7 @@ namespace Barnabas.Operations;
 
 /// <summary>
 /// Halves the rate of copies while the 99th percentile of produce requests is well above its value before the moves,
-/// and raises it in small steps otherwise. Pure.
+/// and raises it in small steps otherwise. Under load it starts at the lowest rate. Pure.
 /// </summary>
 internal sealed class AdaptiveThrottle(long rateMax)
 {
@@ -39,6 +39,9 @@ internal sealed class AdaptiveThrottle(long rateMax)
         if (!IsCalibrated)
         {
             (_usual, IsCalibrated) = (latency ?? Percentile99(brokers, null), true);
+
+            // Each broker may copy a second's quota at once, long before the next window shows the effect.
+            Rate = latency is null ? Rate : _rateMin;
         }
         else if (isStalled)
         {

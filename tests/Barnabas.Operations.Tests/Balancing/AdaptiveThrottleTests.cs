@@ -11,26 +11,39 @@ public sealed class AdaptiveThrottleTests
     {
         // Slow requests of the past are not the usual latency.
         Window(500);
-        Window(10);
     }
+
+    [Fact]
+    public void Under_load_the_rate_starts_at_an_eighth() =>
+        Assert.Equal([10, 18, 26, 13], [Window(10), Window(10), Window(10), Window(20)]);
+
+    [Fact]
+    public void Without_producers_the_rate_starts_at_its_limit() => Assert.Equal(80, Window(10, requests: 0));
 
     [Fact]
     public void The_rate_falls_to_an_eighth_and_recovers()
     {
+        ReachLimit();
         Assert.Equal([80, 40, 20, 10, 10, 18, 26], ((int[])[14, 20, 20, 20, 20, 10, 10]).Select(ms => Window(ms)));
         Assert.Equal(80, Enumerable.Range(0, 20).Max(_ => Window(10)));
     }
 
     [Fact]
-    public void A_rate_at_which_copies_stall_is_not_used_again() =>
+    public void A_rate_at_which_copies_stall_is_not_used_again()
+    {
+        ReachLimit();
         Assert.Equal([40, 20, 40, 40], [Window(20), Window(20), Window(20, isStalled: true), Window(20)]);
+    }
 
     [Fact]
     public void A_few_requests_decide_nothing_and_the_rate_recovers_without_producers()
     {
+        ReachLimit();
         Assert.Equal([40, 40], [Window(20), Window(900, requests: 5)]);
         Assert.Equal(48, Enumerable.Range(0, 15).Max(_ => Window(1, requests: 0)));
     }
+
+    private void ReachLimit() => Assert.Equal(80, Enumerable.Range(0, 10).Max(_ => Window(10)));
 
     private int Window(int milliseconds, int requests = 1000, bool isStalled = false)
     {
