@@ -80,6 +80,26 @@ public sealed class MoveScheduleTests
     }
 
     [Fact]
+    public void A_topic_that_is_created_again_does_not_cancel_the_plan()
+    {
+        MoveSchedule schedule = new(OffThree);
+        schedule.Started(schedule.Check(schedule.Due(), WithId(1)), TimeSpan.Zero);
+        schedule.Observe(WithId(2), TimeSpan.Zero);
+        schedule.Observe(WithId(2), TimeSpan.FromMinutes(1));
+        Assert.False(schedule.WasCancelled);
+        Assert.Equal("its topic was deleted", Assert.Single(schedule.Progress(TimeSpan.Zero).Failed).Reason);
+
+        static ClusterStatus WithId(int id) => Three with { Topics = [Three.Topics[0] with { Id = new(1, id) }] };
+    }
+
+    [Fact]
+    public void A_drain_says_how_to_end_a_foreign_copy_to_a_dead_broker()
+    {
+        MovePlan plan = DrainPlanner.Plan(Three.During([OffThree.Moves[0]]).Without(4), [4], new());
+        Assert.Contains("cancel it first", Assert.Single(plan.Blocked).Reason);
+    }
+
+    [Fact]
     public void The_throttles_of_the_operator_are_neither_changed_nor_loosened()
     {
         ClusterStatus cluster = Three with

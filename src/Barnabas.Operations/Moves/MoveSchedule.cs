@@ -32,6 +32,7 @@ internal sealed class MoveSchedule
     private readonly List<RunningMove> _running = [];
     private readonly List<BlockedMove> _failed = [];
     private readonly Queue<(TimeSpan At, long Bytes)> _samples = new();
+    private readonly Dictionary<string, Uuid> _topicIds = [];
     private int _movesDone;
     private long _bytesDone;
     private long _bytesFailed;
@@ -179,8 +180,10 @@ internal sealed class MoveSchedule
     private static IEnumerable<int> ReceiversOf(PlannedMove move) =>
         move.Disk is { } disk ? [disk.Broker] : move.Kind == MoveKind.Leader ? [move.To[0]] : move.Targets();
 
-    private static Dictionary<TopicPartition, PartitionStatus> Index(ClusterStatus cluster) =>
-        cluster.Partitions().ToDictionary(static partition => partition.Id);
+    /// <summary>A topic whose id has changed since it was first seen counts as deleted.</summary>
+    private Dictionary<TopicPartition, PartitionStatus> Index(ClusterStatus cluster) => cluster.Topics
+        .Where(topic => topic.Id.IsZero || _topicIds.TryAdd(topic.Name, topic.Id) || _topicIds[topic.Name] == topic.Id)
+        .SelectMany(static topic => topic.Partitions).ToDictionary(static partition => partition.Id);
 
     /// <summary>The replicas of a partition after its reassignment, if it has one.</summary>
     public static IEnumerable<int> TargetOf(PartitionStatus partition) =>

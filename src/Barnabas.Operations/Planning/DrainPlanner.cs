@@ -26,7 +26,9 @@ public static class DrainPlanner
                 : partition.Replicas.Exists(drained.Contains) || (status.IsReassigning && !partition.IsResumed
                     && partition.From.Any(drained.Contains));
             string? obstacle = !isAffected ? null
-                : status.IsReassigning ? "a reassignment is running; repeat the command when it has ended"
+                : status.IsReassigning
+                    ? "a reassignment is running; repeat the command when it has ended, or cancel it first with "
+                        + "reassign-partitions"
                 : status.Leader is null ? "there is no leader to copy from; see barnabas why"
                 : GapObstacleOf(partition) ?? Drain(partition);
             if (obstacle is not null)
