@@ -8,10 +8,11 @@ public sealed class LagTests
 
     private readonly LagTracker _tracker;
     private long? _replicaEnd;
+    private Uuid _topicId;
 
     public LagTests()
     {
-        _tracker = new LagTracker(_ => _replicaEnd);
+        _tracker = new LagTracker(_ => _replicaEnd, _ => _topicId);
     }
 
     [Fact]
@@ -42,6 +43,15 @@ public sealed class LagTests
         Assert.Equal((4, 10), Lag(seconds: 10, offset: 0, end: 4));
         Assert.Equal((0, 0), Lag(seconds: 20, offset: 7, end: 4));
         Assert.Equal((3, 0), Lag(seconds: 30, offset: 7, end: 10));
+    }
+
+    [Fact]
+    public void Records_of_a_topic_that_was_created_again_are_new()
+    {
+        Lag(seconds: 0, offset: 0, end: 10);
+        _topicId = new(1, 2);
+        Assert.Equal((4, 0), Lag(seconds: 100, offset: 0, end: 4));
+        Assert.Equal((4, 10), Lag(seconds: 110, offset: 0, end: 4));
     }
 
     [Fact]

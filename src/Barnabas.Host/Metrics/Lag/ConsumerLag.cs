@@ -45,9 +45,9 @@ internal static class ConsumerLag
     private static SlowReading<PartitionLag> Reading(
         BrokerNode broker, TimeProvider time, Func<GroupPositions, Task<List<GroupPosition>>> read)
     {
-        LagTracker tracker = new(id => broker.Gauges?.Find(id) is { IsOnline: true } replica
-            ? replica.Log.HighWatermark.Value
-            : null);
+        LagTracker tracker = new(
+            id => broker.Gauges?.Find(id) is { IsOnline: true } replica ? replica.Log.HighWatermark.Value : null,
+            name => broker.Image.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero);
         return new SlowReading<PartitionLag>(
             async () =>
             {

@@ -11,6 +11,8 @@ internal sealed class EndHistory
     /// <summary>Null until an end was added.</summary>
     public long? End => _points.Count > 0 ? _points[^1].End : null;
 
+    public Uuid TopicId { get; init; }
+
     internal int Count => _points.Count;
 
     /// <param name="oldestUnread">The lowest offset whose age will be queried.</param>

@@ -2,7 +2,8 @@ namespace Barnabas.Host;
 
 /// <summary>Computes lags from successive readings of the positions of groups. Pure.</summary>
 /// <param name="replicaEnd">The high watermark of this broker's replica; null if it has none.</param>
-internal sealed class LagTracker(Func<TopicPartition, long?> replicaEnd)
+/// <param name="topicIdOf">Tells a topic from an earlier one of the same name.</param>
+internal sealed class LagTracker(Func<TopicPartition, long?> replicaEnd, Func<string, Uuid> topicIdOf)
 {
     /// <summary>While a coordinator loads a partition it lists no groups at all. Ages survive that this long.</summary>
     private static readonly TimeSpan GapMax = TimeSpan.FromMinutes(5);
@@ -21,7 +22,9 @@ internal sealed class LagTracker(Func<TopicPartition, long?> replicaEnd)
         foreach (IGrouping<TopicPartition, GroupPosition> same in
             positions.GroupBy(static position => position.Partition))
         {
-            EndHistory history = histories[same.Key] = _histories.GetValueOrDefault(same.Key) ?? new EndHistory();
+            Uuid id = topicIdOf(same.Key.Topic);
+            EndHistory history = histories[same.Key] =
+                _histories.GetValueOrDefault(same.Key) is { } old && old.TopicId == id ? old : new() { TopicId = id };
             // Without the leader, the highest end that is known here keeps an alert from falling silent.
             if ((same.First().End ?? new[] { history.End, replicaEnd(same.Key) }.Max()) is { } end)
             {
