@@ -87,7 +87,11 @@ def growing(release: Release) -> None:
         return ({len(ids.split(",")) for ids in re.findall(r"Isr: ([\d,]+)", text)},
                 re.findall(r"min.insync.replicas=(\d+)", text)[0])
 
-    release.upgrade(replicas=1, topics={**SOURCE, "strict": {"config": {"min.insync.replicas": 2}}},
+    def topics(factor: int, minimum: int) -> dict[str, Any]:
+        return {**SOURCE, "strict": {"config": {"min.insync.replicas": 2}},
+                "declared": {"replicationFactor": factor, "config": {"min.insync.replicas": minimum}}}
+
+    release.upgrade(replicas=1, topics=topics(factor=1, minimum=3),
                     config={"offsets.topic.num.partitions": 3, "transaction.state.log.num.partitions": 3})
     release.start_load()
     release.tool("producer-perf-test", "--topic", "strict", "--num-records", "1000", "--record-size", "1000",
@@ -110,10 +114,10 @@ def growing(release: Release) -> None:
     assert (layout("source"), layout("strict")) == (({2}, "1"), ({2}, "2"))
     assert pods.items() <= release.pods().items()
 
-    release.upgrade(replicas=3)
+    release.upgrade(replicas=3, topics=topics(factor=3, minimum=2))
     release.healthy(THREE, THREE)
     release.tool("topics", "--create", "--topic", "later")
-    for topic in ("source", "strict", "later", "__consumer_offsets", "__transaction_state"):
+    for topic in ("source", "strict", "declared", "later", "__consumer_offsets", "__transaction_state"):
         assert layout(topic) == ({3}, "2"), topic
     assert release.kubelet.most_terminating == 1
     release.check_load()

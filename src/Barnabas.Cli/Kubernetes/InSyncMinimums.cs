@@ -50,7 +50,8 @@ internal sealed class InSyncMinimums(
         {
             if (goal.Lowered.TryGetValue(topic, out string? former))
             {
-                await WriteAsync(Topic(topic), former).ConfigureAwait(false);
+                // The same upgrade may have declared another minimum.
+                await WriteAsync(Topic(topic), goal.DeclaredSetting(topic, Key) ?? former).ConfigureAwait(false);
             }
             else if (goal.HasGrown && defaults.TopicMinInSync.TryGetValue(topic, out int minimum))
             {

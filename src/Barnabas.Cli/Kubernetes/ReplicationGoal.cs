@@ -9,8 +9,7 @@ namespace Barnabas.Cli;
 /// </summary>
 internal sealed class ReplicationGoal(NodePool brokers, ReplicationDefaults defaults, IReadOnlyList<TopicSpec> topics)
 {
-    private readonly Dictionary<string, short?> _declared =
-        topics.ToDictionary(static topic => topic.Name, static topic => topic.ReplicationFactor);
+    private readonly Dictionary<string, TopicSpec> _declared = topics.ToDictionary(static topic => topic.Name);
 
     public NodePool Brokers => brokers;
 
@@ -46,8 +45,12 @@ internal sealed class ReplicationGoal(NodePool brokers, ReplicationDefaults defa
 
     public int FactorOf(string topic) => Math.Min(
         brokers.Wanted,
-        _declared.GetValueOrDefault(topic)
+        _declared.GetValueOrDefault(topic)?.ReplicationFactor
             ?? (HasGrown ? defaults.TopicFactors.GetValueOrDefault(topic, defaults.Factor) : 1));
+
+    /// <summary>The setting that the values declare for a topic; null if they have none.</summary>
+    public string? DeclaredSetting(string topic, string key) =>
+        _declared.GetValueOrDefault(topic)?.Config.GetValueOrDefault(key);
 
     public bool LacksReplicas(TopicStatus topic) => PresentFactorOf(topic) < FactorOf(topic.Name);
 
