@@ -131,6 +131,17 @@ public sealed class DiagnosisTests
     }
 
     [Fact]
+    public void A_lost_controller_forbids_a_stop_but_is_not_blamed_on_the_replicas()
+    {
+        ClusterStatus cluster = Of(
+            [.. Enumerable.Range(1, 3).Select(static id => NewBroker(id) with { ControllerProblem = "lost" })],
+            Spread("t", 1, 3));
+        StopVerdict verdict = StopCheck.Check(cluster with { Quorum = null, ControllerProblem = "lost" }, 2);
+        Assert.False(verdict.IsSafe);
+        Assert.Equal("no-controller", Assert.Single(verdict.Findings, static one => one.Severity > Severity.Info).Code);
+    }
+
+    [Fact]
     public void The_reports_of_one_change_by_several_brokers_are_one_event_with_the_best_reason()
     {
         NodeEvent Report(int reporter, int ms, string text) => new(Now.AddMilliseconds(ms), reporter, "", 3, "", text);
@@ -144,16 +155,17 @@ public sealed class DiagnosisTests
     }
 
     [Theory]
-    [InlineData(1, "joined", "left joined")]
-    [InlineData(1, "left", "left left")]
-    [InlineData(3, "joined", "left left joined")] // Broker 1 may have missed a second change.
-    public void A_change_that_a_broker_learns_of_late_is_not_shown_twice(int reporter, string text, string expected)
+    [InlineData("1|3", ".?")]
+    [InlineData("1|1", "..")]
+    [InlineData("1|3|1", ".?.")] // A late report must not hide the next change.
+    [InlineData("1 t-0|1 t-1|3 t-0, t-1", "..?")]
+    [InlineData("1 t-9|3 t-0 and 9 more partitions", ".?")]
+    [InlineData("1 t-0|3 t-1", "..")]
+    public void A_report_without_epochs_that_may_be_a_late_one_says_so(string reports, string expected)
     {
-        NodeEvent first = new(Now, 1, "isr", 3, "t-0", "left");
-        NodeEvent late = first with { Time = Now.AddMinutes(1), Reporter = 3 };
-        IReadOnlyList<NodeEvent> merged =
-            NodeReports.Merge([first, late, late with { Reporter = reporter, Text = text }]);
-        Assert.Equal(expected, string.Join(' ', merged.Select(static happened => happened.Text)));
+        IReadOnlyList<NodeEvent> merged = NodeReports.Merge(reports.Split('|').Select(static (text, minute) =>
+            new NodeEvent(Now.AddMinutes(minute), text[0] - '0', "broker", 2, text[1..].Trim(), "left")));
+        Assert.Equal(expected, string.Concat(merged.Select(static one => one.Describe() == "left" ? '.' : '?')));
     }
 
     private static GroupDescription Group(string type, string state) =>

@@ -28,6 +28,27 @@ public sealed class MoveDiagnosisTests
         static findings => Assert.DoesNotContain(findings, static one => one.Severity > Severity.Info));
 
     [Fact]
+    public void A_partial_copy_does_not_count_as_complete_while_its_source_is_down()
+    {
+        ClusterStatus before = Of(3, Partition("t", 0, 1000, 3));
+        MoveSchedule schedule = new(DrainPlanner.Plan(before, [3], new()));
+        schedule.Started(schedule.Due(), TimeSpan.Zero);
+        ClusterStatus copying = before.During([.. schedule.Running], copied: 250);
+        ClusterStatus down = copying.Without(3);
+        foreach ((int minute, ClusterStatus cluster) in new[] { copying, down, copying }.Index())
+        {
+            schedule.Observe(cluster, TimeSpan.FromMinutes(minute));
+            MoveProgress progress = schedule.Progress(TimeSpan.FromMinutes(minute));
+            Assert.Equal((250L, minute == 1), (progress.BytesDone, progress.Stalled.Count > 0));
+        }
+
+        Assert.Contains(
+            ClusterHealth.Check(down).Findings, static one => one.Cause == "250 B of an unknown total are copied");
+        PartitionEvidence evidence = new(down, null, [new Dictionary<int, DescribeClusterResponse>()], new([], null));
+        Assert.Equal("1 partition, at least 250 B without replication", PartitionDiagnosis.OfTopic(evidence).Facts[0]);
+    }
+
+    [Fact]
     public void Without_the_list_of_reassignments_a_missing_replica_may_be_a_new_one() => Assert.Contains(
         ClusterHealth.Check(Moving.Without(2) with { KnowsReassignments = false }).Findings,
         static one => one.Summary == "Under-replicated, or being reassigned: partition t-0");

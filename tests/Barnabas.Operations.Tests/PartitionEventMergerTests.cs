@@ -9,6 +9,7 @@ public sealed class PartitionEventMergerTests
     [Theory]
     [InlineData("1 011|1 111|3 011 111", "t-0|t-1")] // Broker 3 catches up on both at once.
     [InlineData("1 011|3 012 111", "t-0|t-1")]
+    [InlineData("3 013", "t-0?")] // Only the net effect is known.
     [InlineData("1 011|1 033|3 013", "t-0|t-0")]
     [InlineData("1 011|2 033|1 155", "t-0|t-0|t-1")] // Only broker 2 saw it happen again.
     [InlineData("1 011|2 011|1 011|2 011", "t-0|t-0")] // The topic was created again.
@@ -34,6 +35,8 @@ public sealed class PartitionEventMergerTests
             responses[int.Parse(words[0], CultureInfo.InvariantCulture)].RecentEvents.Add(report);
         }
 
-        Assert.Equal(expected, string.Join('|', NodeReports.Events(responses).Select(static shown => shown.Subject)));
+        Assert.Equal(
+            expected.Split('|'),
+            NodeReports.Events(responses).Select(static shown => shown.Subject + (shown.Caveat is null ? "" : "?")));
     }
 }

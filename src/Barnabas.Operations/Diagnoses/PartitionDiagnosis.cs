@@ -21,6 +21,7 @@ internal static class PartitionDiagnosis
             $"topic {topic.Name}",
             [
                 $"{Count(topic.Partitions.Count, "partition")}, "
+                + (topic.Partitions.Any(static partition => partition.FullBytes is null) ? "at least " : "")
                 + $"{Bytes(topic.Partitions.Sum(static partition => partition.Bytes ?? 0))} without replication",
                 $"Leaders: {string.Join(", ", leaders.DefaultIfEmpty("none"))}",
             ],

@@ -176,12 +176,14 @@ internal static class PartitionChecks
         if (moving.Length > 0)
         {
             ReassignmentProgress[] progress = [.. moving.Select(ReassignmentProgress.Of)];
+            string total = moving.Any(static partition => partition.FullBytes is null)
+                ? "an unknown total"
+                : Bytes(progress.Sum(static move => move.Bytes));
             yield return HealthFinding.Of(
                 Severity.Info,
                 "reassigning",
                 $"Being reassigned: {Partitions(moving)}",
-                $"{Bytes(progress.Sum(static move => move.BytesDone))} of "
-                + $"{Bytes(progress.Sum(static move => move.Bytes))} are copied",
+                $"{Bytes(progress.Sum(static move => move.BytesDone))} of {total} are copied",
                 new Remedy(RemedyKind.ListReassignments, "To list them, run: barnabas reassign-partitions --list"))
                 .About(moving);
             yield break;

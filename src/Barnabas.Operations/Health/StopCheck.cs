@@ -142,8 +142,10 @@ public static class StopCheck
     private static IEnumerable<HealthFinding> Replicas(ClusterStatus cluster, int node)
     {
         // The in-sync replicas still contain a broker that has just died or is cut off, and a log that has failed.
+        // Without a controller all brokers are cut off, but keep serving. That is a critical finding of its own.
         Dictionary<int, BrokerStatus> others = cluster.Brokers
-            .Where(broker => broker is { State: BrokerState.Up, ControllerProblem: null } && broker.Id != node)
+            .Where(broker => broker.State == BrokerState.Up && broker.Id != node)
+            .Where(broker => broker.ControllerProblem is null || cluster.ControllerProblem is not null)
             .ToDictionary(static broker => broker.Id);
         bool Stays(ReplicaStatus replica) => replica.IsInSync
             && others.TryGetValue(replica.Broker, out BrokerStatus? broker)

@@ -209,6 +209,29 @@ internal sealed class MoveSchedule
             : GapRule.ObstacleOf(partition, move) ?? DiskRule.ObstacleToStart(move, partition, cluster, DiskPercentMax);
     }
 
+    private static void ObserveCopy(
+        RunningMove running, string? formerStall, PartitionStatus partition, ClusterStatus cluster, TimeSpan now)
+    {
+        ReassignmentProgress progress = ReassignmentProgress.Of(partition);
+        if (progress.IsSizeKnown)
+        {
+            running.Advance(progress.Bytes, progress.BytesDone, now);
+        }
+
+        string? reason = now - running.AdvancedAt < StalledAfter ? null : WhyStalled(partition, cluster);
+        if (reason == TooSlow && !progress.IsSizeKnown)
+        {
+            reason = "its leader does not report its size; see barnabas why";
+        }
+        else if (reason == TooSlow && formerStall is not (null or TooSlow))
+        {
+            // Another obstacle has just ended, so the speed has to be measured again.
+            (running.AdvancedAt, running.LeastMissing, reason) = (now, long.MaxValue, null);
+        }
+
+        running.StallReason = reason;
+    }
+
     private static string WhyStalled(PartitionStatus partition, ClusterStatus cluster) =>
         partition.Leader is null ? "it has no leader to copy from; see barnabas why"
         : partition.Replicas.Where(static replica => !replica.IsInSync && !replica.IsRemoving)
@@ -222,6 +245,7 @@ internal sealed class MoveSchedule
     private bool HasEnded(RunningMove running, PartitionStatus? partition, ClusterStatus cluster, TimeSpan now)
     {
         PlannedMove move = running.Move;
+        string? formerStall = running.StallReason;
         running.StallReason = null;
         if (move.Disk is { } disk)
         {
@@ -244,9 +268,7 @@ internal sealed class MoveSchedule
         running.MissingSince = null;
         if (partition.IsReassigning)
         {
-            ReassignmentProgress progress = ReassignmentProgress.Of(partition);
-            running.Advance(progress.Bytes, progress.BytesDone, now);
-            running.StallReason = now - running.AdvancedAt < StalledAfter ? null : WhyStalled(partition, cluster);
+            ObserveCopy(running, formerStall, partition, cluster, now);
             return false;
         }
 

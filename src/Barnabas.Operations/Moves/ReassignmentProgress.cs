@@ -1,10 +1,13 @@
 namespace Barnabas.Operations;
 
 /// <summary>The progress of a running reassignment, no matter who started it.</summary>
-/// <param name="Bytes">What has to be copied in all.</param>
+/// <param name="Bytes">What has to be copied in all; a lower bound unless <see cref="IsSizeKnown"/>.</param>
 public sealed record ReassignmentProgress(
     string Topic, int Partition, IReadOnlyList<int> Adding, IReadOnlyList<int> Removing, long Bytes, long BytesDone)
 {
+    /// <summary>False if no in-sync replica has reported its size.</summary>
+    public bool IsSizeKnown { get; init; } = true;
+
     /// <summary>All reassignments in a status.</summary>
     public static IReadOnlyList<ReassignmentProgress> Of(ClusterStatus cluster) =>
         [.. cluster.Partitions().Where(static partition => partition.IsReassigning).Select(Of)];
@@ -23,6 +26,9 @@ public sealed record ReassignmentProgress(
                     .Select(static replica => replica.Broker)
             ],
             size * adding.Length,
-            adding.Sum(replica => replica.IsInSync ? size : replica.Bytes ?? 0));
+            adding.Sum(replica => replica.IsInSync ? size : replica.Bytes ?? 0))
+        {
+            IsSizeKnown = partition.FullBytes is not null,
+        };
     }
 }

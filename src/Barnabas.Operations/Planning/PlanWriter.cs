@@ -38,7 +38,8 @@ internal static class PlanWriter
             ReassignmentProgress progress = ReassignmentProgress.Of(status);
             if (partition.IsResumed)
             {
-                yield return Move(MoveKind.Replica, to, progress.Bytes, "an earlier run has started it") with
+                string doubt = progress.IsSizeKnown ? "" : "; its full size is unknown";
+                yield return Move(MoveKind.Replica, to, progress.Bytes, $"an earlier run has started it{doubt}") with
                 {
                     IsResumed = true,
                 };

@@ -51,7 +51,7 @@ internal static class NodeReports
             AgeMs = reason.AgeMs < 0 ? null : reason.AgeMs,
         });
 
-    /// <summary>Each change once, the oldest first.</summary>
+    /// <summary>The changes, the oldest first. One that may be listed twice has a caveat.</summary>
     public static IReadOnlyList<NodeEvent> Events(IReadOnlyDictionary<int, DescribeClusterResponse> reports)
     {
         List<(NodeEvent Event, List<DescribeClusterResponse.ChangedPartition> Partitions)> all =
@@ -66,14 +66,13 @@ internal static class NodeReports
                     candidate.Text),
                 candidate.Partitions))),
         ];
-        IReadOnlyList<NodeEvent> byTime = Merge(all.Select(static item => item.Event));
 
         // Earlier releases report no epochs.
         HashSet<(string, string)> inexact =
             [.. all.Where(static item => item.Partitions.Count == 0).Select(static item => KeyOf(item.Event))];
         return
         [
-            .. byTime.Where(merged => inexact.Contains(KeyOf(merged)))
+            .. Merge(all.Select(static item => item.Event).Where(report => inexact.Contains(KeyOf(report))))
                 .Concat(PartitionEventMerger.Merge(all.Where(item => !inexact.Contains(KeyOf(item.Event)))))
                 .OrderBy(static merged => merged.Time).TakeLast(EventsMax),
         ];
@@ -101,22 +100,31 @@ internal static class NodeReports
             merged[same] = (next.Text.Length > first.Text.Length ? next with { Time = first.Time } : first, reporters);
         }
 
-        return
-        [
-            .. merged.Where((item, index) => !IsLate(item.Event, item.Reporters, index))
-                .TakeLast(EventsMax).Select(static item => item.Event),
-        ];
+        // A broker that was paused or cut off records a change when it learns of it. So two similar events are known
+        // to be two changes only if one broker has reported both.
+        List<(NodeEvent Event, HashSet<int> Reporters)> distinct = [];
+        List<NodeEvent> result = [];
+        foreach ((NodeEvent report, HashSet<int> reporters) in merged)
+        {
+            if (report.Kind is not ("rebalance" or "disk")
+                && distinct.Exists(known => !known.Reporters.Overlaps(reporters) && MayOverlap(known.Event, report)))
+            {
+                result.Add(report with { Caveat = $"may be broker {report.Reporter}'s late report of an older event" });
+                continue;
+            }
 
-        // A broker that was paused or cut off records changes of the metadata when it learns of them. Had the change
-        // happened again, a broker that saw the first one and has recorded events since would report it again.
-        bool IsLate(NodeEvent report, HashSet<int> reporters, int index) =>
-            report.Kind is "leader" or "isr" or "reassignment" or "broker"
-            && index > 0
-            && merged.FindLastIndex(index - 1, known => IsSame(known.Event, report)) is >= 0 and int earlier
-            && !merged[earlier].Reporters.Overlaps(reporters)
-            && merged.Exists(other => report.Time - other.Event.Time < SameEventWithin
-                && other.Reporters.Overlaps(merged[earlier].Reporters));
+            distinct.Add((report, reporters));
+            result.Add(report);
+        }
+
+        return result;
     }
+
+    /// <summary>A subject names only the first few partitions.</summary>
+    private static bool MayOverlap(NodeEvent one, NodeEvent other) =>
+        one.Text.Split(':')[0] == other.Text.Split(':')[0]
+        && ((one.Subject + other.Subject).Contains(" more partitions", StringComparison.Ordinal)
+            || one.Subject.Split(", ").Intersect(other.Subject.Split(", ")).Any());
 
     private static bool IsSame(NodeEvent one, NodeEvent other) =>
         one.Subject == other.Subject && one.Text.Split(':')[0] == other.Text.Split(':')[0];

@@ -37,7 +37,13 @@ internal static class PartitionEventMerger
 
             if (unseen.Count > 0)
             {
-                yield return unseen.Count == partitions.Count ? report : report with { Subject = NamesOf(unseen) };
+                yield return report with
+                {
+                    Subject = unseen.Count == partitions.Count ? report.Subject : NamesOf(unseen),
+                    Caveat = unseen.Exists(static step => step.FirstEpoch < step.LastEpoch)
+                        ? $"broker {report.Reporter} saw several changes at once, so details may be wrong"
+                        : null,
+                };
             }
         }
     }

@@ -30,6 +30,11 @@ public sealed record PartitionStatus(
     [JsonIgnore]
     public long? Bytes => Replicas.Max(static replica => replica.Bytes);
 
+    /// <summary><see cref="Bytes"/> if an in-sync replica has reported a size. Others may be partial copies.</summary>
+    [JsonIgnore]
+    public long? FullBytes =>
+        Replicas.Any(static replica => replica is { IsInSync: true, Bytes: not null }) ? Bytes : null;
+
     public bool IsReassigning => Replicas.Any(static replica => replica.IsAdding || replica.IsRemoving);
 
     /// <summary>It has a leader and misses replicas, other than those that a reassignment is still copying.</summary>

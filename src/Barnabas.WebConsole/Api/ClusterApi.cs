@@ -132,7 +132,7 @@ internal sealed class ClusterApi(ConsoleOptions options)
             diagnosis.Facts,
             [
                 .. diagnosis.Events.Select(static candidate =>
-                    new EventRow(candidate.Time.ToUnixTimeMilliseconds(), candidate.Subject, candidate.Text))
+                    new EventRow(candidate.Time.ToUnixTimeMilliseconds(), candidate.Subject, candidate.Describe()))
             ]);
     }
 

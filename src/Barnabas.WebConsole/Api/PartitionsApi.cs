@@ -32,11 +32,11 @@ internal static class PartitionsApi
             ("partition", ListQuery.ByNumber<PartitionStatus>(static partition => partition.Partition)),
             ("leader", ListQuery.ByNumber<PartitionStatus>(static partition => partition.Leader)),
             ("state", ListQuery.ByNumber<PartitionStatus>(static partition => StateOf(partition))),
-            ("bytes", ListQuery.ByNumber<PartitionStatus>(static partition => partition.Bytes)));
+            ("bytes", ListQuery.ByNumber<PartitionStatus>(static partition => partition.FullBytes)));
         return !list.IsCsv ? await WithOffsetsAsync(call, view, page) : await Download.CsvAsync(
             call, "partitions", page, "topic,partition,leader,state,bytes,replicas,in sync", static partition =>
             [
-                partition.Topic, partition.Partition, partition.Leader, States[StateOf(partition)], partition.Bytes,
+                partition.Topic, partition.Partition, partition.Leader, States[StateOf(partition)], partition.FullBytes,
                 string.Join(' ', partition.Replicas.Select(static replica => replica.Broker)),
                 string.Join(' ', partition.Replicas
                     .Where(static replica => replica.IsInSync)
@@ -57,7 +57,7 @@ internal static class PartitionsApi
             States[StateOf(partition)],
             Find(partition.Leader, partition, static offsets => offsets.Starts),
             Find(partition.Leader, partition, static offsets => offsets.HighWatermarks),
-            partition.Bytes,
+            partition.FullBytes,
             [
                 .. partition.Replicas.Select(replica => new ReplicaRow(
                     replica.Broker,

@@ -33,7 +33,7 @@ internal sealed class ReassignmentsApi(PlansApi plans)
                 ],
                 progress.Adding,
                 progress.Removing,
-                progress.Bytes,
+                progress.IsSizeKnown ? progress.Bytes : null,
                 progress.BytesDone));
     }
 
@@ -75,6 +75,6 @@ internal sealed class ReassignmentsApi(PlansApi plans)
         IReadOnlyList<int> Replicas,
         IReadOnlyList<int> Adding,
         IReadOnlyList<int> Removing,
-        long BytesTotal,
+        long? BytesTotal,
         long BytesCopied);
 }

@@ -97,7 +97,9 @@ internal static class WhyCommand
             string time = happened.Time.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
             bool isOwn = happened.Subject.Length == 0
                 || diagnosis.Subject.EndsWith($" {happened.Subject}", StringComparison.Ordinal);
-            output.WriteEscapedLine($"  {time} {happened.Text}{(isOwn ? "" : $" ({happened.Subject})")}");
+            output.WriteEscapedLine($"  {time} {happened.Describe()}{(isOwn ? "" : $" ({happened.Subject})")}");
         }
+
+        output.WriteLine("Times and reasons are as a broker saw them when it learned of the change.");
     }
 }

@@ -57,7 +57,7 @@ function Totals({ cluster }: { cluster: Cluster }) {
       <Stat label="Offline" tone={cluster.offline > 0 && "critical"}>
         {problems(cluster.offline)}
       </Stat>
-      <Stat label="Stored">{bytes(cluster.bytes)}</Stat>
+      <Stat label={up < cluster.nodes.length ? "Stored, at least" : "Stored"}>{bytes(cluster.bytes)}</Stat>
     </Stats>
   );
 }

@@ -52,6 +52,9 @@ function Report({ of: { findings, facts, events } }: { of: Diagnosis }) {
           ]}
         />
       )}
+      {events.length > 0 && (
+        <small class="muted">Times and reasons are as a broker saw them when it learned of the change.</small>
+      )}
     </>
   );
 }

@@ -29,7 +29,8 @@ const columns: Column<TopicRow>[] = [
 
 export function TopicsPage() {
   const { internal } = route.value.params;
-  const about = `Sizes include all replicas.${internal ? "" : " Names that begin with _ are hidden as internal."}`;
+  const hidden = internal ? "" : " Names that begin with _ are hidden as internal.";
+  const about = `Sizes include all replicas that are online.${hidden}`;
   return (
     <>
       <PageHeader title="Topics" about={about}>
