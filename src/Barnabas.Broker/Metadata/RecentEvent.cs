@@ -29,4 +29,20 @@ internal sealed record RecentEvent(string Kind, string Text)
 
     /// <summary>An estimate of the memory that it keeps alive. Topic names are shared with the metadata.</summary>
     public long Bytes => 128 + (2L * (Text.Length + (Group?.Length ?? 0))) + (24L * Partitions.Length);
+
+    /// <returns>Null if it concerns only these topics.</returns>
+    public RecentEvent? Without(HashSet<string> topics)
+    {
+        if (!Array.Exists(Partitions, partition => topics.Contains(partition.Topic)))
+        {
+            return this;
+        }
+
+        RecentEvent rest = this with
+        {
+            Partitions = Array.FindAll(Partitions, partition => !topics.Contains(partition.Topic)),
+            Epochs = [.. Epochs.Where((_, index) => !topics.Contains(Partitions[index].Topic))],
+        };
+        return rest.Partitions.Length > 0 ? rest : null;
+    }
 }

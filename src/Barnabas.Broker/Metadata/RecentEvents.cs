@@ -23,6 +23,9 @@ internal sealed class RecentEvents(TimeProvider time)
     public void AddRebalance(string group, string why) =>
         Add(new RecentEvent(RecentEvent.OfRebalance, $"Rebalance: {why}") { Group = group });
 
+    /// <summary>Removes deleted topics, whose events would be shown for new topics of the same names.</summary>
+    public void Forget(HashSet<string> topics) => _ofCluster.Forget(topics);
+
     /// <summary>The oldest first.</summary>
     public IEnumerable<RecentEvent> All() =>
         _ofCluster.Copy().Concat(_ofGroups.Copy()).OrderBy(static candidate => candidate.TimeMs);
@@ -41,6 +44,22 @@ internal sealed class RecentEvents(TimeProvider time)
                 while (_events.Count > EventsMax || _bytes > BytesMax)
                 {
                     _bytes -= _events.Dequeue().Bytes;
+                }
+            }
+        }
+
+        public void Forget(HashSet<string> topics)
+        {
+            lock (_events)
+            {
+                for (int left = _events.Count; left > 0; left--)
+                {
+                    RecentEvent happened = _events.Dequeue();
+                    _bytes -= happened.Bytes;
+                    if (happened.Without(topics) is { } rest)
+                    {
+                        Add(rest);
+                    }
                 }
             }
         }

@@ -18,6 +18,11 @@ internal sealed class ClusterChangeLogger(
 
     public void Apply(MetadataImage image, MetadataDelta delta)
     {
+        if (delta.DeletedTopics.Count > 0)
+        {
+            recent.Forget([.. delta.DeletedTopics.Values.Select(static topic => topic.Name)]);
+        }
+
         if (Math.Max(delta.Before.Brokers.Count, image.Brokers.Count) < 2)
         {
             return;

@@ -42,6 +42,8 @@ internal sealed class PartitionChangeLogger
 
     private static string Describe(PartitionChange kind, BrokerId broker, BrokerId before, string names) => kind switch
     {
+        PartitionChange.UncleanlyElected or PartitionChange.Recovered when broker == BrokerId.None =>
+            $"No leader for {names}, after an unclean election, which may have lost records",
         PartitionChange.UncleanlyElected => $"Unclean election, which may have lost records: broker {broker}, which "
             + $"was not in sync, leads {names}",
         PartitionChange.Recovered => $"Unclean election: no replica was known to be complete. Broker {broker} has "

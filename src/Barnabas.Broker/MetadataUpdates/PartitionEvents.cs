@@ -49,6 +49,8 @@ internal sealed class PartitionEvents(MetadataImage before, MetadataImage after)
     private static RecentEvent Describe(PartitionChange change, BrokerId broker, BrokerId former, string why) =>
         change switch
         {
+            PartitionChange.UncleanlyElected or PartitionChange.Recovered when broker == BrokerId.None => new(
+                RecentEvent.OfLeader, "No leader: it was lost after an unclean election, which may have lost records"),
             PartitionChange.UncleanlyElected => new(
                 RecentEvent.OfLeader,
                 $"Broker {broker} became the leader: an unclean election, which may have lost records"),

@@ -156,6 +156,28 @@ public sealed class ClusterChangeLoggerTests
     }
 
     [Fact]
+    public void An_unclean_leader_that_is_already_lost_is_not_named()
+    {
+        Change(Partition(0, leader: -1, [1], replicas: [1, 2]));
+        string[] told = Told(
+            Changed(0, static change => (change.Leader, change.Isr, change.LeaderRecoveryState) = (2, [2], 1)),
+            Changed(0, static change => change.Leader = -1));
+        Assert.Equal("! No leader for orders-0, after an unclean election, which may have lost records", told[0]);
+        Assert.DoesNotContain(_recent.All(), static one => one.Text.Contains("-1", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_events_of_a_deleted_topic_are_forgotten()
+    {
+        int ofBrokers = _recent.All().Count();
+        _recent.Add(new("isr", "a") { Partitions = [new("orders", 0)], Epochs = [(1, 1)] });
+        _recent.Add(new("isr", "b") { Partitions = [new("orders", 0), new("other", 0)], Epochs = [(2, 2), (3, 3)] });
+        Change(new RemoveTopicRecord { TopicId = Orders });
+        RecentEvent left = Assert.Single(_recent.All().Skip(ofBrokers));
+        Assert.Equal(("other", (3, 3)), (left.Partitions.Single().Topic, left.Epochs.Single()));
+    }
+
+    [Fact]
     public void The_end_of_a_reassignment_is_told()
     {
         Change(Partition(0, leader: 1, [1, 2]), Partition(1, leader: 1, [1, 2]));
