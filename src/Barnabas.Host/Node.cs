@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Barnabas.Broker;
+using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Configuration;
 using Barnabas.Platform;
 using Barnabas.Registry;
@@ -88,6 +89,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         _broker = new BrokerNode(configuration, _seams.Seams, Codecs ?? NativeCodecs.Create(), new BrokerLog(loggers))
         {
             Java = ReadJavaSettings(),
+            ZooKeeper = new ZooKeeperSupport(),
             Telemetry = _telemetry,
             SchemaValidator = _registry,
             Loggers = loggers as IBrokerLoggers,

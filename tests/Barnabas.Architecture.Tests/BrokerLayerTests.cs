@@ -18,6 +18,9 @@ public sealed partial class BrokerLayerTests
     private static readonly SourceFile[] Sources =
         [.. Checkout.Sources.Where(static file => file.Path.StartsWith(Project, StringComparison.Ordinal))];
 
+    private static readonly SourceFile[] ZooKeeperSources =
+        [.. Checkout.Sources.Where(static file => file.Path.Split('/') is ["src", "Barnabas.Broker.ZooKeeperMode", ..])];
+
     [Fact]
     public void The_table_has_exactly_the_folders_that_exist()
     {
@@ -26,10 +29,20 @@ public sealed partial class BrokerLayerTests
     }
 
     [Fact]
-    public void References_between_folders_point_down()
+    public void References_between_folders_point_down() => AssertLayered(Sources, RankOf);
+
+    [Fact]
+    public void References_in_ZooKeeper_mode_point_down()
     {
+        string[] folders = ["Lifecycle", "Migration", "Controller", "Broker"];
+        AssertLayered(ZooKeeperSources, file => Array.IndexOf(folders, file.Path.Split('/')[2]));
+    }
+
+    private static void AssertLayered(SourceFile[] sources, Func<SourceFile, int> rankOf)
+    {
+        Assert.NotEmpty(sources);
         Dictionary<string, SourceFile> types = [];
-        foreach (SourceFile file in Sources)
+        foreach (SourceFile file in sources)
         {
             foreach (BaseTypeDeclarationSyntax type in Checkout.Parse(file)
                 .DescendantNodes(static node => node is not TypeDeclarationSyntax)
@@ -41,9 +54,9 @@ public sealed partial class BrokerLayerTests
 
         string[] upward =
         [
-            .. Sources.SelectMany(file => NamesIn(file)
-                .Where(name => types.TryGetValue(name, out SourceFile? home) && RankOf(home) < RankOf(file))
-                .Select(name => $"{file.Path[Project.Length..^".cs".Length]} -> {name}")),
+            .. sources.SelectMany(file => NamesIn(file)
+                .Where(name => types.TryGetValue(name, out SourceFile? home) && rankOf(home) < rankOf(file))
+                .Select(name => $"{file.Path} -> {name}")),
         ];
         Assert.True(upward.Length == 0, string.Join('\n', upward));
     }
@@ -52,7 +65,7 @@ public sealed partial class BrokerLayerTests
     [Fact]
     public void Only_LogAppender_appends_to_partitions() => Assert.Equal(
         [Project + "Appends/LogAppender.cs"],
-        Sources.Where(static file => PartitionAppend().IsMatch(file.Text))
+        Sources.Concat(ZooKeeperSources).Where(static file => PartitionAppend().IsMatch(file.Text))
             // The metadata log is no partition of the broker.
             .Where(static file => !file.Path.StartsWith(Project + "Quorum/", StringComparison.Ordinal))
             .Select(static file => file.Path));

@@ -12,6 +12,7 @@ public class ProjectTests
     [
         "Barnabas.Kernel", "Barnabas.Configuration", "Barnabas.Protocol", "Barnabas.Records", "Barnabas.Storage",
         "Barnabas.Raft", "Barnabas.Metadata", "Barnabas.Replication", "Barnabas.Coordination", "Barnabas.Broker",
+        "Barnabas.Broker.ZooKeeperMode",
         "Barnabas.Simulation", "Barnabas.Protocol.Common",
     ];
 

@@ -75,10 +75,10 @@ public sealed class BrokerGauges
     /// <summary>Null with ZooKeeper.</summary>
     public QuorumCounters? QuorumCounters => _quorum?.Counters;
 
-    public bool IsActiveController => ZooKeeperController?.IsActive ?? Quorum is { IsActiveController: true };
+    public bool IsActiveController => IsZooKeeperController?.Invoke() ?? Quorum is { IsActiveController: true };
 
     /// <summary>Null with KRaft.</summary>
-    internal IZooKeeperController? ZooKeeperController { get; init; }
+    internal Func<bool>? IsZooKeeperController { get; init; }
 
     /// <summary>Null if this broker has no replica of the partition.</summary>
     public Partition? Find(TopicPartition id) => _topics.Find(id);

@@ -62,6 +62,13 @@ public sealed class BrokerNode
         init => _node = _node with { SchemaValidator = value };
     }
 
+    /// <summary>ZooKeeper mode and the migration. By default they are loaded if the program has them.</summary>
+    public ZooKeeperExtension? ZooKeeper
+    {
+        get => _node.ZooKeeper;
+        init => _node = _node with { ZooKeeper = value };
+    }
+
     /// <summary>The loggers whose levels clients can see and change (KIP-412); null if there are none.</summary>
     public IBrokerLoggers? Loggers
     {
@@ -171,9 +178,13 @@ public sealed class BrokerNode
     public void Open(Action whenReady, Action<string> whenFailed)
     {
         Array.ForEach(OpeningSteps, static step => step());
-        if (_node.Configuration.IsZooKeeperMode)
+        if (_node is { UsesZooKeeper: true, ZooKeeper: null })
         {
-            _opened = ZooKeeperNode.TryCreate(_node, whenReady, whenFailed);
+            whenFailed(ZooKeeperExtension.Missing);
+        }
+        else if (_node.Configuration.IsZooKeeperMode)
+        {
+            _opened = _node.ZooKeeper!.TryCreateNode(_node, whenReady, whenFailed);
         }
         else
         {

@@ -10,8 +10,7 @@ internal sealed class ControllerServer
 {
     private readonly NodeServices _node;
     private readonly KRaftMetadataSource _source;
-    private readonly string _clusterId;
-    private readonly MigrationChannel _commands;
+    private readonly IControllerMigration? _migration;
 
     public ControllerServer(NodeServices node, SharedState shared, KRaftMetadataSource source)
     {
@@ -19,9 +18,9 @@ internal sealed class ControllerServer
         _source = source;
         BrokerFailureDetector detector = DetectorFor(node, source.Quorum);
         source.Quorum.Activated = detector.ProbeAll;
-        _clusterId = shared.Cluster.ClusterId;
-        _commands = new MigrationChannel(source.Quorum, Migrates(node.Configuration));
-        Handlers = HandlerTable.ForController(node, shared, source.Quorum, _commands, detector);
+        _migration = node.ZooKeeper?.CreateMigration(node, source, shared.Cluster.ClusterId);
+        IControllerChannel commands = _migration?.Commands ?? source.Quorum;
+        Handlers = HandlerTable.ForController(node, shared, source.Quorum, commands, detector);
         TokenExpiry.Start(node.Configuration.Values, source.Quorum, shared.Cluster, node.Seams.Time, node.Control);
     }
 
@@ -50,7 +49,7 @@ internal sealed class ControllerServer
 
         try
         {
-            _commands.Driver = MigrationSetup.DriverFor(_node, _source.Quorum, _clusterId);
+            _migration!.Start();
         }
         catch (FormatException wrong)
         {
@@ -58,13 +57,11 @@ internal sealed class ControllerServer
             return false;
         }
 
-        _source.Subscribe(_commands.Driver);
-        _commands.Driver.Start();
         return true;
     }
 
     /// <summary>On the metadata mailbox.</summary>
-    public void Stop() => _commands.Driver?.Stop();
+    public void Stop() => _migration?.Stop();
 
     /// <summary>Registers this controller and keeps it registered. On the metadata mailbox.</summary>
     /// <param name="endpoints">The open listeners with their actual ports.</param>

@@ -108,7 +108,7 @@ internal static class HandlerTable
         NodeRuntime runtime,
         Func<IReadOnlyList<string>> problems,
         FormerBrokers? former = null,
-        ControllerReasons? controller = null,
+        IZooKeeperStatus? controller = null,
         Witness? witness = null)
     {
         ReplicaServices replicas = runtime.Replicas;

@@ -28,7 +28,11 @@ internal sealed class KRaftNode : IClusterNode
         _source.Quorum.Failed = OnQuorumFailed;
         _shared = new SharedState(node, storage.Directories.ClusterId);
         ReplicaServices replicas = new(node, storage, _shared, _source);
-        _source.Subscribe(new AddedReplicasRecorder(node.Self, storage.Directories));
+        if (node.ZooKeeper is { } zooKeeper)
+        {
+            _source.Subscribe(zooKeeper.CreateRollbackRecorder(node, storage));
+        }
+
         _source.Replicas = replicas;
         Runtime = new NodeRuntime(node, storage, _shared, _source, replicas, _failure, whenReady);
         _controller = node.Configuration.Roles.HasFlag(ProcessRoles.Controller)

@@ -49,6 +49,15 @@ internal sealed record NodeServices(
     /// <summary>See <see cref="BrokerNode.SchemaValidator"/>.</summary>
     public ISchemaValidator? SchemaValidator { get; init; }
 
+    /// <summary>See <see cref="BrokerNode.ZooKeeper"/>.</summary>
+    public ZooKeeperExtension? ZooKeeper
+    {
+        get => field ??= ZooKeeperExtension.TryLoad();
+        init;
+    }
+
+    public bool UsesZooKeeper => Configuration.IsZooKeeperMode || ControllerServer.Migrates(Configuration);
+
     /// <summary>See <see cref="BrokerNode.Java"/>.</summary>
     public JavaSettings Java { get; init; } = new("", Configuration.Written);
 

@@ -5,7 +5,6 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Raft;
 using Barnabas.Storage;
-using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker;
 
@@ -55,7 +54,7 @@ internal static class QuorumSetup
             FileNamesIgnoreCase =
                 FileNameCase.IsIgnored(node.Seams.Disk, Path.GetFullPath(configuration.MetadataLogDirectory)),
             MigratesFromZooKeeper = migrates,
-            TreeLimits = migrates ? new UnstorableEntities(PasswordEncoderOptions.From(configuration.Values)) : null,
+            TreeLimits = migrates ? node.ZooKeeper?.CreateTreeLimits(node) : null,
             PartitionsDefault = topics.PartitionCountDefault,
             ReplicationFactorDefault = (short)topics.ReplicationFactorDefault,
             BrokerSessionTimeout = quorum.BrokerSessionTimeout,

@@ -30,9 +30,10 @@ internal static class StartCheck
                 (Action)(() => bind(new IPEndPoint(NodeListeners.AddressOf(listener), listener.Port)))),
             .. configuration.Listeners.Select(listener => (Action)(() => RequireOwnPort(listener, configuration))),
         ];
-        if (configuration.IsZooKeeperMode || ControllerServer.Migrates(configuration))
+        if (node.UsesZooKeeper)
         {
-            steps.Add(() => ZooKeeperClientSetup.From(node));
+            steps.Add(() =>
+                (node.ZooKeeper ?? throw new FormatException(ZooKeeperExtension.Missing)).CheckSettings(node));
         }
 
         return [.. steps.Select(RefusalOf).OfType<string>().Distinct()];

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Barnabas.Broker;
+using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Configuration;
 using Barnabas.Platform;
 using Barnabas.Security;
@@ -33,6 +34,7 @@ public static class NodeCheck
         BrokerNode node = new(configuration, seams.Seams, codecs, new BrokerLog(loggers))
         {
             Java = JavaSettings.OfProcess(configuration.Written),
+            ZooKeeper = new ZooKeeperSupport(),
         };
         return
         [

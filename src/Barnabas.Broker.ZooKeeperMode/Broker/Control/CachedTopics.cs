@@ -1,0 +1,139 @@
+using Barnabas.Coordination;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Applies UpdateMetadata to the image, from which clients get their metadata. On the metadata mailbox.
+/// </summary>
+internal sealed class CachedTopics(
+    ZooKeeperImages images,
+    ClusterBrokers brokers,
+    ReplicaOrders orders,
+    OrderedReplicas replicas,
+    StoredLogs logs,
+    BrokerId self,
+    IBrokerEvents events)
+{
+    /// <summary>Called after each request.</summary>
+    public required Action Updated { get; init; }
+
+    /// <summary>Called with topics that the controller says are deleted, not with missing ones.</summary>
+    public required Action<List<DeletedTopic>> Deleted { get; init; }
+
+    /// <summary>Called with each topic that is neither in the image nor on this broker any more.</summary>
+    public required Action<string> Forgotten { get; init; }
+
+    public ErrorCode Apply(UpdateMetadataRequest request)
+    {
+        MetadataImage before = images.Image;
+        NoteArrivals(request);
+        try
+        {
+            images.Update(delta =>
+            {
+                TopicCache.Apply(delta, request, id => orders.Given.GetValueOrDefault(id)?.State);
+                brokers.SetAlive(request.LiveBrokers);
+                brokers.AddChanges(delta);
+            });
+        }
+        catch (MetadataFaultException fault)
+        {
+            events.ClusterImpaired($"An UpdateMetadata request of controller {request.ControllerId} is refused: "
+                + fault.Message);
+            return ErrorCode.InvalidRequest;
+        }
+
+        TakeInSyncReplicas(request);
+        foreach (string topic in request.IsKRaftController ? TopicCache.NewTopics(request, before) : [])
+        {
+            // Clients find the new topic from now on, and its LeaderAndIsr may be late or not concern this broker.
+            images.Image.Topics.TryGet(topic, out TopicImage? current);
+            replicas.SetEarlierTopicAside(topic, current?.Id ?? Uuid.Zero);
+        }
+
+        List<string> deleted = TopicCache.DeletedTopics(request, before);
+        if (deleted.Count > 0)
+        {
+            Deleted(deleted.ConvertAll(name =>
+                new DeletedTopic(name, before.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero)));
+            ForgetUnused(deleted);
+        }
+
+        Updated();
+        return ErrorCode.None;
+    }
+
+    /// <summary>Drops the configurations of those topics that are not in the image and have no replica here.</summary>
+    public void ForgetUnused(IEnumerable<string> topics)
+    {
+        MetadataImage image = images.Image;
+        List<string> unused =
+            [.. topics.Where(name => !image.Topics.TryGet(name, out _) && logs.ReplicasOf(name).Count == 0)];
+        unused.ForEach(Forgotten);
+        unused.RemoveAll(name => image.ConfigsOf(ConfigResource.Topic(name)).IsEmpty);
+        if (unused.Count > 0)
+        {
+            images.Update(delta => unused.ForEach(name => TopicCache.RemoveConfig(delta, name)));
+        }
+    }
+
+    /// <summary>
+    /// Removes the topics that were deleted while the broker was not registered. No controller reports these deletions.
+    /// </summary>
+    public void RemoveAbsent(IZooKeeper tree)
+    {
+        TopicsImage known = images.Image.Topics;
+        tree.Sync(static _ => { });
+        tree.GetChildren(ZnodePaths.Topics, found =>
+        {
+            List<string> absent = [.. known.All
+                .Where(topic => found.IsOk && !TopicCache.IsNew(topic.Name, topic.Id, images.Image))
+                .Select(static topic => topic.Name)
+                .Except(found.IsOk ? found.Children : [])];
+            if (absent.Count > 0)
+            {
+                images.Update(delta => TopicCache.Remove(delta, absent));
+                ForgetUnused(absent);
+            }
+        });
+    }
+
+    /// <summary>The image is about to forget that these partitions were on other brokers.</summary>
+    private void NoteArrivals(UpdateMetadataRequest request) => orders.Arriving.UnionWith(request.TopicStates
+        .SelectMany(topic => topic.PartitionStates
+            .Where(state => state.Isr.Contains(self.Value)
+                && !orders.Given.ContainsKey(new TopicPartition(topic.TopicName, state.PartitionIndex)))
+            .Select(state => new TopicIdPartition(topic.TopicId, state.PartitionIndex)))
+        .Where(id => orders.IsElsewhere(id, self)));
+
+    /// <summary>The response to this leader's AlterPartition may have been lost.</summary>
+    private void TakeInSyncReplicas(UpdateMetadataRequest request)
+    {
+        foreach (UpdateMetadataRequest.UpdateMetadataTopicState topic in request.TopicStates)
+        {
+            foreach (UpdateMetadataRequest.UpdateMetadataPartitionState state in topic.PartitionStates)
+            {
+                TopicPartition id = new(topic.TopicName, state.PartitionIndex);
+                if (state.Leader == self.Value
+                    && orders.Given.GetValueOrDefault(id) is { } order
+                    && order.TopicId == topic.TopicId
+                    && order.State.Replicas.Select(static replica => replica.Value).SequenceEqual(state.Replicas))
+                {
+                    replicas.ApplyIsr(id, state.LeaderEpoch, state.ZkVersion, state.Isr, request.IsKRaftController);
+                }
+                else if (!state.Replicas.Contains(self.Value)
+                    && orders.Given.GetValueOrDefault(id) is { IsStopped: false } former
+                    && former.TopicId == topic.TopicId
+                    && state.LeaderEpoch >= former.State.LeaderEpoch.Value)
+                {
+                    // A new controller sends no StopReplica for a replica that was removed from the znode.
+                    replicas.Suspend(id);
+                }
+            }
+        }
+    }
+}

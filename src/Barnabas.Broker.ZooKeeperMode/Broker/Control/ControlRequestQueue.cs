@@ -1,0 +1,144 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Handles the controller's requests one at a time, in the order of their arrival. A request waits until the broker
+/// knows its own epoch, and until it has read the configurations of topics that are new to it, for which there are no
+/// notices. Requests come from any thread, at most one for each connection; the rest is on the metadata mailbox.
+/// </summary>
+internal sealed class ControlRequestQueue(
+    ClusterBrokers brokers,
+    TreeEntities entities,
+    CopiedTopicIds copiedIds,
+    UnreadTopicConfigs unread,
+    IMailbox mailbox,
+    IBrokerEvents events)
+{
+    private readonly Queue<Pending> _queue = new();
+    private ControlOrigin _lastRefused = ControlOrigin.None;
+    private ControlSequence _lastAccepted;
+    private bool _isReading;
+    private bool _isStopped;
+
+    /// <summary>False if the broker will never have an epoch in the quorum.</summary>
+    public required bool IsMigrating { get; init; }
+
+    /// <summary>Called when a request of another controller than before is accepted.</summary>
+    public required Action ControllerChanged { get; init; }
+
+    /// <param name="topics">The topics whose configuration the request depends on.</param>
+    /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
+    public void Add(
+        ApiKey api,
+        ControlOrigin origin,
+        ControlSequence sequence,
+        IEnumerable<(string Name, Uuid Id)> topics,
+        Action<ErrorCode> handle) =>
+        mailbox.Post(new ActionItem(() =>
+        {
+            _queue.Enqueue(new Pending(api, origin, sequence, topics, handle));
+            Continue();
+        }));
+
+    /// <summary>To be called when the broker has got an epoch.</summary>
+    public void Continue()
+    {
+        while (!_isReading && _queue.TryPeek(out Pending? next))
+        {
+            ControlOrigin origin = next.Origin;
+            long epoch = origin.IsKRaft ? brokers.QuorumEpoch : brokers.OwnEpoch;
+            if (epoch < 0 && !_isStopped && (IsMigrating || !origin.IsKRaft))
+            {
+                return;
+            }
+
+            ErrorCode error = _isStopped ? ErrorCode.BrokerNotAvailable
+                : epoch < 0 ? ErrorCode.StaleBrokerEpoch
+                : next.Sequence.IsBefore(_lastAccepted) ? ErrorCode.OutOfOrderSequenceNumber
+                : origin.Check(brokers.Controller, epoch);
+            if (error == ErrorCode.None && (CheckTopicIds(next) || ReadConfigs(next)))
+            {
+                return;
+            }
+
+            _queue.Dequeue();
+            _lastAccepted = error == ErrorCode.None ? next.Sequence : _lastAccepted;
+            Note(origin, error);
+            next.Handle(error);
+        }
+    }
+
+    /// <summary>The logs are about to be closed.</summary>
+    public void Stop()
+    {
+        (_isStopped, _isReading) = (true, false);
+        copiedIds.Stop();
+        Continue();
+    }
+
+    /// <summary>True if a read was begun.</summary>
+    private bool CheckTopicIds(Pending request)
+    {
+        _isReading = request is { Origin.IsKRaft: true, HasCheckedIds: false } && copiedIds.Begin(request.Topics, () =>
+        {
+            (request.HasCheckedIds, _isReading) = (true, false);
+            Continue();
+        });
+        return _isReading;
+    }
+
+    /// <summary>True if a read was begun.</summary>
+    private bool ReadConfigs(Pending request)
+    {
+        List<string> paths = request.HasConfigs ? [] : unread.PathsFor(request.Api, request.Origin, request.Topics);
+        _isReading = paths.Count > 0;
+        if (_isReading)
+        {
+            entities.Refresh(paths, () =>
+            {
+                (request.HasConfigs, _isReading) = (true, false);
+                Continue();
+            });
+        }
+
+        return paths.Count > 0;
+    }
+
+    private void Note(ControlOrigin origin, ErrorCode error)
+    {
+        ControlOrigin sender = origin with { BrokerEpoch = -1 };
+        if (error == ErrorCode.None && sender != brokers.Controller)
+        {
+            brokers.Controller = sender;
+            string kind = origin.IsKRaft ? "KRaft controller" : "Broker";
+            events.ClusterChanged(
+                $"{kind} {origin.Controller} is the active controller, epoch {origin.ControllerEpoch}");
+            ControllerChanged();
+        }
+        else if (sender != _lastRefused
+            && (error == ErrorCode.StaleControllerEpoch || (origin.IsKRaft && !IsMigrating)))
+        {
+            _lastRefused = sender;
+            events.ClusterImpaired(error == ErrorCode.StaleControllerEpoch
+                ? $"Requests of controller {origin.Controller} are refused: its epoch is {origin.ControllerEpoch}, and "
+                    + $"controller {brokers.Controller.Controller} has {brokers.Controller.ControllerEpoch}"
+                : $"Requests of KRaft controller {origin.Controller} are refused, because this broker does not have "
+                    + "zookeeper.metadata.migration.enable=true");
+        }
+    }
+
+    private sealed record Pending(
+        ApiKey Api,
+        ControlOrigin Origin,
+        ControlSequence Sequence,
+        IEnumerable<(string Name, Uuid Id)> Topics,
+        Action<ErrorCode> Handle)
+    {
+        public bool HasConfigs { get; set; }
+
+        public bool HasCheckedIds { get; set; }
+    }
+}

@@ -1,0 +1,127 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The second registration of a broker in a migration (KIP-866): with the quorum, kept by heartbeats. On the metadata
+/// mailbox, to which it passes what the <see cref="BrokerLease"/> learns on its own.
+/// </summary>
+internal sealed class QuorumMembership
+{
+    private const string Subject = "quorum";
+
+    private readonly BrokerLease _lease;
+    private readonly MetadataVersion _version;
+    private readonly ZooKeeperProblems _problems;
+    private bool _wantsToLeave;
+    private bool _hasConsent;
+
+    /// <param name="controller">A channel to the quorum, whose commands wait on <paramref name="heartbeats"/>.</param>
+    /// <param name="request">The registration as a KRaft broker would send it; it is changed.</param>
+    /// <param name="version"><c>inter.broker.protocol.version</c>, which the quorum must have as its version.</param>
+    public QuorumMembership(
+        IControllerChannel controller,
+        IMailbox heartbeats,
+        IMailbox mailbox,
+        BrokerRegistrationRequest request,
+        MetadataVersion version,
+        TimeSpan interval,
+        UnwritableDirectories unwritable,
+        ZooKeeperProblems problems)
+    {
+        _version = version;
+        _problems = problems;
+        request.IsMigratingZkBroker = true;
+        request.Features =
+        [
+            new() { Name = Feature.KRaftVersionName, MaxSupportedVersion = 1 },
+            new() { Name = UncleanRecovery.FeatureName },
+            new()
+            {
+                Name = MetadataVersion.FeatureName,
+                MinSupportedVersion = version.Level,
+                MaxSupportedVersion = version.Level,
+            },
+        ];
+        // It gets its metadata by control requests, so the controller must not wait for it to read the log.
+        _lease = new BrokerLease(controller, heartbeats, static () => long.MaxValue, request, interval)
+        {
+            Confirmed = until => mailbox.Post(new ActionItem(() => Confirmed?.Invoke(until))),
+            Refused = error => mailbox.Post(new ActionItem(() => OnRefused(error))),
+            // The quorum does not know in which directory a replica is.
+            Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
+            IsStalled = () => unwritable.IsStalled,
+        };
+        unwritable.Changed += _lease.ReportNow;
+        _lease.Changed = () =>
+        {
+            (long epoch, bool mayStop) = (_lease.Epoch, _lease.MayStop);
+            mailbox.Post(new ActionItem(() => OnChanged(epoch, mayStop)));
+        };
+    }
+
+    /// <summary>-1 until the broker is registered.</summary>
+    public long Epoch { get; private set; } = -1;
+
+    /// <summary>The broker waits for the quorum's consent to its shutdown.</summary>
+    public bool IsLeaving => _wantsToLeave && !_hasConsent && Epoch >= 0;
+
+    public Action? EpochChanged { get; set; }
+
+    /// <summary>See <see cref="BrokerLease.Confirmed"/>.</summary>
+    public Action<MonotonicTime>? Confirmed { get; set; }
+
+    /// <inheritdoc cref="BrokerLease.IsUnwritableIgnored"/>
+    public bool IsUnwritableIgnored => _lease.IsUnwritableIgnored;
+
+    /// <inheritdoc cref="BrokerLease.SetYielding"/>
+    public void SetYielding(bool isYielding) => _lease.SetYielding(isYielding);
+
+    public void Start() => _lease.MarkReady();
+
+    public void Leave()
+    {
+        _wantsToLeave = true;
+        _lease.Leave();
+    }
+
+    /// <inheritdoc cref="BrokerLease.ReportLogs"/>
+    public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs) => _lease.ReportLogs(logs);
+
+    public void Stop() => _lease.Stop();
+
+    private void OnChanged(long epoch, bool mayStop)
+    {
+        _hasConsent = mayStop;
+        if (epoch >= 0 && epoch != Epoch)
+        {
+            Epoch = epoch;
+            _problems.Clear(Subject);
+            EpochChanged?.Invoke();
+        }
+    }
+
+    private void OnRefused(ErrorCode error)
+    {
+        string reason = error switch
+        {
+            ErrorCode.NotController or ErrorCode.RequestTimedOut =>
+                "no active controller answers. Check controller.quorum.voters, and that the controllers run",
+            ErrorCode.DuplicateBrokerRegistration =>
+                "the session of the last process with this id has not ended yet, or another broker has the id",
+            ErrorCode.InconsistentClusterId => "the controllers were formatted with another id than /cluster/id",
+            ErrorCode.UnsupportedVersion =>
+                $"their metadata.version is not this broker's inter.broker.protocol.version ({_version})",
+            ErrorCode.BrokerIdNotRegistered =>
+                "the controllers take no brokers in ZooKeeper mode. They lack the flag for the migration, or it is "
+                + "final; then restart this broker in KRaft mode",
+            ErrorCode.PolicyViolation =>
+                "they have ACLs, quotas or passwords that ZooKeeper cannot store, and that this broker would ignore. "
+                + "'barnabas migration compare' lists them; remove them, or restart this broker in KRaft mode",
+            _ => error.ToString(),
+        };
+        _problems.Set(Subject, $"The broker is not registered with the KRaft controllers: {reason}");
+    }
+}

@@ -1,0 +1,148 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Creates the broker's znode in <c>/brokers/ids</c>, once in each session. Another session's znode is never deleted,
+/// because a live owner would not renew it. On the metadata mailbox.
+/// </summary>
+internal sealed class TreeRegistrar
+{
+    private const string Subject = "registration";
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(250);
+
+    private readonly TreeSession _session;
+    private readonly Predecessor _predecessor;
+    private readonly BrokerId _self;
+    private readonly IMailbox _mailbox;
+    private readonly ZooKeeperProblems _problems;
+    private readonly ActionTimer _retry;
+    private TimeSpan _pause;
+    private MonotonicTime? _takenSince;
+
+    public TreeRegistrar(
+        TreeSession session, Predecessor predecessor, BrokerId self, IMailbox mailbox, ZooKeeperProblems problems)
+    {
+        _session = session;
+        _predecessor = predecessor;
+        _self = self;
+        _mailbox = mailbox;
+        _problems = problems;
+        _retry = new ActionTimer(Look);
+        session.Ended += () => mailbox.Disarm(_retry);
+    }
+
+    public required Func<BrokerZnode> Content { get; init; }
+
+    /// <summary>The epoch of the broker's last registration; -1 if it is unknown.</summary>
+    public required Func<long> LastEpoch { get; init; }
+
+    /// <summary>Called with the broker epoch.</summary>
+    public required Action<long> Registered { get; init; }
+
+    /// <summary>Called with a message, and the time so far, while another session has the id.</summary>
+    public required Action<string, TimeSpan> Taken { get; init; }
+
+    public void Register()
+    {
+        (_pause, _takenSince) = (FirstPause, null);
+        Look();
+    }
+
+    private void Look() => _session.Current?.GetData(ZnodePaths.Broker(_self), OnFound);
+
+    private void OnFound(ZooKeeperResult found)
+    {
+        if (found.Error == ZooKeeperError.NoNode)
+        {
+            _predecessor.Check(_session.Current!, Create);
+        }
+        else if (!found.IsOk || found.Stat.EphemeralOwner == _session.Key!.Id)
+        {
+            // A creation whose reply was lost has succeeded.
+            OnCreated(found);
+        }
+        else
+        {
+            _takenSince ??= _mailbox.Now;
+            string address = BrokerZnode.Decode(found.Path, found.Data).Value?.Endpoints is [var first, ..]
+                ? $" at {first.Host}:{first.Port}"
+                : "";
+            string message = found.Stat.EphemeralOwner == 0
+                ? $"{found.Path} is not ephemeral, so a tool has copied it and it never expires. Delete the znode"
+                : $"Another broker with broker.id={_self} is registered{address}. If its process has ended, "
+                    + "ZooKeeper drops it within its session timeout; otherwise give one of the two another id";
+            _problems.Set(Subject, message);
+            Taken(message, _mailbox.Now - _takenSince.Value);
+            Retry();
+        }
+    }
+
+    private void Create(bool mayRegister)
+    {
+        if (mayRegister)
+        {
+            string trace = RegistrationTrace.PathOf(_self);
+            ZnodeOperation[] operations =
+            [
+                ZnodeOperation.Create(ZnodePaths.Broker(_self), Content().Encode(), ZnodeMode.Ephemeral),
+                ZnodeOperation.SetData(trace, RegistrationTrace.Encode(LastEpoch()), ZnodeStat.AnyVersion),
+            ];
+            IZooKeeper tree = _session.Current!;
+            tree.EnsurePath(trace, ensured =>
+            {
+                if (ensured.IsOk)
+                {
+                    tree.Multi(operations, OnWritten);
+                }
+                else
+                {
+                    OnCreated(ensured);
+                }
+            });
+        }
+        else
+        {
+            Retry();
+        }
+    }
+
+    private void OnWritten(ZooKeeperResult result)
+    {
+        if (result.IsOk)
+        {
+            // The result of a multi does not have the epoch.
+            Look();
+        }
+        else
+        {
+            OnCreated(result);
+        }
+    }
+
+    private void OnCreated(ZooKeeperResult result)
+    {
+        if (result.IsOk)
+        {
+            _problems.Clear(Subject);
+            Registered(result.Stat.Czxid);
+            return;
+        }
+
+        if (result.Error is not (ZooKeeperError.NodeExists or ZooKeeperError.OutcomeUnknown))
+        {
+            _problems.Set(Subject, $"The broker cannot register in ZooKeeper: {result}", logsChanges: false);
+        }
+
+        Retry();
+    }
+
+    private void Retry()
+    {
+        _mailbox.Arm(_retry, _pause);
+        _pause = _pause * 1.5 < PauseMax ? _pause * 1.5 : PauseMax;
+    }
+}

@@ -1,0 +1,232 @@
+using System.Globalization;
+
+using Barnabas.Kernel;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Notices an ensemble that was restored from a backup (I-78). The broker writes its own znode after it has learned of
+/// changes and when it stops, and keeps the zxid of that write in its log directories. A tree with an older znode has
+/// lost changes. The first broker to notice that writes another znode, for those that were down since the backup. On
+/// the metadata mailbox; blocks.
+/// </summary>
+internal sealed class TreeStamp
+{
+    private const string Purpose = "a restore of ZooKeeper";
+
+    /// <summary>Begins the second line of the file; the first is the zxid.</summary>
+    private const string SequencePrefix = "sequence ";
+
+    /// <summary>Begin the lines of the <see cref="SeenControllerEpoch"/>.</summary>
+    private const string ControllerPrefix = "controller ";
+    private const string ControllerZxidPrefix = "controller-zxid ";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long the shutdown waits for the last write.</summary>
+    private static readonly TimeSpan LastWriteTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly BrokerId _self;
+    private readonly ZooKeeperClient _client;
+    private readonly IMailbox _mailbox;
+    private readonly OwnZnode _znode;
+    private readonly OwnZnode _restored;
+    private readonly MirroredFile _file;
+    private readonly ActionTimer _retry;
+    private readonly ActionTimer _timeout;
+
+    /// <summary>The zxid of the last process; 0 if there is none, or if it was Apache Kafka.</summary>
+    private readonly long _stored;
+
+    /// <summary>The <see cref="StampZnode.Sequence"/> of that write.</summary>
+    private readonly long _storedSequence;
+
+    private readonly SeenControllerEpoch _storedController;
+
+    private bool _isHeld;
+    private long _sequence;
+    private long _epoch = -1;
+    private Action<bool>? _whenWritten;
+
+    public TreeStamp(
+        BrokerId self,
+        LogDirectories directories,
+        ZooKeeperClient client,
+        TreeSession session,
+        ZooKeeperProblems problems,
+        IMailbox mailbox)
+    {
+        (_self, _client, _mailbox) = (self, client, mailbox);
+        _file = new MirroredFile(directories, ".barnabas-zookeeper-stamp").ResetAfterKafka();
+        List<string> lines = _file.Read();
+        _stored = Highest(lines, "");
+        _sequence = _storedSequence = Highest(lines, SequencePrefix);
+        _storedController = new((int)Highest(lines, ControllerPrefix), Highest(lines, ControllerZxidPrefix));
+        _retry = new ActionTimer(Save);
+        _timeout = new ActionTimer(EndWait);
+        _restored = new OwnZnode(session, ZnodePaths.Restored, Purpose, problems, mailbox)
+        {
+            Content = static () => [],
+        };
+        _znode = new OwnZnode(session, ZnodePaths.BrokerStamp(self), Purpose, problems, mailbox)
+        {
+            Content = () => MayRenew?.Invoke() == true && _restored.IsCurrent && !_isHeld
+                ? new StampZnode(_epoch, ++_sequence).Encode()
+                : null,
+            Written = OnWritten,
+        };
+    }
+
+    /// <summary>False while the old znode is the only durable evidence of a restore.</summary>
+    public required Func<bool> MayRenew { get; init; }
+
+    /// <summary>Stored with each stamp.</summary>
+    public required Func<SeenControllerEpoch> ControllerEpoch { get; init; }
+
+    /// <summary>
+    /// True if the tree at the start lacks what the last process, or another broker since, has seen. A tool that loads
+    /// an export creates or overwrites the znodes, so their zxids say nothing about the age of their data. Only such a
+    /// tool writes <see cref="ZnodePaths.WrittenOnce"/> again or sets the controller epoch back, which shows an export
+    /// that has no stamps.
+    /// </summary>
+    public bool IsRestored(ZnodeTree tree) =>
+        _stored > 0
+        && (StampIn(tree) < Math.Max(_stored, AnnouncementIn(tree))
+            || ZnodePaths.WrittenOnce.Any(path => IsOlderThan(tree, path))
+            || SeenControllerEpoch.Of(tree.Find(ZnodePaths.ControllerEpoch))?.IsSetBackFrom(_storedController) == true
+            || (tree.Find(ZnodePaths.BrokerStamp(_self)) is { } stamp
+                && (stamp.Czxid > _stored || StampZnode.Decode(stamp.Data).Sequence < _storedSequence)));
+
+    /// <summary>True if a znode exists, and was written after the last stamp of the last process.</summary>
+    public bool IsOlderThan(ZnodeTree tree, string path) => tree.Find(path)?.Mzxid > _stored;
+
+    /// <summary>Before the first write. A disk that is absent now may return with a higher sequence.</summary>
+    public void ContinueSequence(ZnodeTree tree) =>
+        _sequence = Math.Max(_sequence, StampZnode.Decode(tree.Find(ZnodePaths.BrokerStamp(_self))?.Data).Sequence);
+
+    /// <summary>Records a restore for brokers that start later, unless another broker has done that.</summary>
+    public void AnnounceRestore(ZnodeTree tree)
+    {
+        if (AnnouncementIn(tree) <= StampIn(tree))
+        {
+            _restored.OnChanged();
+        }
+    }
+
+    /// <summary>
+    /// A tool is writing an export over the tree. Announces that, and keeps the stamp older than the announcement until
+    /// <see cref="Release"/>, so that the next process of this broker distrusts the tree too.
+    /// </summary>
+    public void Hold()
+    {
+        _isHeld = true;
+        _restored.OnChanged();
+    }
+
+    /// <summary>The operator or a quorum has confirmed the tree.</summary>
+    public void Release()
+    {
+        _isHeld = false;
+        Renew();
+    }
+
+    /// <summary>True if the topic's znode was written after the last stamp and after the partition began.</summary>
+    public bool WasAssignedSince(ZnodeTree tree, TopicPartition id) =>
+        _stored > 0
+        && tree.Find(ZnodePaths.PartitionState(id.Topic, id.Partition)) is { } state
+        && tree.Find(ZnodePaths.Topic(id.Topic))?.Mzxid > Math.Max(_stored, state.Czxid);
+
+    /// <summary>Writes the znode, with the broker's epoch in its data.</summary>
+    public void Renew(long epoch)
+    {
+        _epoch = epoch;
+        if (_whenWritten is null)
+        {
+            _znode.OnChanged();
+        }
+    }
+
+    /// <summary>Writes the znode again, unless the first write is still to come.</summary>
+    public void Renew()
+    {
+        if (_epoch >= 0)
+        {
+            Renew(_epoch);
+        }
+    }
+
+    /// <summary>The broker begins to shut down. Calls back with false if the write is not confirmed in time.</summary>
+    public void RenewLast(Action<bool> then)
+    {
+        if (_epoch < 0)
+        {
+            then(true);
+            return;
+        }
+
+        _whenWritten = then;
+        _mailbox.Arm(_timeout, LastWriteTimeout);
+        _znode.OnChanged(isUrgent: true);
+    }
+
+    public void Stop()
+    {
+        _znode.Stop();
+        _restored.Stop();
+        _file.Save();
+        _mailbox.Disarm(_retry);
+        _mailbox.Disarm(_timeout);
+    }
+
+    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static long Highest(List<string> lines, string prefix) => lines
+        .Where(line => line.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(line => long.TryParse(line[prefix.Length..], CultureInfo.InvariantCulture, out long value) ? value : 0)
+        .DefaultIfEmpty().Max();
+
+    private static long AnnouncementIn(ZnodeTree tree) => tree.Find(ZnodePaths.Restored)?.Mzxid ?? 0;
+
+    /// <summary>The former znode is the later one if an earlier release has run on this tree since.</summary>
+    private long StampIn(ZnodeTree tree) => Math.Max(
+        tree.Find(ZnodePaths.BrokerStamp(_self))?.Mzxid ?? 0,
+        tree.Find(ZnodePaths.FormerBrokerStamp(_self))?.Mzxid ?? 0);
+
+    private void OnWritten(long zxid, byte[] data)
+    {
+        _client.SetWitness(new ZooKeeperWitness(ZnodePaths.BrokerStamp(_self), zxid));
+        SeenControllerEpoch controller = ControllerEpoch();
+        string[] lines =
+        [
+            Text(zxid), SequencePrefix + Text(StampZnode.Decode(data).Sequence),
+            ControllerPrefix + Text(controller.Epoch), ControllerZxidPrefix + Text(controller.Zxid),
+        ];
+        if (!_file.Write(lines))
+        {
+            _mailbox.Arm(_retry, RetryInterval);
+        }
+
+        if (_znode.IsCurrent)
+        {
+            EndWait();
+        }
+    }
+
+    private void Save()
+    {
+        if (!_file.Save())
+        {
+            _mailbox.Arm(_retry, RetryInterval);
+        }
+    }
+
+    private void EndWait()
+    {
+        Action<bool>? then = _whenWritten;
+        _whenWritten = null;
+        _mailbox.Disarm(_timeout);
+        then?.Invoke(_znode.IsCurrent);
+    }
+}

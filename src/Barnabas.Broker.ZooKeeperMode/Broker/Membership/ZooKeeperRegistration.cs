@@ -1,0 +1,227 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The membership of a broker in ZooKeeper mode. Its epoch counts once a controller has shown that it knows the
+/// registration. On the metadata mailbox.
+/// </summary>
+internal sealed class ZooKeeperRegistration : IBrokerRegistration
+{
+    private static readonly TimeSpan ConfirmationInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly BrokerMembership _member;
+    private readonly IRegistrationListener _listener;
+    private readonly QuorumMembership? _quorum;
+    private readonly TreeRegistrar _registrar;
+    private readonly LeadershipHandover _handover;
+    private readonly ActionTimer _confirmation;
+    private readonly ActionTimer _join;
+
+    /// <summary>The session in which the broker is registered.</summary>
+    private long _sessionId;
+    private bool _hasJoinedQuorum;
+
+    /// <summary>Whether the last stamp could not be written; null before the controlled shutdown.</summary>
+    private bool? _isCutOff;
+
+    /// <param name="content">The znode, without the previous epoch.</param>
+    /// <param name="quorum">Null unless the broker takes part in a migration.</param>
+    public ZooKeeperRegistration(
+        BrokerMembership member,
+        Predecessor predecessor,
+        Func<BrokerZnode> content,
+        QuorumMembership? quorum,
+        IRegistrationListener listener)
+    {
+        _member = member;
+        _quorum = quorum;
+        _listener = listener;
+        _confirmation = new ActionTimer(Confirm);
+        _join = new ActionTimer(TryJoinQuorum);
+        _handover = new LeadershipHandover(
+            member.Controller, member.Brokers, quorum, member.Self, member.Mailbox, listener.OnMayStop);
+        _registrar = new TreeRegistrar(member.Session, predecessor, member.Self, member.Mailbox, member.Problems)
+        {
+            Content = () => content() with { PreviousEpoch = member.Previous.IntactEpoch },
+            LastEpoch = () => member.Brokers.OwnEpoch < 0 ? member.Brokers.LastEpochOf(member.Self) : -1,
+            Registered = OnRegistered,
+            Taken = OnTaken,
+        };
+        if (quorum is not null)
+        {
+            quorum.EpochChanged = OnEpochs;
+            quorum.Confirmed = OnQuorumConfirmed;
+        }
+    }
+
+    /// <summary>Called with the id of the session after each registration in ZooKeeper.</summary>
+    public required Action<long> Registered { get; init; }
+
+    /// <summary>Called when the broker has got an epoch, from ZooKeeper or from the quorum.</summary>
+    public required Action EpochsChanged { get; init; }
+
+    /// <summary>Called with the reason if the node has to stop.</summary>
+    public required Action<string> Failed { get; init; }
+
+    /// <summary>How long the first registration waits for another broker's to end.</summary>
+    public required TimeSpan WaitTimeout { get; init; }
+
+    /// <summary>False while a migration must wait for this broker.</summary>
+    public required Func<bool> MayJoinQuorum { get; init; }
+
+    /// <summary>Called when the broker stops.</summary>
+    public required Action Stopped { get; init; }
+
+    public long Epoch { get; private set; } = -1;
+
+    public void Start() => _registrar.Register();
+
+    /// <summary>A later session has begun, and the entities were read in it.</summary>
+    public void RegisterAgain() => _registrar.Register();
+
+    /// <summary>An UpdateMetadata was applied.</summary>
+    public void OnUpdated(bool isAlive)
+    {
+        long epoch = _member.Brokers.OwnEpoch;
+        if (isAlive || Epoch >= 0)
+        {
+            _member.Stamp.Renew(epoch);
+        }
+
+        if (!isAlive || Epoch == epoch)
+        {
+            return;
+        }
+
+        // After a lost session the broker may lead partitions that have other leaders, until LeaderAndIsr follows.
+        _member.Mailbox.Arm(_confirmation, Epoch < 0 ? TimeSpan.Zero : ConfirmationInterval);
+        Epoch = epoch;
+        _member.Previous.OnKnown(epoch);
+        _listener.OnEpoch(epoch);
+        _listener.OnUnfenced();
+    }
+
+    public void MarkReady()
+    {
+    }
+
+    public void ReportOffline(Uuid directory)
+    {
+        if (_member.Brokers.Controller.IsKRaft)
+        {
+            // The quorum does not know the directories of this broker's replicas, and reads no notices.
+            Failed("A log directory has failed during the migration to KRaft, which the controller cannot be told.");
+        }
+
+        _member.Notices.Send();
+    }
+
+    public void ReportCordoned()
+    {
+    }
+
+    /// <summary>They go into the responses to LeaderAndIsr, and into <see cref="QuorumReports"/>.</summary>
+    public void ReportLogs(BrokerHeartbeatRequest.ReplicaLog[] logs)
+    {
+    }
+
+    public void Leave() => _member.Stamp.RenewLast(isWritten =>
+    {
+        _isCutOff = !isWritten;
+        _handover.Begin();
+    });
+
+    public void Stop()
+    {
+        _handover.End();
+        _member.Stamp.Stop();
+        _member.Previous.OnStopped(
+            !_member.Brokers.Controller.IsKRaft && (_isCutOff ?? _member.Session.Obstacle is not null));
+        _quorum?.Stop();
+        _member.Mailbox.Disarm(_confirmation);
+        _member.Mailbox.Disarm(_join);
+        Stopped();
+    }
+
+    private void OnRegistered(long epoch)
+    {
+        _sessionId = _member.Session.Key!.Id;
+        _member.Brokers.OwnEpoch = epoch;
+        OnEpochs();
+        Registered(_sessionId);
+        TryJoinQuorum();
+    }
+
+    private void TryJoinQuorum()
+    {
+        if (_quorum is null || _hasJoinedQuorum)
+        {
+            return;
+        }
+
+        if (MayJoinQuorum())
+        {
+            JoinQuorum();
+            return;
+        }
+
+        // Once the quorum is the controller, only its orders can end the wait.
+        _member.Mailbox.Arm(_join, ConfirmationInterval);
+        _member.Session.Current?.GetData(ZnodePaths.Controller, found =>
+        {
+            if (found.IsOk && ControllerZnode.Decode(found.Data).Value is { IsKRaft: true })
+            {
+                JoinQuorum();
+            }
+        });
+    }
+
+    private void JoinQuorum()
+    {
+        if (!_hasJoinedQuorum)
+        {
+            _hasJoinedQuorum = true;
+            _quorum!.Start();
+        }
+    }
+
+    private void OnEpochs()
+    {
+        _member.Brokers.QuorumEpoch = _quorum?.Epoch ?? -1;
+        _member.Brokers.Publish();
+        EpochsChanged();
+    }
+
+    private void OnTaken(string message, TimeSpan waited)
+    {
+        if (_member.Brokers.OwnEpoch < 0 && waited >= WaitTimeout)
+        {
+            Failed($"{message}.");
+        }
+    }
+
+    private void OnQuorumConfirmed(MonotonicTime until)
+    {
+        if (_member.Brokers.Controller.IsKRaft)
+        {
+            _listener.OnConfirmed(until);
+        }
+    }
+
+    /// <summary>While the session lasts, no controller takes this broker for dead.</summary>
+    private void Confirm()
+    {
+        MonotonicTime until = _member.Client.ConfirmedUntil;
+        if (_member.Client.State.SessionId == _sessionId
+            && Epoch == _member.Brokers.OwnEpoch
+            && !_member.Brokers.Controller.IsKRaft)
+        {
+            _listener.OnConfirmed(until);
+        }
+
+        _member.Mailbox.Arm(_confirmation, ConfirmationInterval);
+    }
+}

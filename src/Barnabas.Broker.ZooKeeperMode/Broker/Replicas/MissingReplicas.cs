@@ -1,0 +1,139 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The replicas whose newest records may be in a log directory that this process does not have. Elections that compare
+/// logs wait for them (I-49), until they have caught up with a leader. On the metadata mailbox; blocks.
+/// </summary>
+/// <remarks>
+/// In ZooKeeper mode nobody formats a new disk, so it looks like one that is not mounted. The state is kept in the
+/// tree, where it is also found when the disk returns and hides what was written to the mount point.
+/// </remarks>
+internal sealed class MissingReplicas(
+    BrokerId self, LogDirectories directories, StoredLogs logs, OwnZnode znode, IBrokerEvents events)
+{
+    private readonly HashSet<TopicPartition> _all = [];
+    private Uuid[] _ids = [];
+
+    public IReadOnlyCollection<TopicPartition> All => _all;
+
+    public bool Contains(TopicPartition id) => _all.Contains(id);
+
+    /// <summary>Compares the directories with those of the last process, before the logs are opened.</summary>
+    /// <param name="last">Null if nothing is known of that process.</param>
+    public void Find(DirectoriesZnode? last, IEnumerable<(TopicPartition Id, PartitionImage State)> replicas)
+    {
+        Uuid[] present = [.. directories.All.Select(static directory => directory.Id)];
+        Uuid[] absent = [.. (last?.Ids ?? []).Except(present)];
+        HashSet<LogDirectory> returned =
+        [
+            .. directories.All
+                .Where(directory => last is not null && !directory.WasUnused && !last.Ids.Contains(directory.Id))
+        ];
+        // The ids of directories that cannot be read are unknown; their replicas stay offline.
+        bool hasFailed = directories.Unusable.Count > 0;
+        bool isAnyGone = absent.Length > directories.Unusable.Count;
+        bool isAnyNew = directories.All.Any(static directory => directory.WasUnused);
+        HashSet<TopicPartition> before = [.. last?.Missing ?? []];
+        foreach ((TopicPartition id, PartitionImage state) in replicas)
+        {
+            bool wasMissing = before.Contains(id);
+            bool isInSync = state.Isr.Contains(self);
+            bool isMissing;
+            if (!logs.HasFiles(id))
+            {
+                isMissing = wasMissing || isAnyGone || isAnyNew;
+                if (isAnyGone && returned.Count > 0 && !hasFailed)
+                {
+                    logs.RememberLost(id);
+                }
+            }
+            else if (HasReturned(id, returned, isCopyComplete: !wasMissing || isInSync))
+            {
+                // It has what the last process lacked, or lacks what that process has written.
+                isMissing = isAnyGone && !wasMissing && state.Replicas.Length > 1;
+            }
+            else
+            {
+                isMissing = wasMissing && !isInSync;
+            }
+
+            if (isMissing)
+            {
+                _all.Add(id);
+            }
+        }
+
+        _ids = [.. present, .. hasFailed ? absent : []];
+        znode.Content = () => new DirectoriesZnode([.. _ids], [.. _all]).Encode();
+        if (last is null || !before.SetEquals(_all) || !_ids.ToHashSet().SetEquals(last.Ids))
+        {
+            znode.OnChanged();
+        }
+    }
+
+    /// <summary>The replica has caught up, leads, or is deleted.</summary>
+    public void Remove(TopicPartition id)
+    {
+        if (_all.Remove(id))
+        {
+            znode.OnChanged();
+        }
+    }
+
+    /// <summary>
+    /// The operator gives up a log. If it is in a failed directory, that counts as returned when it works again, so the
+    /// log is set aside in favor of its successor.
+    /// </summary>
+    public void OnGivenUp(TopicPartition id)
+    {
+        if (logs.IsOutOfReach(id))
+        {
+            _ids =
+            [
+                .. directories.All
+                    .Where(static directory => directory.OfflineReason is null)
+                    .Select(static directory => directory.Id)
+            ];
+            znode.OnChanged();
+        }
+    }
+
+    /// <summary>Writes the changes now: the next process may run in KRaft mode, where it cannot.</summary>
+    public void Save() => znode.Flush();
+
+    public void Stop() => znode.Stop();
+
+    /// <summary>
+    /// True if the log to use is in a directory that has returned. If the broker has made a copy elsewhere meanwhile,
+    /// the worse of the two is set aside.
+    /// </summary>
+    private bool HasReturned(TopicPartition id, HashSet<LogDirectory> returned, bool isCopyComplete)
+    {
+        if (returned.FirstOrDefault(directory => directory.Contains(id)) is not { } original)
+        {
+            return false;
+        }
+
+        if (directories.All.Except(returned).FirstOrDefault(directory => directory.Contains(id)) is not { } copy)
+        {
+            return true;
+        }
+
+        if (copy.StoredTopicId(id) != original.StoredTopicId(id))
+        {
+            return false;
+        }
+
+        if ((isCopyComplete ? original : copy).SetAside(id) is { } aside)
+        {
+            events.FilesSetAside(id, $"Its log lies in another directory; an older one was set aside as {aside}.");
+        }
+
+        return !isCopyComplete;
+    }
+}

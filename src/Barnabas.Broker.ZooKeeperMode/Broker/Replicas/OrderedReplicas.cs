@@ -1,0 +1,440 @@
+using System.Collections.Immutable;
+
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Carries out LeaderAndIsr and StopReplica. Only a StopReplica with the flag for it deletes files (I-76). On the
+/// metadata mailbox.
+/// </summary>
+internal sealed class OrderedReplicas(
+    ReplicaOrders orders,
+    ReplicaSupervision supervision,
+    OutdatedReplicas outdated,
+    MissingReplicas missing,
+    AbsenceMarks marks,
+    LocalReplicas local,
+    ReplicaLogReports reports,
+    StoredLogs logs,
+    BrokerId self,
+    ZooKeeperProblems problems)
+{
+    private const string IdConflict = "topic id ";
+    private const string Unassigned = "unassigned ";
+
+    /// <summary>The topics whose logs have another id than the controller names.</summary>
+    private readonly HashSet<string> _conflicts = [];
+
+    private long? _brokerEpoch;
+
+    /// <summary>Called if the controller has an older state than the last order of a replica.</summary>
+    public required Action FoundOlderTree { get; init; }
+
+    public bool HasIdConflicts => _conflicts.Count > 0;
+
+    /// <summary>True if the broker serves, or has refused to open, logs of this name with another id.</summary>
+    public bool HasOtherId(string topic, Uuid id) =>
+        logs.IdOfOpen(topic) is { IsZero: false } open ? open != id : _conflicts.Contains(topic);
+
+    /// <summary>
+    /// Opens the logs that the tree assigns to this broker, before it registers; they neither lead nor follow yet. Logs
+    /// that the tree does not know stay as they are. Returns the topics, with the ids of the logs where they have none.
+    /// </summary>
+    /// <param name="isNewlyAssigned">True for a partition whose replicas may have changed since the last run.</param>
+    /// <param name="directories">What the last process has stored of its directories; null if nothing.</param>
+    public List<TreeTopic> Open(
+        IEnumerable<TreeTopic> topics,
+        TreeAge age,
+        Func<TopicPartition, bool> isNewlyAssigned,
+        DirectoriesZnode? directories)
+    {
+        List<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas = [];
+        List<TreeTopic> opened = [.. topics.Select(topic => FindReplicas(topic, replicas))];
+        bool isRestored = age == TreeAge.Restored;
+        if (isRestored)
+        {
+            outdated.AddStored();
+            replicas.ForEach(replica => outdated.Add(replica.Id));
+        }
+        else if (age == TreeAge.MayLagQuorum)
+        {
+            // The quorum may have moved these away. Without an ISR the logs are being compared.
+            replicas.FindAll(replica => (replica.State.Isr.Contains(self) || replica.State.Isr.IsEmpty)
+                && !logs.HasFiles(replica.Id)).ForEach(replica => outdated.Add(replica.Id));
+            replicas.FindAll(replica => supervision.LacksAdded(replica.Id, replica.State))
+                .ForEach(replica => outdated.Add(replica.Id));
+        }
+
+        outdated.Save();
+        missing.Find(
+            isRestored ? null : directories, replicas.Select(replica => (replica.Id, orders.Before[replica.Id])));
+        foreach ((TopicPartition id, Uuid topicId, PartitionImage state) in replicas.Where(r => !logs.HasFiles(r.Id)))
+        {
+            if (outdated.Contains(id))
+            {
+                local.AddNeverCopied(id, topicId);
+            }
+            else if (IsInSync(state) && isNewlyAssigned(id))
+            {
+                // The znodes were edited, or the disk is from before a reassignment.
+                logs.RememberLost(id);
+            }
+        }
+
+        local.Recover(replicas);
+        replicas.ForEach(replica => local.LeadOrFollow(replica.Id, replica.TopicId, replica.State));
+        local.FinishStartup(static _ => true);
+        if (age == TreeAge.MayLagQuorum)
+        {
+            // The skip hides whether a log is from a later epoch than the tree had.
+            replicas.ConvertAll(static replica => replica.Id)
+                .FindAll(id => AbandonedStates.HasSkipped(orders.Before[id].LeaderEpoch, logs.LastEpochOf(id)))
+                .ForEach(outdated.Add);
+            outdated.Save();
+        }
+
+        return opened;
+    }
+
+    /// <summary>
+    /// After <see cref="Open"/>: true if a log has a later leader epoch than its state, and that was not known.
+    /// </summary>
+    public bool HasNewlyOutdated() => orders.Before.Any(entry =>
+        entry.Value.LeaderEpoch < logs.LastEpochOf(entry.Key) && !outdated.Contains(entry.Key));
+
+    public LeaderAndIsrResponse Apply(LeaderAndIsrRequest request)
+    {
+        NoteRegistration(request.BrokerEpoch);
+        LeaderAndIsrResponse response = new();
+        // Without a sequence number, an older state may only have been delayed.
+        bool isLatestOfTree = request is { ChannelId: not 0, IsKRaftController: false };
+        bool isTreeOlder = false;
+        foreach (LeaderAndIsrRequest.LeaderAndIsrTopicState topic in request.TopicStates)
+        {
+            LeaderAndIsrResponse.LeaderAndIsrTopicError results = new() { TopicId = topic.TopicId };
+            ClearConflict(topic.TopicName);
+            if (request.IsKRaftController)
+            {
+                SetEarlierTopicAside(topic.TopicName, topic.TopicId);
+            }
+
+            Uuid open = logs.IdOfOpen(topic.TopicName);
+            foreach (LeaderAndIsrRequest.LeaderAndIsrPartitionState state in topic.PartitionStates)
+            {
+                TopicPartition id = new(topic.TopicName, state.PartitionIndex);
+                ReplicaOrder order = new(topic.TopicId, ControlPartitions.From(state), request.IsKRaftController);
+                bool isSuperseded = isLatestOfTree && IsSuperseded(id, order);
+                isTreeOlder |= isSuperseded;
+                ErrorCode error = isSuperseded ? ErrorCode.FencedLeaderEpoch : Apply(id, order, open);
+                results.PartitionErrors.Add(new() { PartitionIndex = id.Partition, ErrorCode = (short)error });
+                if (error == ErrorCode.FencedLeaderEpoch)
+                {
+                    response.ReplicaLogs.Add(new()
+                    {
+                        TopicId = topic.TopicId,
+                        PartitionIndex = id.Partition,
+                        CurrentLeaderEpoch = LeaderEpoch.None.Value,
+                        State = (sbyte)(supervision.AwaitsForgotten(id) ? ReplicaLogState.Missing : default),
+                        LastEpoch = Math.Max(logs.LastEpochOf(id).Value, orders.Given[id].State.LeaderEpoch.Value),
+                    });
+                }
+                else if (!order.State.HasLeader
+                    && orders.Given.ContainsKey(id)
+                    && supervision.Describe(id, reports.LogOf(new(topic.TopicId, id.Partition))) is { } log
+                    && !supervision.IsReplaceable(id))
+                {
+                    response.ReplicaLogs.Add(Convert(id, log.ToMessage(new(topic.TopicId, id.Partition))));
+                }
+            }
+
+            response.Topics.Add(results);
+            supervision.OnApplied(topic.TopicName);
+        }
+
+        if (isTreeOlder)
+        {
+            FoundOlderTree();
+        }
+
+        marks.OnChanged();
+        return response;
+    }
+
+    public StopReplicaResponse Apply(StopReplicaRequest request)
+    {
+        NoteRegistration(request.BrokerEpoch);
+        StopReplicaResponse response = new();
+        List<TopicPartition> deleted = [];
+        foreach (StopReplicaRequest.StopReplicaTopicState topic in request.TopicStates)
+        {
+            foreach (StopReplicaRequest.StopReplicaPartitionState state in topic.PartitionStates)
+            {
+                ErrorCode error = Stop(new TopicPartition(topic.TopicName, state.PartitionIndex), state, deleted);
+                response.PartitionErrors.Add(new()
+                {
+                    TopicName = topic.TopicName,
+                    PartitionIndex = state.PartitionIndex,
+                    ErrorCode = (short)error,
+                });
+            }
+
+            supervision.OnApplied(topic.TopicName);
+        }
+
+        if (deleted.Count > 0)
+        {
+            local.Delete(deleted);
+            deleted.ForEach(id => ClearConflict(id.Topic));
+        }
+
+        return response;
+    }
+
+    /// <summary>A KRaft controller deletes a topic, and reuses its name, without waiting for the replicas.</summary>
+    public void SetEarlierTopicAside(string topic, Uuid current)
+    {
+        if (logs.IdOfOpen(topic) is { IsZero: false } open && open != current && local.Disputed.Contains(current))
+        {
+            SetConflict(topic, current, open);
+            return;
+        }
+
+        ClearConflict(topic);
+        foreach (Partition earlier in logs.ReplicasOf(topic)
+            .Where(partition => !current.IsZero && partition.TopicId != current))
+        {
+            supervision.Forget(earlier.Id);
+            local.SetAside(earlier, $"It belongs to topic id {earlier.TopicId}, not to {current}");
+        }
+    }
+
+    /// <summary>The replica neither leads nor follows until its next order. Its files are kept.</summary>
+    public void Suspend(TopicPartition id)
+    {
+        if (orders.Given.TryGetValue(id, out ReplicaOrder? order))
+        {
+            orders.Given[id] = order with { IsStopped = true };
+            supervision.Carry(id);
+        }
+    }
+
+    /// <summary>Takes in-sync replicas that the controller has accepted. No LeaderAndIsr follows for them.</summary>
+    public void ApplyIsr(TopicPartition id, int leaderEpoch, int partitionEpoch, List<int> isr, bool isFromKRaft)
+    {
+        if (orders.Given.TryGetValue(id, out ReplicaOrder? order) && partitionEpoch > order.State.PartitionEpoch)
+        {
+            ImmutableArray<BrokerId> members = ControlPartitions.Ids(isr);
+            if (order.WithIsr(new LeaderEpoch(leaderEpoch), partitionEpoch, members, isFromKRaft) is { } next)
+            {
+                orders.Given[id] = next;
+                supervision.Carry(id);
+            }
+        }
+    }
+
+    private void NoteRegistration(long brokerEpoch)
+    {
+        if (brokerEpoch != _brokerEpoch)
+        {
+            _brokerEpoch = brokerEpoch;
+            local.Uncompared.OnAbsent();
+        }
+    }
+
+    private LeaderAndIsrResponse.ReplicaLog Convert(TopicPartition id, BrokerHeartbeatRequest.ReplicaLog log) => new()
+    {
+        TopicId = log.TopicId,
+        PartitionIndex = log.PartitionIndex,
+        CurrentLeaderEpoch = log.CurrentLeaderEpoch,
+        State = log.State,
+        LastEpoch = log.LastEpoch,
+        LastEpochStartOffset = log.LastEpochStartOffset,
+        HighWatermark = log.HighWatermark,
+        LogEndOffset = log.LogEndOffset,
+        Covers = marks.CoveredBy(id),
+        LogStartOffset = log.LogStartOffset,
+        HasDeletedRecords = log.HasDeletedRecords,
+        StoredBytes = log.StoredBytes,
+        HasGap = log.HasGap,
+    };
+
+    private TreeTopic FindReplicas(TreeTopic topic, List<(TopicPartition, Uuid, PartitionImage)> replicas)
+    {
+        List<(TopicPartition Id, PartitionImage State, Uuid Stored)> own = [.. topic.Partitions.Index()
+            .Where(found => found.Item.PartitionEpoch >= 0 && found.Item.Replicas.Contains(self))
+            .Select(found => (Id: new TopicPartition(topic.Name, found.Index), found.Item))
+            .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
+        Uuid topicId = topic.Id.IsZero ? own.Find(static item => !item.Stored.IsZero).Stored : topic.Id;
+        foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))
+        {
+            orders.Before[id] = state;
+            if (!stored.IsZero && stored != topicId)
+            {
+                SetConflict(topic.Name, topicId, stored);
+                continue;
+            }
+
+            PartitionImage idle = ControlPartitions.With(state, BrokerId.None, LeaderEpoch.None, partitionEpoch: -1);
+            orders.Applied[new TopicIdPartition(topicId, id.Partition)] = idle;
+            // Recovery depends on whether there is a leader. This broker may not lead before it has registered.
+            replicas.Add((id, topicId, state.HasLeader ? ControlPartitions.With(idle, self) : idle));
+        }
+
+        return topic with { Id = topicId };
+    }
+
+    private bool IsSuperseded(TopicPartition id, ReplicaOrder order) =>
+        orders.Given.GetValueOrDefault(id) is { } given
+        && given.TopicId == order.TopicId
+        && ControlPartitions.IsSuperseded(order.State, given.State);
+
+    /// <param name="openId">The topic id of the open logs of this name.</param>
+    private ErrorCode Apply(TopicPartition id, ReplicaOrder order, Uuid openId)
+    {
+        if (!ControlPartitions.IsValid(id.Topic, id.Partition) || !order.State.Replicas.Contains(self))
+        {
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+
+        Uuid stored = logs.IdOf(id) is { IsZero: false } own && (openId.IsZero || own != order.TopicId) ? own : openId;
+        order = order.TopicId.IsZero ? order with { TopicId = stored } : order;
+        if (order.TopicId.IsZero)
+        {
+            return ErrorCode.UnknownTopicId;
+        }
+
+        // A KRaft controller deletes a topic without waiting for its replicas, so their files may be those of an
+        // earlier topic. They are set aside when the new log is opened.
+        if (!stored.IsZero
+            && stored != order.TopicId
+            && (!order.IsFromKRaft || openId == stored || local.Disputed.Contains(order.TopicId)))
+        {
+            SetConflict(id.Topic, order.TopicId, stored);
+            return ErrorCode.InconsistentTopicId;
+        }
+
+        if ((orders.Given.TryGetValue(id, out ReplicaOrder? before) ? before.After(order) : order) is not { } next)
+        {
+            return ErrorCode.StaleControllerEpoch;
+        }
+
+        problems.Clear(Unassigned + id);
+        if (before is null && IsInSyncWithoutLog(id, next))
+        {
+            orders.Before[id] = next.State;
+            local.AddNeverCopied(id, next.TopicId);
+        }
+
+        orders.Given[id] = next;
+        return supervision.Apply(id);
+    }
+
+    /// <summary>
+    /// A new replica gets in sync by fetching. If it is in sync at once, the znodes were edited or restored (I-51).
+    /// </summary>
+    private bool IsInSyncWithoutLog(TopicPartition id, ReplicaOrder order)
+    {
+        TopicIdPartition key = new(order.TopicId, id.Partition);
+        return (orders.Arriving.Remove(key) || orders.IsElsewhere(key, self))
+            && !order.IsFromKRaft
+            && IsInSync(order.State)
+            && !logs.HasFiles(id);
+    }
+
+    /// <summary>An unclean election does not count.</summary>
+    private bool IsInSync(PartitionImage state) =>
+        state.LeaderRecoveryState == LeaderRecoveryState.Recovered && state.Isr.Contains(self);
+
+    /// <summary>Records that are acknowledged for one topic must not go into the log of another.</summary>
+    private void SetConflict(string topic, Uuid ordered, Uuid stored)
+    {
+        if (_conflicts.Add(topic))
+        {
+            problems.Set(IdConflict + topic, StoredLogs.Conflict(topic, ordered, stored));
+            logs.ReplicasOf(topic)
+                .FindAll(partition => partition.TopicId != ordered)
+                .ForEach(partition => Suspend(partition.Id));
+        }
+    }
+
+    private void ClearConflict(string topic)
+    {
+        _conflicts.Remove(topic);
+        problems.Clear(IdConflict + topic);
+    }
+
+    /// <summary>StopReplica has no topic id, and may be meant for an earlier topic or an earlier assignment.</summary>
+    private void SetAsideIfInDoubt(TopicPartition id)
+    {
+        if (outdated.Contains(id) || _conflicts.Contains(id.Topic))
+        {
+            const string Why = "It is to be deleted, but ZooKeeper does not match it";
+            Partition? partition = logs.Find(id);
+            supervision.Forget(id);
+            if (partition is not null)
+            {
+                local.SetAside(partition, Why);
+            }
+
+            logs.SetAside(id, Why);
+        }
+    }
+
+    /// <summary>True if no reassignment is known to have copied this replica to another broker (I-76).</summary>
+    private bool IsOnlyCopy(ReplicaOrder? order) =>
+        order is { IsFromKRaft: false, State: { IsReassigning: false, Isr: [var only] } } && only == self;
+
+    private ErrorCode Stop(
+        TopicPartition id, StopReplicaRequest.StopReplicaPartitionState state, List<TopicPartition> deleted)
+    {
+        ReplicaOrder? order = orders.Given.GetValueOrDefault(id);
+        if (!ControlPartitions.IsValid(id.Topic, id.Partition))
+        {
+            return ErrorCode.UnknownTopicOrPartition;
+        }
+
+        if (order?.IsStoppedBy(state.LeaderEpoch) == false)
+        {
+            return ErrorCode.FencedLeaderEpoch;
+        }
+
+        if (state.DeletePartition && logs.IsOutOfReach(id))
+        {
+            // The deletion waits, or the files would return beside those of a later topic with this name.
+            return ErrorCode.KafkaStorageError;
+        }
+
+        // The deletion of a topic has a negative epoch.
+        if (state.DeletePartition && state.LeaderEpoch >= 0 && IsOnlyCopy(order))
+        {
+            problems.Set(Unassigned + id, $"The log of {id} is kept, but not served: this broker was its only in-sync "
+                + "replica, and has lost it without a reassignment. If the znodes were edited, undo that, with a "
+                + "higher leader_epoch, and use reassign-partitions");
+            Suspend(id);
+        }
+        else if (state.DeletePartition)
+        {
+            SetAsideIfInDoubt(id);
+            supervision.Forget(id);
+            if (state.LeaderEpoch >= 0 && local.KeepIfUncompared(id))
+            {
+                ClearConflict(id.Topic);
+            }
+            else
+            {
+                deleted.Add(id);
+            }
+        }
+        else
+        {
+            Suspend(id);
+        }
+
+        return ErrorCode.None;
+    }
+}

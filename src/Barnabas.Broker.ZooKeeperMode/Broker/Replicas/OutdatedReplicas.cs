@@ -1,0 +1,84 @@
+using System.Globalization;
+
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The replicas whose state in ZooKeeper may be older than their logs. They neither lead nor follow, and are not
+/// deleted, until the state has one of the <see cref="RecoveryEpochs"/> (I-78). On the metadata mailbox; blocks.
+/// </summary>
+/// <remarks>Stored in each log directory, with one line <c>topic partition</c> for each.</remarks>
+internal sealed class OutdatedReplicas
+{
+    private readonly LogDirectories _directories;
+    private readonly MirroredFile _file;
+    private readonly HashSet<TopicPartition> _all;
+    private bool _hasChanged;
+    private bool _hasUnsaved;
+
+    public OutdatedReplicas(LogDirectories directories)
+    {
+        _directories = directories;
+        _file = new MirroredFile(directories, ".barnabas-outdated").ResetAfterKafka();
+        _all = [.. Parse(_file.Read())];
+    }
+
+    public bool Contains(TopicPartition id) => _all.Contains(id);
+
+    /// <summary>Durable after <see cref="Save"/>.</summary>
+    public void Add(TopicPartition id)
+    {
+        if (_all.Add(id))
+        {
+            _hasChanged = _hasUnsaved = true;
+        }
+    }
+
+    public void Remove(TopicPartition id) => _hasChanged |= _all.Remove(id);
+
+    /// <summary>Adds all logs on the disks, also those that the tree does not assign to this broker.</summary>
+    public void AddStored() =>
+        _directories.All.SelectMany(static directory => directory.PartitionsAtStart).ToList().ForEach(Add);
+
+    /// <summary>True if the replica must not act on this state. Forgets the replica once it may.</summary>
+    public bool Refuses(PartitionLog log, PartitionImage state)
+    {
+        LeaderEpoch last = log.LeaderEpochs.Latest;
+        if (state.LeaderEpoch < last)
+        {
+            Add(log.Partition);
+        }
+        else if (state.LeaderEpoch >= RecoveryEpochs.After(last) || (log.IsNew && log.LogEndOffset == Offset.Zero))
+        {
+            Remove(log.Partition);
+        }
+
+        return Contains(log.Partition);
+    }
+
+    /// <summary>False if a full disk keeps a later process from knowing of an outdated replica.</summary>
+    public bool Save()
+    {
+        bool isSaved = _hasChanged
+            ? _file.Write(_all.Select(static id => $"{id.Topic} {id.Partition}").Order(StringComparer.Ordinal))
+            : _file.Save();
+        _hasChanged = false;
+        _hasUnsaved &= !isSaved && _all.Count > 0;
+        return !_hasUnsaved;
+    }
+
+    private static IEnumerable<TopicPartition> Parse(List<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            if (line.Split(' ') is [var topic, var text]
+                && int.TryParse(text, CultureInfo.InvariantCulture, out int number))
+            {
+                yield return new TopicPartition(topic, number);
+            }
+        }
+    }
+}

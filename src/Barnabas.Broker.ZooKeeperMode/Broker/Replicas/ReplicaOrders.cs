@@ -1,0 +1,42 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>The orders for this broker's replicas, and what was made of them. On the metadata mailbox.</summary>
+internal sealed class ReplicaOrders(ZooKeeperImages images)
+{
+    /// <summary>From control requests and the responses to AlterPartition.</summary>
+    public Dictionary<TopicPartition, ReplicaOrder> Given { get; } = [];
+
+    /// <summary>The applied states. One has no leader if its replica may not take the assigned role.</summary>
+    public Dictionary<TopicIdPartition, PartitionImage> Applied { get; } = [];
+
+    /// <summary>The states of the replicas that the broker had before this process registered.</summary>
+    public Dictionary<TopicPartition, PartitionImage> Before { get; } = [];
+
+    /// <summary>Partitions that UpdateMetadata has moved to this broker, and that have no order yet.</summary>
+    public HashSet<TopicIdPartition> Arriving { get; } = [];
+
+    /// <summary>True if the image has a partition with a state, and without a replica on this broker.</summary>
+    public bool IsElsewhere(TopicIdPartition id, BrokerId self) =>
+        images.Image.FindPartition(id) is { PartitionEpoch: >= 0 } known && !known.Replicas.Contains(self);
+
+    /// <summary>True if UpdateMetadata has shown a replica of a partition with a leader as offline.</summary>
+    public bool IsShownOffline(TopicPartition id, BrokerId replica) =>
+        Given.TryGetValue(id, out ReplicaOrder? order)
+        && images.Image.FindPartition(new TopicIdPartition(order.TopicId, id.Partition)) is { HasLeader: true } cached
+        && cached.Replicas.Contains(replica)
+        && cached.DirectoryOf(replica) == DirectoryId.Lost;
+
+    /// <summary>The later of the order and of what UpdateMetadata has said since.</summary>
+    public PartitionImage Latest(TopicPartition id)
+    {
+        ReplicaOrder order = Given[id];
+        return images.Image.FindPartition(new TopicIdPartition(order.TopicId, id.Partition)) is { } cached
+            && cached.PartitionEpoch > order.State.PartitionEpoch
+                ? cached
+                : order.State;
+    }
+}

@@ -1,0 +1,79 @@
+using Barnabas.Kernel;
+using Barnabas.Replication;
+using Barnabas.Storage;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>Which logs this broker has, and their topic ids. Blocks.</summary>
+internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories, IBrokerEvents events)
+{
+    /// <summary>The replicas of a topic that are known to the broker, online or not.</summary>
+    public List<Partition> ReplicasOf(string topic) => topics.TryFind(topic, out LocalTopic? local)
+        ? [.. Enumerable.Range(0, local.PartitionCount).Select(local.Find).OfType<Partition>()]
+        : [];
+
+    /// <summary>The id of the open logs of a topic; zero if there are none.</summary>
+    public Uuid IdOfOpen(string topic) =>
+        ReplicasOf(topic).Find(static partition => partition.IsOnline)?.TopicId ?? Uuid.Zero;
+
+    /// <summary>The id of a partition's log, open or not; zero if there is none.</summary>
+    public Uuid IdOf(TopicPartition id) => topics.Find(id) is { IsOnline: true } open
+        ? open.TopicId
+        : directories.All
+            .Select(directory => directory.StoredTopicId(id))
+            .FirstOrDefault(static candidate => !candidate.IsZero);
+
+    public bool HasFiles(TopicPartition id) => directories.All.Any(directory => directory.Contains(id));
+
+    /// <summary>The last leader epoch of an open log.</summary>
+    public LeaderEpoch LastEpochOf(TopicPartition id) => directories.Find(id)?.LeaderEpochs.Latest ?? LeaderEpoch.None;
+
+    /// <summary>Renames the folders of a log that is not open.</summary>
+    public void SetAside(TopicPartition id, string why)
+    {
+        foreach (LogDirectory directory in directories.All.Where(directory => directory.Contains(id)))
+        {
+            if (directory.SetAside(id) is { } aside)
+            {
+                events.FilesSetAside(id, $"{why}; its files were set aside as {aside}.");
+            }
+        }
+    }
+
+    /// <summary>Before the logs are opened: sets those aside that have another id than their topic has now.</summary>
+    public void SetEarlierTopicsAside(Dictionary<string, Uuid> topicIds)
+    {
+        foreach (LogDirectory directory in directories.All)
+        {
+            foreach (TopicPartition id in directory.PartitionsAtStart)
+            {
+                if (topicIds.TryGetValue(id.Topic, out Uuid current)
+                    && directory.StoredTopicId(id) is { IsZero: false } stored
+                    && stored != current
+                    && directory.SetAside(id) is { } aside)
+                {
+                    events.FilesSetAside(
+                        id, $"It belongs to topic id {stored}, not to {current}; its files were set aside as {aside}.");
+                }
+            }
+        }
+    }
+
+    /// <summary>Before the logs are opened: the replica is treated like one whose folder is gone.</summary>
+    public void RememberLost(TopicPartition id) => directories.All[0].RememberLost([id]);
+
+    public Partition? Find(TopicPartition id) => topics.Find(id);
+
+    /// <summary>True if the files of a replica may be in a log directory that has failed.</summary>
+    public bool IsOutOfReach(TopicPartition id) =>
+        directories.All.FirstOrDefault(directory => directory.Contains(id)) is { } home
+            ? home.OfflineReason is not null
+            : directories.Unusable.Count > 0 && topics.Find(id) is not null;
+
+    public static string Conflict(string topic, Uuid ordered, Uuid stored) =>
+        $"Topic {topic} has the id {ordered} in ZooKeeper, but {stored} in this broker's logs, which are kept and not "
+        + "served; a migration waits, or must be rolled back if it has copied that id. If another broker serves the "
+        + "topic, it was created anew: stop this broker and move the old folders out of the log directory. Only if "
+        + $"a tool has dropped the id, write \"topic_id\":\"{stored}\" to /brokers/topics/{topic} and, unless a "
+        + "quorum is the controller, delete /controller";
+}

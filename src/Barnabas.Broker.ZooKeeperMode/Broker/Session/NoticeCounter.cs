@@ -1,0 +1,50 @@
+using System.Globalization;
+
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Distinguishes the new change notices of a folder from old ones, by the folder's next sequence number. Names do not
+/// show that: a tool that copies the tree keeps them, and one that loads an export brings deleted ones back.
+/// </summary>
+internal sealed class NoticeCounter
+{
+    private HashSet<string> _names = [];
+    private long _folderZxid;
+    private long _next;
+    private long _highestSeen = -1;
+
+    /// <summary>True if the folder's next notice would not be followed.</summary>
+    public bool IsBehind => _next <= _highestSeen;
+
+    /// <summary>How many numbers the folder must skip to pass the notices that were copied into it.</summary>
+    public long Gap => _names.Select(name => NumberOf(name) - _next + 1).Append(0).Max();
+
+    /// <summary>True if the folder was deleted and created again since the last listing.</summary>
+    public bool IsRecreated(ZooKeeperResult listing) => _folderZxid != 0 && listing.Stat.Czxid != _folderZxid;
+
+    /// <summary>Takes a listing of the folder, and returns the notices to follow.</summary>
+    /// <param name="isComplete">False if a notice that may be new is gone, or is not followed.</param>
+    public List<string> Advance(ZooKeeperResult listing, out bool isComplete)
+    {
+        // A folder that is created again counts from 0.
+        (long first, HashSet<string> known) = listing.Stat.Czxid == _folderZxid ? (_next, _names) : (0, []);
+        // Each creation and each deletion of a child has raised its parent's version.
+        long next = ((long)listing.Stat.Cversion + listing.Stat.ChildCount) / 2;
+
+        // As in Apache Kafka, only numbers above the highest are followed. A lower one may be imported.
+        bool IsNew(long number) => number >= first && number > _highestSeen;
+
+        List<string> added = [.. listing.Children.Where(name => !known.Contains(name) && IsNew(NumberOf(name)))];
+        isComplete = added.Count >= next - first && !IsRecreated(listing);
+        _highestSeen = listing.Children.Select(NumberOf).Append(_highestSeen).Max();
+        (_folderZxid, _next, _names) = (listing.Stat.Czxid, next, [.. listing.Children]);
+        return added;
+    }
+
+    private static long NumberOf(string name) =>
+        long.TryParse(name.AsSpan(name.LastIndexOf('_') + 1), CultureInfo.InvariantCulture, out long number)
+            ? number
+            : -1;
+}

@@ -1,0 +1,129 @@
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Finds out from the change notices which entities must be read. What a session leaves unfinished is done in the next.
+/// On the metadata mailbox.
+/// </summary>
+internal sealed class NoticeReader
+{
+    private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unlisted = new(ChangeNotices.Folders, StringComparer.Ordinal);
+    private readonly SortedSet<string> _unread = new(StringComparer.Ordinal);
+    private readonly Action<WatchEvent> _watch;
+    private readonly CopiedNotices _copied;
+
+    /// <param name="whenDue">Called when <see cref="Read"/> may find something new.</param>
+    public NoticeReader(TreeSession session, ZooKeeperProblems problems, Action whenDue)
+    {
+        _copied = new CopiedNotices(problems);
+        _watch = changed =>
+        {
+            _unlisted.Add(changed.Path);
+            whenDue();
+        };
+        session.Ended += () => _unlisted.UnionWith(ChangeNotices.Folders);
+    }
+
+    /// <summary>
+    /// Called when <see cref="ZnodePaths.ConfigChanges"/> was created again, before its notices are read. Those of an
+    /// export cannot be distinguished from new ones then.
+    /// </summary>
+    public required Action ConfigFolderRecreated { get; init; }
+
+    /// <summary>True until the logs are recovered, which is when Apache Kafka begins to read notices.</summary>
+    public bool IsStarting { get; set; } = true;
+
+    /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
+    public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The folders with notices that are gone or were not followed. The caller clears it.</summary>
+    public HashSet<string> Incomplete { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Reads all notices that were written before the call. One call at a time.</summary>
+    /// <param name="done">Gets what has failed, if anything; the call must be repeated then.</param>
+    public void Read(IZooKeeper tree, Action<ZooKeeperResult?> done) => tree.Sync(synced =>
+    {
+        ZooKeeperResult? failure = synced.IsOk ? null : synced;
+        List<string> folders = [.. _unlisted];
+        _unlisted.Clear();
+        // A folder is created with the first ACL or token, and only this call watches an absent znode.
+        folders.ForEach(folder => tree.Exists(folder, static _ => { }, _watch));
+        ZnodeCalls.ForEach(folders, (folder, then) => tree.GetChildren(folder, then, _watch), listings =>
+        {
+            listings.ForEach(OnListed);
+            ZnodeCalls.ForEach([.. _unread], (path, then) => tree.GetData(path, then), notices =>
+            {
+                notices.ForEach(OnNotice);
+                failure ??= listings.Find(ZnodeCalls.HasFailed) ?? notices.Find(ZnodeCalls.HasFailed);
+                SkipCopied(tree, listings, () => done(failure));
+            });
+        });
+    });
+
+    private void SkipCopied(IZooKeeper tree, List<ZooKeeperResult> listings, Action done) => ZnodeCalls.ForEach(
+        [.. listings.Where(static listing => listing.IsOk).Select(static listing => listing.Path)],
+        (folder, then) => _copied.Skip(tree, folder, _counters[folder], then),
+        results =>
+        {
+            // The next read tries again.
+            _unlisted.UnionWith(results.Exists(ZnodeCalls.HasFailed) ? ChangeNotices.Folders : []);
+            done();
+        });
+
+    private void OnListed(ZooKeeperResult listing)
+    {
+        string folder = listing.Path;
+        bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
+        if (ZnodeCalls.HasFailed(listing))
+        {
+            _unlisted.Add(folder);
+            if (IsStarting)
+            {
+                Incomplete.Add(folder);
+            }
+
+            return;
+        }
+
+        if (listing.IsOk)
+        {
+            if (folder == ZnodePaths.ConfigChanges && _counters[folder].IsRecreated(listing))
+            {
+                ConfigFolderRecreated();
+            }
+
+            if (IsStarting && _counters[folder].IsRecreated(listing))
+            {
+                (_counters[folder], isFirst) = (new NoticeCounter(), true);
+            }
+
+            List<string> added = _counters[folder].Advance(listing, out bool isComplete);
+            _unread.UnionWith(isFirst ? [] : added.Select(name => ZnodePaths.Child(folder, name)));
+            if (isFirst || !isComplete)
+            {
+                Incomplete.Add(folder);
+            }
+        }
+    }
+
+    /// <summary>One that names no entity is ignored, as in Apache Kafka.</summary>
+    private void OnNotice(ZooKeeperResult found)
+    {
+        if (ZnodeCalls.HasFailed(found) && !IsStarting)
+        {
+            return;
+        }
+
+        _unread.Remove(found.Path);
+        if (!found.IsOk)
+        {
+            Incomplete.Add(ZnodePaths.ParentOf(found.Path));
+        }
+        else if (ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
+        {
+            Announced.Add(entity);
+        }
+    }
+}

@@ -1,0 +1,380 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Reads the configurations, quotas, credentials, ACLs and tokens of the tree into the image: all at the start, and
+/// then those that a change notice names. What a tool writes without one may be an export. On the metadata mailbox.
+/// </summary>
+/// <remarks>One round at a time, so that an older state is never applied after a newer one.</remarks>
+internal sealed class TreeEntities
+{
+    private const string Reading = "reading";
+    private const string Malformed = "znode ";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly TreeSession _session;
+    private readonly ZooKeeperImages _images;
+    private readonly PasswordEncoder _passwords;
+    private readonly BrokerId _self;
+    private readonly IMailbox _mailbox;
+    private readonly ZooKeeperProblems _problems;
+    private readonly ActionTimer _retry;
+    private readonly NoticeReader _notices;
+    private readonly MissedChanges _missed;
+    private readonly Dictionary<string, string> _warnings = new(StringComparer.Ordinal);
+    private readonly List<Waiter> _waiting = [];
+
+    private bool _hasReadAll;
+    private bool _isReading;
+    private bool _isRoundDue;
+
+    public TreeEntities(
+        TreeSession session,
+        ZooKeeperImages images,
+        PasswordEncoder passwords,
+        BrokerId self,
+        IMailbox mailbox,
+        ZooKeeperProblems problems)
+    {
+        _session = session;
+        _images = images;
+        _passwords = passwords;
+        _self = self;
+        _mailbox = mailbox;
+        _problems = problems;
+        _missed = new MissedChanges(problems);
+        _retry = new ActionTimer(Read);
+        _notices = new NoticeReader(session, problems, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
+        session.Ended += () => _isReading = false;
+    }
+
+    /// <summary>True if the tree may have an export. A missed notice then pauses retention.</summary>
+    public Func<bool> DistrustsTree { get; set; } = static () => false;
+
+    /// <summary>Called after such a notice, and before the broker follows notices that may be old.</summary>
+    public Action? PauseRetention { get; set; }
+
+    /// <summary>Called when the image has got other configurations.</summary>
+    public Action? ConfigsChanged { get; set; }
+
+    /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
+    public string? MalformedAcls => _warnings.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
+
+    /// <summary>What may hide dynamic <c>ssl.*</c> values of this broker in the last read; null if nothing.</summary>
+    public ZnodeProblem? UnreadableTls { get; private set; }
+
+    /// <summary>
+    /// Runs an action when the image has these entities as they are now, or later. That takes as long as ZooKeeper is
+    /// unavailable. It has all announced changes then, too. To be called at least once in each session.
+    /// </summary>
+    public void Refresh(IEnumerable<string> paths, Action whenDone)
+    {
+        _waiting.Add(new Waiter(_hasReadAll ? [.. paths] : null, whenDone));
+        Read();
+    }
+
+    /// <summary>Takes stored values that keep more records, even if no notice has named them.</summary>
+    public void ExtendRetention(Action whenDone)
+    {
+        _waiting.Add(new Waiter(Paths: null, whenDone));
+        Read();
+    }
+
+    /// <summary>
+    /// To be called after the recovery of the logs, which can outlast notices. For the last time, all entities are
+    /// read if one is gone.
+    /// </summary>
+    public void FinishStart(Action whenDone) => Refresh([], () =>
+    {
+        _notices.IsStarting = false;
+        whenDone();
+    });
+
+    /// <summary>Ends the warning about the configuration of a topic that was deleted.</summary>
+    public void Forget(string topic)
+    {
+        _missed.Remove([ZnodePaths.TopicConfig(topic)]);
+        if (_warnings.Remove(ZnodePaths.TopicConfig(topic)))
+        {
+            _problems.Replace(Malformed, _warnings);
+        }
+    }
+
+    /// <summary>
+    /// Names the stored values that are not in force, without applying them: they were written without a notice, or
+    /// that is still on its way. Calls back with null if the tree cannot be read.
+    /// </summary>
+    public void FindUnapplied(Action<List<string>?> done) =>
+        TreeReader.Read(_session.Current!, TreeParts.Entities, (tree, problem) =>
+            Refresh([], () => done(problem is null ? Unapplied(tree) : null)));
+
+    private List<string> Unapplied(ZnodeTree tree) =>
+    [
+        .. Differences(tree)
+            .Select(static found => found.Record is ConfigRecord config ? $"{found.Path} ({config.Name})" : found.Path)
+            .Distinct(),
+    ];
+
+    private List<(string Path, IRecordMessage Record)> Differences(ZnodeTree tree)
+    {
+        MetadataImage image = _images.Image;
+
+        // The configuration of a new topic is read with the topic.
+        bool IsOfUnknownTopic(IRecordMessage record) =>
+            record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } config
+            && !image.Topics.TryGet(config.ResourceName, out _);
+
+        return
+        [
+            .. EntityChanges.ToImage(tree, image, _passwords, paths: null, problems: [])
+                .Where(record => !IsIgnored(record) && !IsOfUnknownTopic(record))
+                .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (Path: path, record)))
+                .Where(found => !IsOfOtherBroker(found.Path)),
+        ];
+    }
+
+    private void Read()
+    {
+        _isRoundDue = true;
+        if (_isReading || _session.Current is not { } tree)
+        {
+            return;
+        }
+
+        (_isReading, _isRoundDue) = (true, false);
+        Round round = new(tree, [.. _waiting]);
+        _notices.Read(tree, failure =>
+        {
+            round.Failure = failure?.ToString();
+            ReadNamed(round);
+        });
+    }
+
+    private void ReadNamed(Round round)
+    {
+        List<string> paths = [.. _notices.Announced.Union(round.Waiting.SelectMany(static one => one.Paths ?? []))];
+        ZnodeCalls.ForEach(paths, (path, then) => round.Tree.GetData(path, then), results =>
+        {
+            ZnodeTree tree = new();
+            results.FindAll(static read => read.IsOk).ForEach(read => tree.Put(Znode.Of(read.Path, read)));
+            HashSet<string> failed = [.. results.Where(ZnodeCalls.HasFailed).Select(static read => read.Path)];
+            round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
+            round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
+            _notices.Announced.IntersectWith(failed);
+            Apply(tree, [.. paths.Except(failed)]);
+            if (round.NeedsAll || _notices.Incomplete.Count > 0)
+            {
+                TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
+            }
+            else
+            {
+                Finish(round);
+            }
+        });
+    }
+
+    private void OnAllRead(Round round, ZnodeTree tree, ZnodeProblem? problem)
+    {
+        if (problem is not null)
+        {
+            round.Failure ??= $"{problem}";
+            round.Waiting.RemoveAll(waiter => waiter.Paths is null || _notices.IsStarting);
+            Finish(round);
+            return;
+        }
+
+        if (_notices.IsStarting)
+        {
+            _hasReadAll = true;
+            Apply(tree, paths: null);
+        }
+        else
+        {
+            if (round.NeedsAll)
+            {
+                KeepRecords(Differences(tree).Select(static found => found.Record));
+            }
+
+            if (_notices.Incomplete.Count > 0)
+            {
+                OnMissedNotices(tree);
+            }
+        }
+
+        _notices.Incomplete.Clear();
+        Finish(round);
+    }
+
+    /// <summary>
+    /// A stored value may be newer than that in force, or from an export. As in Apache Kafka, it waits for the next
+    /// notice or start.
+    /// </summary>
+    private void OnMissedNotices(ZnodeTree tree)
+    {
+        // A topic's znode goes only with the topic.
+        bool IsAffected(string path) =>
+            _notices.Incomplete.Contains(ZnodePaths.ParentOf(ChangeNotices.For(path).Path))
+            && (tree.Contains(path) || !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs));
+
+        List<(string Path, IRecordMessage Record)> differences = Differences(tree);
+        if (!DistrustsTree())
+        {
+            KeepRecords(differences.Where(found => IsAffected(found.Path)).Select(static found => found.Record));
+        }
+        else if (differences.Count > 0)
+        {
+            PauseRetention?.Invoke();
+        }
+
+        _missed.Add(Differences(tree).Select(static found => found.Path).Where(IsAffected));
+    }
+
+    /// <summary>Where retention or compaction differs, keeps the records that either value keeps.</summary>
+    private void KeepRecords(IEnumerable<IRecordMessage> differences)
+    {
+        List<IRecordMessage> records = [];
+        foreach (ConfigRecord stored in differences.OfType<ConfigRecord>())
+        {
+            ConfigResource resource = new((ConfigResourceType)stored.ResourceType, stored.ResourceName);
+            string? used = _images.Image.ConfigsOf(resource).GetValueOrDefault(stored.Name);
+            if (StoredValues.KeepingBoth(stored.Name, used, stored.Value) is { } safe && safe != used)
+            {
+                records.Add(ImageRecords.ConfigChange(resource, stored.Name, safe).Message);
+            }
+        }
+
+        if (records.Count > 0)
+        {
+            _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+            ConfigsChanged?.Invoke();
+        }
+    }
+
+    private void Finish(Round round)
+    {
+        if (round.Failure is { } failure)
+        {
+            _problems.Set(
+                Reading, $"Configurations and ACLs cannot be read from ZooKeeper: {failure}", logsChanges: false);
+            _mailbox.Arm(_retry, RetryInterval);
+        }
+        else
+        {
+            _problems.Clear(Reading);
+        }
+
+        _isReading = false;
+        round.Waiting.ForEach(waiter => _waiting.Remove(waiter));
+        round.Waiting.ForEach(static waiter => waiter.Done());
+        if (_isRoundDue)
+        {
+            Read();
+        }
+    }
+
+    /// <param name="paths">Null for all.</param>
+    private void Apply(ZnodeTree tree, List<string>? paths)
+    {
+        List<ZnodeProblem> problems = [];
+        List<IRecordMessage> records = EntityChanges.ToImage(tree, _images.Image, _passwords, paths, problems);
+        (paths ?? [.. _warnings.Keys]).ForEach(path => _warnings.Remove(path));
+        _missed.Remove(paths?.ConvertAll(EntityPaths.Canonical));
+        string own = ZnodePaths.Child(ZnodePaths.BrokerConfigs, $"{_self}");
+        if (paths?.Contains(own) != false)
+        {
+            UnreadableTls = problems.Find(problem => problem.Path == own
+                && !$"{problem}".Contains("sasl.jaas.config cannot be read", StringComparison.Ordinal));
+        }
+
+        records.RemoveAll(IsIgnored);
+        NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
+        foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
+        {
+            string effect = "What it said before stays in force";
+            if (UnknownConfig(tree, problem.Path) is { } resource)
+            {
+                // With the defaults, retention could delete what this configuration keeps (I-76).
+                records.AddRange(StoredValues.ForUnreadable(resource.Type == ConfigResourceType.Broker)
+                    .Select(config => ImageRecords.ConfigChange(resource, config.Key, config.Value).Message));
+            }
+
+            if (ResourceOf(problem.Path) is not null)
+            {
+                effect += "; if that is unknown, no records are deleted or compacted, and acks=all needs all replicas";
+            }
+
+            _warnings[problem.Path] = $"A znode is malformed: {problem}. {effect}";
+        }
+
+        _problems.Replace(Malformed, _warnings);
+        if (records.Count > 0 || paths is null)
+        {
+            _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
+        }
+
+        if (records.Exists(static record => record is ConfigRecord))
+        {
+            ConfigsChanged?.Invoke();
+        }
+    }
+
+    /// <summary>True for an invalid value of a topic that leaves the last one in force.</summary>
+    private bool IsIgnored(IRecordMessage record) =>
+        record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic, Value: { } value } config
+        && StoredValues.IsIgnored(config.Name, value, _images.Image.Topics.TryGet(config.ResourceName, out _));
+
+    private void NoteInvalidValues(ZnodeTree tree, IEnumerable<string> paths)
+    {
+        foreach (string path in paths)
+        {
+            if (ResourceOf(path) is { } resource
+                && ConfigZnode.Decode(path, tree.Find(path)?.Data).TryGet(out ConfigZnode? stored)
+                && string.Join(". ", InvalidValues.Of(resource, stored.Values, _self.Value)) is { Length: > 0 } text)
+            {
+                _warnings[path] = text;
+            }
+        }
+    }
+
+    /// <summary>The resource of a znode that cannot be parsed at all, if the image has nothing of it.</summary>
+    private ConfigResource? UnknownConfig(ZnodeTree tree, string path) =>
+        ResourceOf(path) is { } resource
+        && _images.Image.ConfigsOf(resource).IsEmpty
+        && ConfigZnode.Decode(path, tree.Find(path)?.Data).Problem is not null
+            ? resource
+            : null;
+
+    private ConfigResource? ResourceOf(string path)
+    {
+        if (ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs))
+        {
+            return ConfigResource.Topic(ZnodePaths.NameOf(path));
+        }
+
+        ConfigResource own = new(ConfigResourceType.Broker, _self.ToString());
+        return path == EntityPaths.Of(own) ? own
+            : path == EntityPaths.Of(ConfigResource.AllBrokers) ? ConfigResource.AllBrokers
+            : null;
+    }
+
+    /// <summary>Its passwords may be encrypted with another secret.</summary>
+    private bool IsOfOtherBroker(string path) =>
+        ZnodePaths.IsBelow(path, ZnodePaths.BrokerConfigs) && ResourceOf(path) is null;
+
+    /// <param name="Paths">Null for all.</param>
+    private sealed record Waiter(List<string>? Paths, Action Done);
+
+    /// <param name="Waiting">Those from before the round, except for those whose reads have failed.</param>
+    private sealed record Round(IZooKeeper Tree, List<Waiter> Waiting)
+    {
+        public bool NeedsAll => Waiting.Exists(static waiter => waiter.Paths is null);
+
+        public string? Failure { get; set; }
+    }
+}

@@ -1,0 +1,173 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// One load of the tree, and the rounds of the controller on it. A round reads what has changed, decides, and writes;
+/// rounds do not overlap. After a round has failed, nothing here can be trusted. Only from the controller's mailbox.
+/// </summary>
+internal sealed class TreeRounds
+{
+    private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(5);
+
+    private readonly IMailbox _mailbox;
+    private readonly IZooKeeper _client;
+    private readonly ZnodeOperation _fence;
+    private readonly TreeScanner _scanner;
+    private readonly ControlledTree _tree;
+    private MonotonicTime _nextReread = MonotonicTime.Never;
+
+    /// <param name="changed">Called when a change in ZooKeeper requires a round.</param>
+    public TreeRounds(ControllerContext context, long session, ZnodeOperation fence, TermMemory memory, Action changed)
+    {
+        _mailbox = context.Mailbox;
+        _client = context.Client.On(_mailbox, session);
+        _fence = fence;
+        _scanner = new TreeScanner(_client, changed);
+        _tree = new ControlledTree(_scanner.Tree, memory, context.Tree, _mailbox.Now);
+        _scanner.KnownPartitions = _tree.KnownPartitions;
+    }
+
+    /// <summary>The latest time for the next round.</summary>
+    public MonotonicTime Deadline => _tree.ConfirmedDeletions.Any() ? default
+        : _tree.Deadline < _nextReread ? _tree.Deadline
+        : _nextReread;
+
+    /// <inheritdoc cref="ControlledTree.OnResponse"/>
+    public bool OnResponse(BrokerRegistration broker, IApiMessage request, IApiMessage response) =>
+        _tree.OnResponse(broker, request, response);
+
+    /// <summary>Runs a round with these commands, which contain their responses if it succeeds.</summary>
+    public void Run(IReadOnlyList<ControllerCommand> commands, Action<RoundResult> done)
+    {
+        if (_mailbox.Now >= _nextReread)
+        {
+            _tree.UnusableTopics.ToList().ForEach(_scanner.Reread);
+            _nextReread = MonotonicTime.Never;
+        }
+
+        _scanner.Scan(changes =>
+        {
+            if (changes.Failure is { } failure)
+            {
+                done(RoundResult.Failed(failure));
+                return;
+            }
+
+            string[] removable = [.. _tree.ConfirmedDeletions];
+            ReadUnwatched(commands, removable, problem =>
+            {
+                if (problem is null)
+                {
+                    Decide(changes, removable, commands, done);
+                }
+                else
+                {
+                    done(RoundResult.Failed(problem));
+                }
+            });
+        });
+    }
+
+    public void Close() => _client.Dispose();
+
+    /// <summary>Reads the znodes that the round will write or delete, and that the scanner does not follow.</summary>
+    private void ReadUnwatched(
+        IReadOnlyList<ControllerCommand> commands, string[] removable, Action<ZnodeProblem?> then)
+    {
+        string[] configs =
+        [
+            .. commands.Select(static command => command.Message).OfType<CreateTopicsRequest>()
+                .SelectMany(static request => request.Topics.Take(ControllerOptions.PartitionsPerRequestDefault))
+                .Select(static topic => topic.Name)
+                .Where(static name => TopicName.Problem(name) is null)
+                .Concat(removable)
+                .Select(ZnodePaths.TopicConfig),
+        ];
+        if (configs.Length == 0)
+        {
+            then(null);
+            return;
+        }
+
+        TreeReader.ReadNodes(_client, configs, _scanner.Tree, problem =>
+        {
+            if (problem is null && removable.Length > 0)
+            {
+                IEnumerable<string> paths =
+                    removable.Select(ZnodePaths.Topic).Concat(removable.Select(ZnodePaths.DeleteTopic));
+                TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, then);
+            }
+            else
+            {
+                then(problem);
+            }
+        });
+    }
+
+    private void Decide(
+        TreeChanges changes, string[] removable, IReadOnlyList<ControllerCommand> commands, Action<RoundResult> done)
+    {
+        _tree.Begin(changes, removable, _mailbox.Now);
+        if (_tree.UnusableTopics.Count > 0 && _nextReread == MonotonicTime.Never)
+        {
+            _nextReread = _mailbox.Now + RereadInterval;
+        }
+
+        ControllerCommand? last = null;
+        foreach (ControllerCommand command in commands.TakeWhile(_ => !_tree.NeedsReload))
+        {
+            _tree.Execute(last = command);
+        }
+
+        if (_tree.NeedsReload)
+        {
+            done(new RoundResult { Problem = _tree.Unstorable?.ToString(), Refused = last });
+            return;
+        }
+
+        (List<List<ZnodeOperation>> multis, ControlState state) = _tree.End(_fence);
+        if (!_tree.HasFoundOlderStates)
+        {
+            Write(multis, 0, state, done);
+            return;
+        }
+
+        Write([[_fence]], 0, state, check =>
+        {
+            if (check.State is null)
+            {
+                done(check);
+                return;
+            }
+
+            _tree.ReportExport();
+            Write(multis, 0, state, done);
+        });
+    }
+
+    /// <summary>Sends one multi at a time: if pipelined, a later one would run even after a failure.</summary>
+    private void Write(List<List<ZnodeOperation>> multis, int next, ControlState state, Action<RoundResult> done)
+    {
+        if (next == multis.Count)
+        {
+            done(new RoundResult { State = state });
+            return;
+        }
+
+        _client.Multi(multis[next], result =>
+        {
+            if (result.IsOk)
+            {
+                Write(multis, next + 1, state, done);
+            }
+            else
+            {
+                done(new RoundResult { Problem = result.ToString(), IsFenced = result.FailedIndex == 0 });
+            }
+        });
+    }
+}

@@ -1,0 +1,155 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The controller of a broker in ZooKeeper mode: a candidate in each session, and active while it holds
+/// <c>/controller</c>. Public members may be called from any thread.
+/// </summary>
+internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubscriber
+{
+    /// <summary>As in KRaft mode. Further commands fail at once with a retriable error.</summary>
+    private const int CommandsMax = 10_000;
+
+    private readonly ControllerContext _context;
+    private readonly CommandInbox _inbox = new(CommandsMax);
+    private readonly ActionItem _wake;
+    private volatile ControllerElection? _election;
+    private volatile ControllerTerm? _term;
+
+    // The broker publishes an image only after its subscribers have applied it, which a round may overtake.
+    private volatile MetadataImage? _applied;
+    private volatile bool _isRetentionPaused;
+    private ProbeResponder? _responder;
+    private long _session;
+    private bool _isStopped;
+
+    public ZooKeeperController(ControllerContext context)
+    {
+        Func<MetadataImage> published = context.Tree.BrokerImage;
+        ControlledTreeOptions tree = context.Tree with
+        {
+            BrokerImage = () => _applied ?? published(),
+            IsRetentionPaused = () => _isRetentionPaused,
+            FoundOlderTree = () =>
+            {
+                // At once, because the next round may come before the broker has paused.
+                _isRetentionPaused = true;
+                context.Tree.FoundOlderTree?.Invoke();
+            },
+        };
+        _context = context with { Tree = tree };
+        _wake = new ActionItem(Wake);
+        context.Client.Subscribe(context.Mailbox, OnSessionChanged);
+    }
+
+    public bool IsActive => _term is not null;
+
+    public string? Problem => _term?.Problem ?? _election?.Problem;
+
+    /// <summary>See <see cref="ControlledTreeOptions.IsRetentionPaused"/>.</summary>
+    public bool IsRetentionPaused
+    {
+        get => _isRetentionPaused;
+        set
+        {
+            _isRetentionPaused = value;
+            _context.Mailbox.Post(_wake);
+        }
+    }
+
+    public void Start(long sessionId) => _context.Mailbox.Post(new ActionItem(() =>
+    {
+        if (!_isStopped && sessionId != _session)
+        {
+            Withdraw();
+            _session = sessionId;
+            _responder = new ProbeResponder(_context, sessionId);
+            _election = new ControllerElection(_context, sessionId, OnDecided);
+            _election.Check();
+        }
+    }));
+
+    public void Stop() => _context.Mailbox.Post(new ActionItem(() =>
+    {
+        _isStopped = true;
+        Withdraw();
+    }));
+
+    public void Submit(ControllerCommand command, WorkItem whenDone, IMailbox mailbox)
+    {
+        if (_inbox.TryAdd(new PendingCommand(command, whenDone, mailbox)))
+        {
+            _context.Mailbox.Post(_wake);
+        }
+    }
+
+    /// <summary>A changed configuration may allow an unclean election.</summary>
+    public void Apply(MetadataImage image, MetadataDelta delta)
+    {
+        _applied = image;
+        if (delta.ChangedConfigs.Count > 0)
+        {
+            _context.Mailbox.Post(_wake);
+        }
+    }
+
+    private void Wake()
+    {
+        if (_term is { } term)
+        {
+            term.Wake();
+        }
+        else
+        {
+            _inbox.FailAll(ErrorCode.NotController, "This broker is not the controller.");
+        }
+    }
+
+    private void OnSessionChanged(ZooKeeperState state)
+    {
+        if (state.Status == ZooKeeperStatus.Expired && state.SessionId == _session)
+        {
+            Resign("its ZooKeeper session has expired");
+            Withdraw();
+        }
+    }
+
+    private void OnDecided(WonElection? election)
+    {
+        if (election?.EpochVersion == _term?.Election.EpochVersion)
+        {
+            return;
+        }
+
+        Resign($"{ZnodePaths.Controller} or {ZnodePaths.ControllerEpoch} has changed");
+        if (election is { } won)
+        {
+            _term = new ControllerTerm(_context, _session, won, _inbox, _election!.Check);
+            _term.Start();
+        }
+    }
+
+    private void Withdraw()
+    {
+        Resign("it is stopping");
+        _election?.Close();
+        _election = null;
+        _responder?.Close();
+        _responder = null;
+    }
+
+    private void Resign(string reason)
+    {
+        if (_term is { } term)
+        {
+            _term = null;
+            term.End();
+            _context.Tree.Inform(
+                $"This broker is not the controller of epoch {term.Election.Epoch} any more: {reason}");
+            Wake();
+        }
+    }
+}

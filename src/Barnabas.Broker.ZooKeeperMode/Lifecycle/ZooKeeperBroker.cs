@@ -1,0 +1,448 @@
+using System.Net;
+
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>Starts a broker in ZooKeeper mode that knows its cluster and its id. On the metadata mailbox.</summary>
+/// <remarks>
+/// The steps: read configurations and ACLs, read the topics, open the logs, listen, register, run for controller. The
+/// broker is ready when a controller has listed it as alive. A later session repeats the first step and the last two.
+/// </remarks>
+internal sealed class ZooKeeperBroker
+{
+    private const string Topics = "topics ";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    private readonly NodeServices _node;
+    private readonly LogDirectories _directories;
+    private readonly ZooKeeperMetadataSource _source;
+    private readonly NodeFailure _failure;
+    private readonly SharedState _shared;
+    private readonly ZooKeeperReplicas _replicas;
+    private readonly ControlRequestQueue _requests;
+    private readonly CachedTopics _topics;
+    private readonly LastQuorum _lastQuorum;
+    private readonly QuorumLeftovers _leftovers;
+    private readonly RetentionPause _pause;
+    private readonly UnwrittenIsrs _unwritten;
+    private readonly ActionTimer _retry;
+    private ZooKeeperRegistration? _registration;
+    private ZooKeeperYielding? _yielding;
+    private long _usedSession;
+    private bool _startedUnderQuorum;
+    private bool _startedPaused;
+    private bool _isCatchingUp;
+
+    public ZooKeeperBroker(
+        NodeServices node, NodeStorage storage, ZooKeeperMetadataSource source, NodeFailure failure, Action whenReady)
+    {
+        (_node, _directories, _source, _failure) = (node, storage.Directories, source, failure);
+        _retry = new ActionTimer(ReadTopics);
+        _shared = new SharedState(node, _directories.ClusterId);
+        _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
+        _lastQuorum = new LastQuorum(_directories);
+        source.LastQuorum = _lastQuorum;
+        _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
+        _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
+        {
+            Changed = isPaused =>
+            {
+                _replicas.Services.Configs.SetRetentionPaused(isPaused || _isCatchingUp);
+                source.LocalController.IsRetentionPaused = isPaused;
+                if (!isPaused)
+                {
+                    _replicas.Stamp.Release();
+                }
+            },
+        };
+        source.OlderTree.Found += OnOlderTree;
+        _unwritten = new UnwrittenIsrs(source.Session, _replicas.Orders, _pause, source.Mailbox);
+        source.IsrAccepted = OnIsrAccepted;
+        CopiedTopicIds ids = new(source.Session, _replicas.Ordered, _replicas.Services.Local.Disputed, source.Mailbox);
+        UnreadTopicConfigs unread = new(source.Images, _replicas.Logs, _replicas.Services.Local.Disputed);
+        _requests = new ControlRequestQueue(source.Brokers, source.Entities, ids, unread, source.Mailbox, node.Events)
+        {
+            IsMigrating = node.Configuration.ZooKeeper!.IsMigrationEnabled,
+            ControllerChanged = OnControllerChanged,
+        };
+        _topics = new CachedTopics(
+            source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Logs, node.Self, node.Events)
+        {
+            Updated = OnUpdated,
+            Forgotten = source.Entities.Forget,
+            Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
+        };
+        Runtime = new NodeRuntime(node, storage, _shared, source, _replicas.Services, failure, whenReady);
+        Gauges = new BrokerGauges(_shared, _replicas.Services, quorum: null)
+        {
+            IsZooKeeperController = () => source.LocalController.IsActive,
+        };
+        source.Register = CreateRegistration;
+        source.Session.Ended += () => source.Mailbox.Disarm(_retry);
+        Runtime.Start(static () => { });
+    }
+
+    public NodeRuntime Runtime { get; }
+
+    public BrokerGauges Gauges { get; }
+
+    /// <summary>See <see cref="BrokerNode.Problems"/>.</summary>
+    public IReadOnlyList<string> Problems =>
+    [
+        .. _source.Problems.All,
+        .. _source.LocalController.Problem is { } problem ? [problem] : Array.Empty<string>(),
+        .. _replicas.Services.Unwritable.Problems,
+    ];
+
+    /// <summary>A session has begun.</summary>
+    public void OnSession()
+    {
+        // First, so that a retention pause takes effect before any configuration from this session.
+        _pause.Watch();
+        _source.Start(OnEntities);
+    }
+
+    private void OnOlderTree()
+    {
+        _replicas.Stamp.Hold();
+        _pause.OnExport();
+    }
+
+    private void OnEntities()
+    {
+        // If a session ended during the read, its callback also runs in the next session.
+        if (Runtime.IsClosing || _usedSession == _source.Session.Key!.Id)
+        {
+            return;
+        }
+
+        _usedSession = _source.Session.Key.Id;
+        if (_registration is null)
+        {
+            ReadTopics();
+        }
+        else
+        {
+            _registration.RegisterAgain();
+        }
+    }
+
+    /// <summary>Before the registration, so that these are the replicas that an earlier process had.</summary>
+    private void ReadTopics()
+    {
+        IZooKeeper tree = _source.Session.Current!;
+        string[] paths =
+        [
+            .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
+            ZnodePaths.ControllerEpoch, ZnodePaths.Restored, ZnodePaths.RolledBack, .. ZnodePaths.WrittenOnce,
+        ];
+        ZnodeTree traces = new();
+        TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
+        {
+            // Without a trace, an election waits for that broker.
+            _source.Brokers.TakeTraces(traces);
+            TreeReader.Read(tree, TreeParts.Brokers | TreeParts.Topics, (read, problem) => TreeReader.ReadNodes(
+                tree, paths, read, next => ReadTopicConfigs(read, problem ?? next)));
+        });
+    }
+
+    /// <summary>
+    /// A topic may have been created since the entities were read. There is no notice for its configuration, and it
+    /// will not be new to the broker when a controller names it.
+    /// </summary>
+    private void ReadTopicConfigs(ZnodeTree tree, ZnodeProblem? problem)
+    {
+        IZooKeeper session = _source.Session.Current!;
+        _source.Entities.Refresh(tree.Children(ZnodePaths.Topics).Select(ZnodePaths.TopicConfig), () =>
+        {
+            // The next session reads the topics again.
+            if (_source.Session.Current == session)
+            {
+                OnTopics(tree, problem);
+            }
+        });
+    }
+
+    private void OnTopics(ZnodeTree tree, ZnodeProblem? problem)
+    {
+        if (problem is not null)
+        {
+            Retry($"The topics cannot be read from ZooKeeper: {problem}");
+        }
+        else if (_shared.Authorizer is not null && _source.Entities.MalformedAcls is { } malformed)
+        {
+            _failure.Fail($"Without all ACLs, the broker could allow what they deny. {malformed}.");
+        }
+        else if (_node.Configuration.TlsLinks.Any(static link => link.Serves)
+            && _source.Entities.UnreadableTls is { } unreadable)
+        {
+            _failure.Fail("Without its dynamic TLS values, the broker could trust an authority that was removed. "
+                + $"{unreadable}. Set password.encoder.old.secret, or correct the value with 'barnabas configs "
+                + "--zookeeper'.");
+        }
+        else if (_replicas.Stamp.IsRestored(tree) || MayLackChangesOfQuorum(tree))
+        {
+            _pause.Begin(written =>
+            {
+                if (written.IsOk)
+                {
+                    Start(tree);
+                }
+                else
+                {
+                    Retry($"ZooKeeper may have outdated limits of retention, which cannot be paused: {written}");
+                }
+            });
+        }
+        else
+        {
+            Start(tree);
+        }
+    }
+
+    /// <summary>
+    /// After KRaft mode the broker's <c>TreeStamp</c> does not cover all metadata that the broker has seen. Only the
+    /// quorum can confirm that ZooKeeper has it: by a complete rollback since the stamp, or by ending the retention
+    /// pause. A quorum of Apache Kafka may leave no trace in the tree, so a start in KRaft mode counts even if it was
+    /// refused.
+    /// </summary>
+    private bool MayLackChangesOfQuorum(ZnodeTree tree)
+    {
+        bool isUnderQuorum = ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
+        return isUnderQuorum
+            ? _leftovers.HasRunInKRaftMode || _leftovers.HasMetadataLog
+            : _leftovers.HasRunInKRaftMode && !_replicas.Stamp.IsOlderThan(tree, ZnodePaths.RolledBack);
+    }
+
+    private void Retry(string problem)
+    {
+        _source.Problems.Set(Topics, problem, logsChanges: false);
+        _source.Mailbox.Arm(_retry, RetryInterval);
+    }
+
+    private void Start(ZnodeTree tree)
+    {
+        if (!Runtime.IsClosing && !_failure.HasFailed)
+        {
+            _source.Problems.Clear(Topics);
+            OpenLogs(tree);
+            CatchUp();
+            StartBroker();
+        }
+    }
+
+    /// <summary>Pauses retention until the change notifications that arrived during log recovery are read.</summary>
+    private void CatchUp()
+    {
+        _isCatchingUp = true;
+        _replicas.Services.Configs.SetRetentionPaused(true);
+        _source.Entities.FinishStart(() =>
+        {
+            _isCatchingUp = false;
+            _replicas.Services.Configs.SetRetentionPaused(_pause.IsPaused);
+        });
+    }
+
+    private void OpenLogs(ZnodeTree tree)
+    {
+        TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), _node.Seams.Entropy));
+        foreach (ZnodeProblem malformed in contents.Problems)
+        {
+            _node.Events.ClusterImpaired($"A znode is malformed: {malformed}. No log is changed because of that");
+        }
+
+        _startedUnderQuorum = contents.Controller is { IsKRaft: true };
+        bool isRestored = _replicas.Stamp.IsRestored(tree);
+        _replicas.Stamp.ContinueSequence(tree);
+        _startedPaused = _pause.IsPaused;
+        _replicas.Services.Applier.Open();
+        if (isRestored)
+        {
+            _node.Events.ClusterImpaired("ZooKeeper has lost changes that a broker has seen, perhaps because it was "
+                + "restored from a backup. The replicas of this broker serve when their logs were compared");
+            _replicas.Stamp.AnnounceRestore(tree);
+        }
+        else if (_lastQuorum.ControllerEpoch >= 0 || _leftovers.HasRunInKRaftMode)
+        {
+            // The quorum may have deleted topics and created them again after this broker stopped.
+            _replicas.Logs.SetEarlierTopicsAside(ControllerHandover.UnchangedSinceHandBack(tree, contents)
+                .Where(topic => !topic.Id.IsZero && !_replicas.Services.Local.Disputed.Contains(topic.Id))
+                .ToDictionary(static topic => topic.Name, static topic => topic.Id));
+        }
+
+        string directories = ZnodePaths.BrokerDirectories(_node.Self);
+        List<TreeTopic> topics = _replicas.Ordered.Open(
+            contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)),
+            isRestored ? TreeAge.Restored : MayLackChangesOfQuorum(tree) ? TreeAge.MayLagQuorum : TreeAge.Current,
+            id => !_startedUnderQuorum && _replicas.Stamp.WasAssignedSince(tree, id),
+            DirectoriesZnode.Decode(directories, tree.Find(directories)?.Data).Value);
+        if (!_startedUnderQuorum && _replicas.Ordered.HasNewlyOutdated())
+        {
+            // If a tool has written an old state, it may have written old configurations too.
+            _pause.BeginNow();
+        }
+
+        _pause.OnStarted();
+        _source.Brokers.Seed(contents, tree);
+        _source.Images.Update(delta =>
+        {
+            _source.Brokers.AddChanges(delta);
+            topics.DistinctBy(static topic => topic.Id).ToList().ForEach(topic => TopicCache.Add(delta, topic));
+        });
+        _replicas.Previous.Check(tree, _source.Image, _replicas.Orders, _replicas.Unproven);
+    }
+
+    private void StartBroker()
+    {
+        if (!Runtime.TryLoadSecurity())
+        {
+            return;
+        }
+
+        BrokerServer broker = new(_node, _shared, _source, _replicas.Services);
+        RequestDispatcher table = broker.Handlers;
+        FormerBrokers former = new(_source.Image);
+        _source.Subscribe(former);
+        ControllerReasons controller = new(_source.Brokers, _source.Problems);
+        _node.Reasons.Add(controller.Find);
+        _node.Reasons.AddAsync(new EnsembleReasons(_source.Client.On(_node.Control), _node.Control).Report);
+        HandlerTable.AddDescribeCluster(table, _node, _shared.Cluster, Runtime, () => Problems, former, controller);
+        table.Add(new LeaderAndIsrHandler(_requests, request => _yielding!.Handle(request, _replicas.Ordered.Apply)));
+        table.Add(new StopReplicaHandler(_requests, _replicas.Ordered, _topics));
+        table.Add(new UpdateMetadataHandler(_requests, _topics));
+        LocalCommands local = _source.Commands.Local;
+        table.Add(new CommandHandler<AlterPartitionRequest>(
+            ApiKey.AlterPartition, local, static request => new AlterPartitionCommand(request)));
+        table.Add(new CommandHandler<AllocateProducerIdsRequest>(
+            ApiKey.AllocateProducerIds, local, static request => new AllocateProducerIdsCommand(request)));
+        table.Add(new CommandHandler<ControlledShutdownRequest>(
+            ApiKey.ControlledShutdown, local, static request => new ControlledShutdownCommand(request)));
+        if (_requests.IsMigrating)
+        {
+            // Apache Kafka's brokers forward as soon as they have the flag, also to a controller in ZooKeeper.
+            table.Add(new EnvelopeHandler(local, _node.Self, table));
+        }
+
+        table.Limit(Kafka3Apis.HighestVersion);
+        Runtime.StartBroker(broker);
+        _source.Subscribe(_source.LocalController);
+        _source.Subscribe(new ClusterChangeLogger(
+            _node.Events, _node.RecentEvents, new FencingReasons(), _node.Traffic.Replication.UncleanElections));
+        LeaderlessPartitions leaderless = new(_node.Events, _source.Mailbox) { IsClosing = () => Runtime.IsClosing };
+        _source.Subscribe(leaderless);
+        leaderless.Start(_source.Image);
+    }
+
+    private ZooKeeperRegistration CreateRegistration(
+        IReadOnlyList<(string Name, IPEndPoint Local)> open, IRegistrationListener listener)
+    {
+        // The tree may lack changes of the ISR, so only a clean shutdown keeps the previous broker epoch.
+        long previousEpoch = _directories.All.All(static directory => directory.WasCleanShutdown)
+            ? MigratingEpoch.InQuorum(_directories, _replicas.Previous.IntactEpoch)
+            : -1;
+        BrokerRegistrationRequest request =
+            RegistrationSetup.OfBroker(_node.Configuration, _directories, open, _node.Incarnation, previousEpoch);
+        Endpoint[] endpoints = [.. request.Listeners.Select(static candidate =>
+            new Endpoint(candidate.Name, candidate.Host, candidate.Port, candidate.SecurityProtocol))];
+        BrokerMembership member = new(
+            _node.Self,
+            _source.Client,
+            _source.Session,
+            _source.Brokers,
+            _source.Controller,
+            _replicas.Previous,
+            _replicas.Stamp,
+            _replicas.Notices,
+            _source.Problems,
+            _source.Mailbox);
+        QuorumMembership? quorum = WatchDisks(member, request);
+        _replicas.ReportTo(quorum);
+        TimeSpan timeout = 2 * _node.Configuration.ZooKeeper!.SessionTimeout;
+        return _registration = new ZooKeeperRegistration(
+            member,
+            new Predecessor(_source.Brokers, _node.Self, _replicas.Unproven.All, timeout, _source.Mailbox),
+            () => new BrokerZnode([.. endpoints], request.Rack, _node.Seams.Time.UnixMilliseconds),
+            quorum,
+            listener)
+        {
+            Registered = OnRegistered,
+            EpochsChanged = _requests.Continue,
+            Failed = _failure.Fail,
+            WaitTimeout = _node.Configuration.Quorum.RegistrationTimeout,
+            // The quorum would copy a wrong topic id, ISR or retention, and treat it as authoritative.
+            MayJoinQuorum = () => _startedUnderQuorum || !(_replicas.Ordered.HasIdConflicts
+                || _replicas.Supervision.HasDoubts
+                || _pause.IsPaused),
+            Stopped = OnStopped,
+        };
+    }
+
+    /// <returns>The registration with the quorum, which reports the disks, too; null outside a migration.</returns>
+    private QuorumMembership? WatchDisks(BrokerMembership member, BrokerRegistrationRequest request)
+    {
+        IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
+        UnwritableDirectories unwritable = _replicas.Services.Unwritable;
+        QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, mailbox);
+        _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)
+        {
+            Reports = _node.ReportsUnwritable,
+        };
+        _yielding.Start(quorum);
+        unwritable.Start(
+            _node.Seams,
+            mailbox,
+            _source,
+            _node.Configuration.LogUpkeep.DiskHangTimeout,
+            () => _source.Brokers.HasOthers);
+        return quorum;
+    }
+
+    private void OnRegistered(long sessionId)
+    {
+        _node.Events.ClusterChanged(
+            $"Registered in ZooKeeper as broker {_node.Self}, epoch {_source.Brokers.OwnEpoch}");
+        _topics.RemoveAbsent(_source.Session.Current!);
+        _source.LocalController.Start(sessionId);
+    }
+
+    private void OnUpdated()
+    {
+        _lastQuorum.Update(_source.Brokers.Controller);
+        _leftovers.Remove(mayBeLastCopy: _startedPaused && !_source.Brokers.Controller.IsKRaft);
+        _registration?.OnUpdated(ClusterView.IsAlive(_source.Image, _node.Self));
+        _replicas.Marks.OnChanged();
+    }
+
+    private void OnIsrAccepted(TopicPartition id, AlterPartitionResponse.PartitionData state)
+    {
+        bool isFromKRaft = _source.Brokers.Controller.IsKRaft;
+        _replicas.Ordered.ApplyIsr(id, state.LeaderEpoch, state.PartitionEpoch, state.Isr, isFromKRaft);
+        _unwritten.OnAccepted(id);
+    }
+
+    private void OnControllerChanged()
+    {
+        ControlOrigin controller = _source.Brokers.Controller;
+        _shared.Cluster.ControllerBroker = controller.IsKRaft ? null : controller.Controller;
+        _source.Brokers.Publish();
+    }
+
+    private void OnStopped()
+    {
+        if (_source.Brokers.QuorumEpoch >= 0 && _replicas.Unproven.All.Count == 0)
+        {
+            MigratingEpoch.Write(_directories, _registration!.Epoch, _source.Brokers.QuorumEpoch);
+        }
+
+        _requests.Stop();
+        _unwritten.Stop();
+        _replicas.Supervision.Stop();
+        _replicas.Marks.Stop();
+    }
+}

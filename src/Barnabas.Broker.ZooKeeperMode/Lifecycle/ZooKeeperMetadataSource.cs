@@ -1,0 +1,164 @@
+using System.Net;
+
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Metadata from the tree and from the controller's requests, commands to the tree or to the controller, and a
+/// registration by an ephemeral znode.
+/// </summary>
+internal sealed class ZooKeeperMetadataSource : IMetadataSource
+{
+    /// <summary>The timeout of requests to the controller.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>A controller that is in contact with ZooKeeper is assumed to reach a broker within this time.</summary>
+    private static readonly TimeSpan UpdateDelayMax = TimeSpan.FromSeconds(30);
+
+    private readonly NodeServices _node;
+    private readonly PasswordRotation? _rotation;
+    private readonly QuorumVoters? _voters;
+
+    public ZooKeeperMetadataSource(
+        NodeServices node,
+        ZooKeeperClient client,
+        TreeSession session,
+        ZooKeeperProblems problems,
+        IMailbox mailbox,
+        NodeFailure failure)
+    {
+        (_node, Client, Session, Problems, Mailbox) = (node, client, session, problems, mailbox);
+        NodeConfiguration configuration = node.Configuration;
+        Invariant.That(MetadataVersion.TryParse(configuration.ZooKeeper!.ProtocolVersion, out MetadataVersion version));
+        Images = new ZooKeeperImages(version, node.Seams.Time, failure.Fail);
+        PasswordEncoderOptions secrets = PasswordEncoderOptions.From(configuration.Values);
+        PasswordEncoder passwords = new(secrets, node.Seams.Entropy);
+        _rotation = secrets.OldSecret is null ? null : new(session, passwords, node.Self, problems, mailbox);
+        Entities = new TreeEntities(session, Images, passwords, node.Self, mailbox, problems);
+        Brokers = new ClusterBrokers(session, Images, node.Self, node.Incarnation, mailbox);
+        OlderTree = new OlderTreeWatch(session, mailbox);
+        LocalController = ZooKeeperControllerSetup.Create(
+            node,
+            session.ClusterId!,
+            client,
+            Images,
+            topic => StoredTopicId?.Invoke(topic),
+            () => LastQuorum?.ControllerEpoch ?? -1,
+            OlderTree);
+        _voters = configuration.ZooKeeper.IsMigrationEnabled ? new QuorumVoters(configuration) : null;
+        ControllerLocation location =
+            new(Brokers, Images, ZooKeeperControllerSetup.ListenerName(configuration), LocalController, _voters);
+        ControllerCore core = new TreeObserver(
+            ZooKeeperControllerSetup.Options(node, session.ClusterId!),
+            new ConfigValidation(configuration),
+            node.Seams.Entropy,
+            mailbox.Now).Core;
+        Commands = new ZooKeeperCommands(
+            location,
+            new ControllerChannel(
+                location, node.Self, node.Peers, $"node-{node.Self}-controller", RequestTimeout, node.Control),
+            new EntityCommands(session, Entities, Images, passwords, core, mailbox, node.Events));
+    }
+
+    public ZooKeeperClient Client { get; }
+
+    public TreeSession Session { get; }
+
+    public ZooKeeperProblems Problems { get; }
+
+    public ZooKeeperImages Images { get; }
+
+    public TreeEntities Entities { get; }
+
+    public ClusterBrokers Brokers { get; }
+
+    public OlderTreeWatch OlderTree { get; }
+
+    public ZooKeeperController LocalController { get; }
+
+    public ZooKeeperCommands Commands { get; }
+
+    /// <summary>The id in this broker's logs of a topic. Set before the start, like the following three.</summary>
+    public Func<string, Uuid?>? StoredTopicId { get; set; }
+
+    public LastQuorum? LastQuorum { get; set; }
+
+    /// <summary>Runs on the mailbox.</summary>
+    public Action<TopicPartition, AlterPartitionResponse.PartitionData>? IsrAccepted { get; set; }
+
+    public Func<IReadOnlyList<(string, IPEndPoint)>, IRegistrationListener, IBrokerRegistration>? Register { get; set; }
+
+    public IControllerChannel Controller => Commands;
+
+    public IMailbox Mailbox { get; }
+
+    public MetadataImage Image => Images.Image;
+
+    public MetadataImage CommittedImage => Images.Image;
+
+    /// <summary>An estimate: nothing tells a broker that it has all updates.</summary>
+    public MonotonicTime? CommittedAsOf =>
+        Session.Obstacle is null && Controller.UnavailableReason is null && ClusterView.IsAlive(Image, _node.Self)
+            ? _node.Seams.Time.Monotonic + -UpdateDelayMax
+            : null;
+
+    public short KRaftVersion => 0;
+
+    public void Subscribe(IMetadataSubscriber subscriber) => Images.Subscribe(subscriber);
+
+    public void CheckFollowing(Action<bool> done) => Mailbox.Post(new ActionItem(() => done(true)));
+
+    /// <summary>To be called for each session: the callback runs when the entities were read in it.</summary>
+    public void Start(Action whenCaughtUp)
+    {
+        _rotation?.Fire();
+        OlderTree.Watch();
+        Brokers.Watch();
+        Entities.Refresh([], whenCaughtUp);
+    }
+
+    public IBrokerRegistration CreateRegistration(
+        IReadOnlyList<(string Name, IPEndPoint Local)> endpoints, IRegistrationListener listener) =>
+        Register!(endpoints, listener);
+
+    /// <summary>Null unless the broker takes part in a migration.</summary>
+    /// <param name="heartbeats">Never blocks on a disk.</param>
+    public QuorumMembership? CreateQuorumMembership(
+        BrokerRegistrationRequest request, UnwritableDirectories unwritable, IMailbox heartbeats)
+    {
+        if (_voters is null)
+        {
+            return null;
+        }
+
+        QuorumSettings settings = _node.Configuration.Quorum;
+        TimeSpan timeout = settings.BrokerSessionTimeout / 2;
+        ControllerChannel channel =
+            new(_voters, _node.Self, _node.Peers, $"node-{_node.Self}-heartbeat", timeout, heartbeats);
+        return new QuorumMembership(
+            channel,
+            heartbeats,
+            Mailbox,
+            request,
+            Images.Version,
+            settings.BrokerHeartbeatInterval,
+            unwritable,
+            Problems);
+    }
+
+    public void OnIsrAccepted(TopicPartition partition, AlterPartitionResponse.PartitionData state) =>
+        Mailbox.Post(new ActionItem(() => IsrAccepted?.Invoke(partition, state)));
+
+    public void Stop(Action whenStopped)
+    {
+        IsrAccepted = null;
+        LocalController.Stop();
+        Session.Stop();
+        Client.Close(Mailbox, whenStopped);
+    }
+}

@@ -1,0 +1,102 @@
+using Barnabas.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>Assembles the replicas of a broker in ZooKeeper mode, and what gives them their orders.</summary>
+internal sealed class ZooKeeperReplicas
+{
+    private const string UncleanElections = "unclean.leader.election.enable";
+
+    private readonly QuorumReports _reports;
+
+    public ZooKeeperReplicas(NodeServices node, NodeStorage storage, SharedState shared, ZooKeeperMetadataSource source)
+    {
+        LogDirectories directories = storage.Directories;
+        Orders = new ReplicaOrders(source.Images);
+        Services = new ReplicaServices(node, storage, shared, source, Orders.Applied.GetValueOrDefault);
+        Logs = new StoredLogs(Services.Topics, directories, node.Events);
+        Previous = new PreviousProcess(directories, node.Self);
+        OutdatedReplicas outdated = new(directories);
+        AddedReplicas added = new(node.Self, directories);
+        Stamp = new TreeStamp(node.Self, directories, source.Client, source.Session, source.Problems, source.Mailbox)
+        {
+            MayRenew = outdated.Save,
+            ControllerEpoch = () => source.OlderTree.ControllerEpoch,
+        };
+        string path = ZnodePaths.BrokerDirectories(node.Self);
+        OwnZnode znode = new(source.Session, path, "a disk that is not mounted", source.Problems, source.Mailbox);
+        MissingReplicas missing = new(node.Self, directories, Logs, znode, node.Events);
+        Notices = new DirectoryNotices(source.Session, node.Self, source.Mailbox);
+        Marks = new AbsenceMarks(directories, Services.Topics, Orders, source.Brokers, source.Mailbox);
+        source.Brokers.RegistrationsChanged = Marks.OnChanged;
+        Services.Brokers.IsAbsent = source.Brokers.IsAbsent;
+        ReplicaPeers peers =
+            new(shared.Cluster, node.Peers, node.Configuration.InterBrokerListenerName, source.Mailbox);
+        Unproven = new UnprovenReplicas(node.Self, peers.Fetch);
+        SupervisedBroker broker = new(
+            node.Self,
+            Services.Local,
+            Services.Topics,
+            Services.Coordinators,
+            source.Brokers,
+            topic => !source.LocalController.IsRetentionPaused
+                && AllowsUncleanElections(source.Image, shared.Configs, topic),
+            source.Problems,
+            source.Mailbox);
+        Supervision = new ReplicaSupervision(Orders, Unproven, outdated, missing, added, broker)
+        {
+            RequestAgain = Notices.Send,
+            AllProven = Previous.OnProven,
+            Yields = Services.Yielding.Contains,
+        };
+        Ordered = new OrderedReplicas(
+            Orders,
+            Supervision,
+            outdated,
+            missing,
+            Marks,
+            Services.Local,
+            Services.Reports,
+            Logs,
+            node.Self,
+            source.Problems)
+        {
+            FoundOlderTree = source.OlderTree.Report,
+        };
+        _reports = new QuorumReports(node.Self, Orders, Supervision, Services.Reports);
+        source.Entities.ConfigsChanged = Stamp.Renew;
+        source.StoredTopicId = topic => Logs.IdOfOpen(topic) is { IsZero: false } id ? id : null;
+    }
+
+    public ReplicaServices Services { get; }
+
+    public ReplicaOrders Orders { get; }
+
+    public StoredLogs Logs { get; }
+
+    public PreviousProcess Previous { get; }
+
+    public TreeStamp Stamp { get; }
+
+    public AbsenceMarks Marks { get; }
+
+    public DirectoryNotices Notices { get; }
+
+    public UnprovenReplicas Unproven { get; }
+
+    public ReplicaSupervision Supervision { get; }
+
+    public OrderedReplicas Ordered { get; }
+
+    /// <param name="quorum">Null unless the broker takes part in a migration.</param>
+    public void ReportTo(QuorumMembership? quorum) =>
+        Supervision.Reviewed = quorum is null ? null : () => _reports.Publish(quorum);
+
+    private static bool AllowsUncleanElections(MetadataImage image, LiveConfigs configs, string topic) =>
+        image.ConfigsOf(ConfigResource.Topic(topic)).TryGetValue(UncleanElections, out string? text)
+            ? bool.TryParse(text, out bool allows) && allows
+            : configs.Broker.Values[ConfigTables.Broker.Find(UncleanElections)!] is true;
+}

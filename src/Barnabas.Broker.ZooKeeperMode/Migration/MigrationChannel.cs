@@ -1,0 +1,94 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, and remembers why
+/// brokers were refused, so that the status can report it.
+/// </summary>
+/// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
+internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel
+{
+    /// <summary>The most brokers whose refusal is remembered.</summary>
+    private const int RefusalsMax = 10_000;
+
+    private MigrationDriver? _driver;
+
+    /// <summary>Null unless this controller migrates, and until it has caught up.</summary>
+    public MigrationDriver? Driver
+    {
+        get => Volatile.Read(ref _driver);
+        set => Volatile.Write(ref _driver, value);
+    }
+
+    public BrokerId Leader => quorum.Leader;
+
+    public string? UnavailableReason => quorum.UnavailableReason;
+
+    public void Submit(ControllerCommand command, WorkItem whenDone, IMailbox mailbox, ForwardedClient? client = null)
+    {
+        if (command is UpdateFeaturesCommand update
+            && update.Message is UpdateFeaturesRequest { MigrationAction: not 0 } request)
+        {
+            Respond((MigrationAction)request.MigrationAction, update.Response, () => mailbox.Post(whenDone));
+        }
+        else if (command is RegisterBrokerCommand registration && Driver is { } driver)
+        {
+            WorkItem remember = new ActionItem(() =>
+            {
+                Remember(driver.Context, registration);
+                whenDone.Run();
+            });
+            quorum.Submit(command, remember, mailbox, client);
+        }
+        else
+        {
+            quorum.Submit(command, whenDone, mailbox, client);
+        }
+    }
+
+    private static void Remember(MigrationContext context, RegisterBrokerCommand registration)
+    {
+        var id = new BrokerId(((BrokerRegistrationRequest)registration.Message).BrokerId);
+        if (registration.Refusal is not { } refusal)
+        {
+            context.Refusals.TryRemove(id, out _);
+        }
+        else if (context.Refusals.Count < RefusalsMax)
+        {
+            context.Refusals[id] = refusal;
+        }
+    }
+
+    private void Respond(MigrationAction action, UpdateFeaturesResponse response, Action done)
+    {
+        var report = new MigrationReport(response);
+        if (quorum.AddressOf(quorum.Leader) is { } leader)
+        {
+            response.ActiveController =
+                leader.Host.Contains(':', StringComparison.Ordinal)
+                    ? $"[{leader.Host}]:{leader.Port}"
+                    : $"{leader.Host}:{leader.Port}";
+        }
+
+        if (Driver is { } driver)
+        {
+            driver.Handle(action, report, done);
+            return;
+        }
+
+        if (!migrates && quorum.Figures is { IsActiveController: true })
+        {
+            report.Describe(quorum.CommittedImage, [], term: null);
+            report.RefuseUnlessDone(action);
+        }
+        else
+        {
+            report.Fail(ErrorCode.NotController, "This node is not the active controller.");
+        }
+
+        done();
+    }
+}

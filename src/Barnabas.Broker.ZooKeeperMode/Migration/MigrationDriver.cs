@@ -1,0 +1,184 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Migrates a cluster from ZooKeeper (KIP-866) whenever this node is the active controller, and answers
+/// <c>barnabas migration</c>. On the mailbox of the migration.
+/// </summary>
+internal sealed class MigrationDriver : IMetadataSubscriber
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly MigrationContext _context;
+    private readonly ActionItem _look;
+    private readonly ActionTimer _timer;
+    private readonly IZooKeeper _zooKeeper;
+    private MigrationTerm? _term;
+    private bool _isStopped;
+
+    public MigrationDriver(MigrationContext context)
+    {
+        _context = context;
+        _look = new ActionItem(() => Look(null));
+        _timer = new ActionTimer(Wake);
+        _zooKeeper = context.ZooKeeper.On(context.Mailbox);
+    }
+
+    public MigrationContext Context => _context;
+
+    /// <summary>From any thread.</summary>
+    public void Start()
+    {
+        _context.ZooKeeper.Start();
+        Wake();
+    }
+
+    public void Apply(MetadataImage image, MetadataDelta delta) => Wake();
+
+    /// <summary>From any thread.</summary>
+    public void Stop() => _context.Post(() =>
+    {
+        if (!_isStopped)
+        {
+            _isStopped = true;
+            _context.Mailbox.Disarm(_timer);
+            EndTerm();
+            _context.ZooKeeper.Close(_context.Mailbox, static () => { });
+        }
+    });
+
+    /// <summary>Fills the response and calls back, on the mailbox of the migration. From any thread.</summary>
+    public void Handle(MigrationAction action, MigrationReport report, Action done) => _context.Post(() =>
+        ReadBrokers(live => Look(image =>
+        {
+            if (image is null)
+            {
+                report.Fail(ErrorCode.NotController, "This node is not the active controller.");
+                done();
+            }
+            else
+            {
+                Carry(action, image, live, report, done);
+            }
+        })));
+
+    private void Wake() => _context.Mailbox.Post(_look);
+
+    /// <summary>Asks the quorum for the leadership and the image, which only its mailbox sees together.</summary>
+    private void Look(Action<MetadataImage?>? then) => _context.Quorum.Query(
+        (member, _) =>
+        {
+            MetadataImage image = member.Replica.Commits.Replay.Image;
+            bool leads = member is { Replica.IsLeader: true, Controller.IsActive: true }
+                && image.Epoch == member.Replica.Epoch
+                && image.Version is not null;
+            _context.Post(() => OnLook(image, leads, then));
+        },
+        () => _context.Post(() => OnLook(MetadataImage.Empty, leads: false, then)));
+
+    private void OnLook(MetadataImage image, bool leads, Action<MetadataImage?>? then)
+    {
+        if (image.Migration.State == ZkMigrationState.PostMigration)
+        {
+            _term?.Progress.Enter(MigrationPhases.Finalized);
+            Stop();
+        }
+
+        bool drives = leads
+            && !_isStopped
+            && image.Migration.IsUnfinished
+            && MigrationRules.Conflict(image, migrates: true) is null;
+        if (!drives || _term?.Epoch != image.Epoch)
+        {
+            EndTerm();
+        }
+
+        if (drives)
+        {
+            _term ??= new MigrationTerm(_context, image.Epoch, Wake);
+            _term.Advance(image);
+        }
+
+        if (!_isStopped)
+        {
+            _context.Mailbox.Arm(_timer, Interval);
+        }
+
+        then?.Invoke(leads ? image : null);
+    }
+
+    private void EndTerm()
+    {
+        _term?.Dispose();
+        _term = null;
+    }
+
+    /// <summary>The brokers that have a session in ZooKeeper; none if it cannot be asked.</summary>
+    private void ReadBrokers(Action<List<BrokerId>> then)
+    {
+        if (_isStopped || !_context.ZooKeeper.State.IsConnected)
+        {
+            then([]);
+            return;
+        }
+
+        _zooKeeper.GetChildren(ZnodePaths.BrokerIds, result => then(
+        [
+            .. result.Children
+                .Select(static name => ZnodePaths.TryParseNumber(name, out int id) ? new BrokerId(id) : BrokerId.None)
+                .Where(static id => id != BrokerId.None),
+        ]));
+    }
+
+    private void Carry(
+        MigrationAction action, MetadataImage image, List<BrokerId> live, MigrationReport report, Action done)
+    {
+        report.Describe(image, live, _term);
+        switch (action)
+        {
+            case MigrationAction.Compare when _term is not null && image.Migration.State == ZkMigrationState.Migration:
+                _term.Compare((differences, error) =>
+                {
+                    report.SetFindings(differences ?? []);
+                    if (error is not null)
+                    {
+                        report.Fail(ErrorCode.InvalidRequest, error);
+                    }
+
+                    done();
+                });
+                break;
+            case MigrationAction.Rollback when _term is { Progress.Phase: MigrationPhases.Blocked }:
+                // The metadata would be frozen for as long as ZooKeeper cannot be written.
+                report.Fail(ErrorCode.InvalidRequest, "The quorum cannot write its last changes to ZooKeeper.");
+                done();
+                break;
+            case MigrationAction.Rollback when _term is not null:
+                Submit(new RollbackCommand(RollbackState.Draining), live, report, done);
+                break;
+            case MigrationAction.Finalize when _term is not null:
+                Submit(new FinalizeMigrationCommand(live), live, report, done);
+                break;
+            default:
+                report.RefuseUnlessDone(action);
+                done();
+                break;
+        }
+    }
+
+    private void Submit(MigrationCommand command, List<BrokerId> live, MigrationReport report, Action done) =>
+        _context.Submit(command, () => Look(image =>
+        {
+            if (image is not null)
+            {
+                report.Describe(image, live, _term);
+            }
+
+            report.Fail(command.Error, command.Response.ErrorMessage);
+            done();
+        }));
+}

@@ -1,0 +1,423 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// The migration while this node is the active controller in one epoch of the quorum. It takes one step at a time, and
+/// derives the next from the committed image and the tree, so that a successor can continue from any point.
+/// </summary>
+/// <remarks>
+/// <code>
+/// log             tree                     step
+/// pre-migration   not claimed              wait for the brokers, then claim
+/// pre-migration   claimed                  copy; if something blocks it, release
+/// migration       claimed by a predecessor claim
+/// migration       restored from a backup   claim
+/// migration       claimed                  write each image
+/// migration       taken back by a broker   freeze the log for good
+/// rolling back    claimed                  write, compare, release; if they differ, end the rollback
+/// </code>
+/// After any failure the tree is read again.
+/// </remarks>
+internal sealed class MigrationTerm(MigrationContext context, int epoch, Action wake) : IDisposable
+{
+    /// <summary>The least pause before the tree is read again without a reason, or the claim is verified.</summary>
+    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
+
+    /// <summary>While waiting, a large tree is read for at most one part in this many of the time.</summary>
+    private const int PausePerRead = 10;
+
+    private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
+    private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
+    private MetadataImage _image = MetadataImage.Empty;
+    private MetadataImage _atClaim = MetadataImage.Empty;
+    private DualWriter? _writer;
+    private MonotonicTime _due;
+    private TimeSpan _readTime;
+    private MigrationImage _seen;
+    private bool _isBusy;
+    private bool _isOver;
+
+    public int Epoch => epoch;
+
+    public MigrationProgress Progress { get; } = new(context.Events);
+
+    /// <summary>The differences for which the last rollback was abandoned.</summary>
+    public IReadOnlyList<Finding> RollbackObstacles { get; private set; } = [];
+
+    /// <summary>The offset up to which the log has been written to ZooKeeper; -1 if unknown.</summary>
+    public long WrittenOffset => _writer?.Written?.Offset ?? -1;
+
+    public IEnumerable<BrokerId> Behind => _writer?.Behind ?? [];
+
+    private bool IsCopied => _image.Migration.State == ZkMigrationState.Migration;
+
+    /// <summary>Takes the next step, if there is one. The image must be the latest that is committed.</summary>
+    public void Advance(MetadataImage image)
+    {
+        _image = image;
+        if (_isBusy)
+        {
+            return;
+        }
+
+        if (image.Migration != _seen)
+        {
+            OnStateChanged();
+        }
+
+        bool isDue = context.Mailbox.Now >= _due;
+        if (_comparisons.Count > 0)
+        {
+            Compare();
+        }
+        else if (image.Migration.Rollback == RollbackState.Done)
+        {
+            DropClaim();
+            Progress.Enter(MigrationPhases.RolledBack, Progress.Findings);
+        }
+        else if (_writer is not { Tree: not null } writer)
+        {
+            if (isDue)
+            {
+                Read(Survey);
+            }
+        }
+        else if (writer.Written != image)
+        {
+            _isBusy = true;
+            writer.Write(image, OnWritten);
+        }
+        else if (image.Migration.IsFrozen)
+        {
+            Read(HandBack);
+        }
+        else if (isDue && IsCopied && image.Migration.ControllerEpoch < writer.ControllerEpoch)
+        {
+            (_isBusy, _due) = (true, context.Mailbox.Now + PauseMin);
+            context.Submit(new RecordClaimCommand(writer.ControllerEpoch), Continue);
+        }
+        else if (isDue)
+        {
+            (_isBusy, _due) = (true, context.Mailbox.Now + PauseMin);
+            writer.Verify(OnWritten);
+        }
+    }
+
+    /// <summary>Calls back with the differences between the tree and the log, or with an error.</summary>
+    public void Compare(Action<IReadOnlyList<Finding>?, string?> done)
+    {
+        _comparisons.Add(done);
+        wake();
+    }
+
+    public void Dispose()
+    {
+        _isOver = true;
+        _zooKeeper.Dispose();
+        DropClaim();
+        RespondToComparisons(null, "This node is not the active controller any more.");
+    }
+
+    private void OnStateChanged()
+    {
+        (_seen, _due) = (_image.Migration, default);
+        if (_image.Migration.Rollback == RollbackState.Draining)
+        {
+            // The whole tree is compared, which also repairs what others have written to it.
+            _writer?.Reset(null);
+            RollbackObstacles = [];
+            Progress.Enter(MigrationPhases.RollingBack);
+        }
+        else if (Progress.Phase is null && !_image.Migration.IsFrozen)
+        {
+            Progress.Enter(IsCopied ? MigrationPhases.Synchronizing : MigrationPhases.Waiting);
+        }
+    }
+
+    private void Survey(ZnodeTree tree)
+    {
+        var contents = TreeContents.Of(tree, context.Passwords);
+        var ownership = TreeOwnership.Of(tree, contents, _image, context.ClusterId, epoch);
+        if (ownership.Refusal is not null || _writer?.Owns(tree) != true)
+        {
+            DropClaim();
+        }
+
+        if (ownership.Refusal is { } refusal)
+        {
+            OnRefused(refusal, ownership.IsTakenBack);
+        }
+        else if (!IsCopied)
+        {
+            Prepare(tree, contents);
+        }
+        else if (_writer is null)
+        {
+            Claim(tree, contents);
+        }
+        else
+        {
+            _writer.Reset(tree);
+            Continue();
+        }
+    }
+
+    private void OnRefused(Finding refusal, bool isTakenBack)
+    {
+        if (_image.Migration.IsFrozen && (isTakenBack || !IsCopied))
+        {
+            SetRollback(RollbackState.Done);
+        }
+        else if (isTakenBack && MigrationRules.ZooKeeperBrokers(_image).Count > 0)
+        {
+            // Two controllers must not decide about the same brokers.
+            Progress.Enter(MigrationPhases.RollingBack, refusal);
+            SetRollback(RollbackState.Done);
+        }
+        else
+        {
+            Wait([refusal]);
+        }
+    }
+
+    /// <summary>Before the copy. The cluster has no controller from the claim until the copy or the release.</summary>
+    private void Prepare(ZnodeTree tree, TreeContents contents)
+    {
+        var plan = new MigrationPlan(tree, contents);
+        List<Finding> obstacles =
+        [
+            // While retention is paused, brokers do not register although they have the flag.
+            .. tree.Contains(ZnodePaths.RetentionPaused)
+                ? []
+                : BrokerReadiness.NotRegistered(contents, _image, context.ListenerName, context.Refusals),
+            .. BrokerReadiness.NotRunning(contents, plan),
+            .. plan.Blockers,
+        ];
+        if (contents.Controller is { IsKRaft: true } && (obstacles.Count > 0 || _image.Migration.IsFrozen))
+        {
+            Release(tree, contents, () => Wait(obstacles));
+        }
+        else if (_image.Migration.IsFrozen)
+        {
+            SetRollback(RollbackState.Done);
+        }
+        else if (obstacles.Count > 0)
+        {
+            Wait(obstacles);
+        }
+        else if (_writer is null)
+        {
+            Progress.Enter(MigrationPhases.Copying, plan.Notes);
+            Claim(tree, contents);
+        }
+        else
+        {
+            Copy(tree, contents, plan, _writer);
+        }
+    }
+
+    private void Claim(ZnodeTree tree, TreeContents contents)
+    {
+        MigrationZnode progress = (contents.Migration ?? MigrationZnode.NotStarted) with
+        {
+            ControllerId = context.Self.Value,
+            ControllerEpoch = epoch,
+            Id = IsCopied ? _image.Migration.Id : Uuid.Random(context.Seams.Entropy),
+        };
+        var controller = new ControllerZnode(context.Self, context.Seams.Time.UnixMilliseconds, epoch);
+        _atClaim = _image;
+        if (TreeOwnership.IsFromBackup(contents, _image))
+        {
+            context.Events.ClusterImpaired("Migration: ZooKeeper lacks the last claim, and seems to be from a "
+                + "backup. The quorum overwrites it with its metadata. Restart the brokers that are in ZooKeeper mode");
+        }
+
+        int next = Math.Max(ControllerHandover.NextEpoch(contents), _image.Migration.ControllerEpoch + 1);
+        Run([ControllerHandover.Claim(tree, next, controller, progress)], () =>
+        {
+            int fence = tree.Find(ZnodePaths.ControllerEpoch)!.Version;
+            _writer = new DualWriter(context, _zooKeeper, progress, next, fence, _image.Version!.Value);
+            // The predecessor may have written until now.
+            Read(Survey);
+        });
+    }
+
+    private void Copy(ZnodeTree tree, TreeContents contents, MigrationPlan plan, DualWriter writer)
+    {
+        var copy = new CopyMetadataCommand(
+            plan.Records(_image.Version!.Value),
+            [.. _atClaim.Brokers.Values.Where(broker => plan.AssignedBrokers.ContainsKey(broker.Id))],
+            writer.MigrationId)
+        {
+            ControllerEpoch = writer.ControllerEpoch,
+        };
+        context.Submit(copy, () =>
+        {
+            if (_isOver)
+            {
+                return;
+            }
+
+            if (copy.Error == ErrorCode.None)
+            {
+                context.Events.ClusterChanged($"Copied the metadata from ZooKeeper: {plan.Summary}");
+                writer.Reset(tree);
+                Continue();
+                return;
+            }
+
+            Finding failure = new("copy", copy.Response.ErrorMessage ?? $"{copy.Error}");
+            if (copy.Error == ErrorCode.NotController)
+            {
+                // The records may still be committed, under the next leader.
+                Wait([failure]);
+            }
+            else
+            {
+                Release(tree, contents, () => Wait([failure]));
+            }
+        });
+    }
+
+    private void OnWritten(Finding? failure)
+    {
+        if (failure is null)
+        {
+            Progress.Enter(_image.Migration.IsFrozen ? MigrationPhases.RollingBack : MigrationPhases.DualWrite);
+            Continue();
+        }
+        else
+        {
+            // The first failure is often a conflict or a lost connection, which the next read resolves.
+            bool isFirst = Progress.Phase == MigrationPhases.DualWrite;
+            Wait([failure]);
+            _due = isFirst ? default : _due;
+        }
+    }
+
+    /// <summary>I-87: the brokers get the controller back only if the tree has everything that the log has.</summary>
+    private void HandBack(ZnodeTree tree)
+    {
+        RollbackObstacles = MetadataComparison.Between(tree, _image, context.Passwords);
+        if (_writer?.Owns(tree) != true)
+        {
+            Wait([new Finding(ZnodePaths.ControllerEpoch, "another controller has written it")]);
+        }
+        else if (RollbackObstacles.Count > 0)
+        {
+            SetRollback(RollbackState.None);
+        }
+        else
+        {
+            _writer.WhenAcknowledged(() =>
+            {
+                DropClaim();
+                Run(
+                    ControllerHandover.HandBack(tree, TreeContents.Of(tree, context.Passwords)),
+                    () => SetRollback(RollbackState.Done));
+            });
+        }
+    }
+
+    private void Release(ZnodeTree tree, TreeContents contents, Action then)
+    {
+        DropClaim();
+        Run(ControllerHandover.Release(tree, contents), then);
+    }
+
+    private void SetRollback(RollbackState state)
+    {
+        var command = new RollbackCommand(state);
+        context.Submit(command, () =>
+        {
+            if (command.Error == ErrorCode.None)
+            {
+                Continue();
+            }
+            else if (!_isOver)
+            {
+                Wait([new Finding("rollback", command.Response.ErrorMessage ?? $"{command.Error}")]);
+            }
+        });
+    }
+
+    /// <summary>Between two writes, so that changes that are on their way are no differences.</summary>
+    private void Compare()
+    {
+        _isBusy = true;
+        TreeReader.Read(_zooKeeper, TreeParts.All, (tree, problem) =>
+        {
+            MetadataImage image = _writer?.Written ?? _image;
+            List<Finding> requests = IsCopied ? AdminZnodes.In(tree) : [];
+            RespondToComparisons(
+                problem is null ? [.. MetadataComparison.Between(tree, image, context.Passwords), .. requests] : null,
+                problem is null ? null : $"Cannot read from ZooKeeper: {problem}");
+            Continue();
+        });
+    }
+
+    private void RespondToComparisons(IReadOnlyList<Finding>? differences, string? error)
+    {
+        _comparisons.ForEach(done => done(differences, error));
+        _comparisons.Clear();
+    }
+
+    private void Read(Action<ZnodeTree> then)
+    {
+        MonotonicTime start = context.Mailbox.Now;
+        _isBusy = true;
+        TreeReader.Read(_zooKeeper, TreeParts.All, (tree, problem) =>
+        {
+            if (problem is null)
+            {
+                _readTime = context.Mailbox.Now - start;
+                then(tree);
+            }
+            else
+            {
+                Wait([new Finding("ZooKeeper", context.ZooKeeper.State.Problem ?? $"a read has failed: {problem}")]);
+            }
+        });
+    }
+
+    private void Run(List<List<ZnodeOperation>> multis, Action then) => MultiSequence.Run(_zooKeeper, multis, result =>
+    {
+        if (result is null)
+        {
+            then();
+        }
+        else
+        {
+            Wait([new Finding("ZooKeeper", $"a write has failed: {result}")]);
+        }
+    });
+
+    /// <summary>Ends a step that has not succeeded; the next reads the tree, after a pause.</summary>
+    private void Wait(List<Finding> reasons)
+    {
+        _writer?.Reset(null);
+        _due = context.Mailbox.Now + TimeSpan.FromTicks(Math.Max(PauseMin.Ticks, _readTime.Ticks * PausePerRead));
+        Progress.Enter(
+            _image.Migration.IsFrozen ? MigrationPhases.RollingBack
+            : IsCopied ? MigrationPhases.Blocked
+            : MigrationPhases.Waiting,
+            reasons);
+        Continue();
+    }
+
+    private void Continue()
+    {
+        _isBusy = false;
+        wake();
+    }
+
+    private void DropClaim()
+    {
+        DualWriter? writer = _writer;
+        _writer = null;
+        writer?.Dispose();
+    }
+}

@@ -1,0 +1,31 @@
+using Barnabas.Metadata;
+
+namespace Barnabas.Broker;
+
+/// <summary>What a node needs of ZooKeeper mode and the migration, which are a project of their own.</summary>
+public abstract class ZooKeeperExtension
+{
+    private const string Package = "Barnabas.Broker.ZooKeeperMode";
+
+    internal const string Missing = $"ZooKeeper mode and the migration need the package {Package}.";
+
+    /// <summary>For programs that do not set <see cref="BrokerNode.ZooKeeper"/>; null without the package.</summary>
+    internal static ZooKeeperExtension? TryLoad() => Type.GetType($"{Package}.ZooKeeperSupport, {Package}") is { } type
+        ? (ZooKeeperExtension?)Activator.CreateInstance(type)
+        : null;
+
+    /// <summary>Null if the settings are wrong; <paramref name="whenFailed"/> then has the reason.</summary>
+    internal abstract IClusterNode? TryCreateNode(NodeServices node, Action whenReady, Action<string> whenFailed);
+
+    /// <summary>Throws <see cref="FormatException"/> if a setting of the ZooKeeper client is wrong. Blocks.</summary>
+    internal abstract void CheckSettings(NodeServices node);
+
+    /// <summary>What a controller must refuse during dual write, because ZooKeeper cannot store it.</summary>
+    internal abstract ITreeLimits CreateTreeLimits(NodeServices node);
+
+    internal abstract IControllerMigration CreateMigration(
+        NodeServices node, KRaftMetadataSource source, string clusterId);
+
+    /// <summary>Records what a broker in KRaft mode needs if the migration is rolled back.</summary>
+    internal abstract IMetadataSubscriber CreateRollbackRecorder(NodeServices node, NodeStorage storage);
+}
