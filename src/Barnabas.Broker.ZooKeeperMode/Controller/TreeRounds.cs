@@ -32,9 +32,8 @@ internal sealed class TreeRounds
     }
 
     /// <summary>The latest time for the next round.</summary>
-    public MonotonicTime Deadline => _tree.ConfirmedDeletions.Any() ? default
-        : _tree.Deadline < _nextReread ? _tree.Deadline
-        : _nextReread;
+    public MonotonicTime Deadline =>
+        _tree.ConfirmedDeletions.Any() ? default : new(Math.Min(_tree.Deadline.Ticks, _nextReread.Ticks));
 
     /// <inheritdoc cref="ControlledTree.OnResponse"/>
     public bool OnResponse(BrokerRegistration broker, IApiMessage request, IApiMessage response) =>
@@ -49,76 +48,57 @@ internal sealed class TreeRounds
             _nextReread = MonotonicTime.Never;
         }
 
-        _scanner.Scan(changes =>
-        {
-            if (changes.Failure is { } failure)
-            {
-                done(RoundResult.Failed(failure));
-                return;
-            }
-
-            string[] removable = [.. _tree.ConfirmedDeletions];
-            ReadUnwatched(commands, removable, problem =>
-            {
-                if (problem is null)
-                {
-                    Decide(changes, removable, commands, done);
-                }
-                else
-                {
-                    done(RoundResult.Failed(problem));
-                }
-            });
-        });
+        _scanner.Scan(changes => OnScanned(new Round(commands, changes, [.. _tree.ConfirmedDeletions], done)));
     }
 
     public void Close() => _client.Dispose();
 
-    /// <summary>Reads the znodes that the round will write or delete, and that the scanner does not follow.</summary>
-    private void ReadUnwatched(
-        IReadOnlyList<ControllerCommand> commands, string[] removable, Action<ZnodeProblem?> then)
+    private static IEnumerable<string> NewTopicsOf(IReadOnlyList<ControllerCommand> commands) => commands
+        .Select(static command => command.Message)
+        .OfType<CreateTopicsRequest>()
+        .SelectMany(static request => request.Topics.Take(ControllerOptions.PartitionsPerRequestDefault))
+        .Select(static topic => topic.Name)
+        .Where(static name => TopicName.Problem(name) is null);
+
+    private void OnScanned(Round round) => round.Continue(round.Changes.Failure, ReadConfigs);
+
+    /// <summary>The scanner does not follow the configurations that the round will write or delete.</summary>
+    private void ReadConfigs(Round round)
     {
-        string[] configs =
-        [
-            .. commands.Select(static command => command.Message).OfType<CreateTopicsRequest>()
-                .SelectMany(static request => request.Topics.Take(ControllerOptions.PartitionsPerRequestDefault))
-                .Select(static topic => topic.Name)
-                .Where(static name => TopicName.Problem(name) is null)
-                .Concat(removable)
-                .Select(ZnodePaths.TopicConfig),
-        ];
-        if (configs.Length == 0)
+        string[] paths = [.. NewTopicsOf(round.Commands).Concat(round.Removable).Select(ZnodePaths.TopicConfig)];
+        if (paths.Length == 0)
         {
-            then(null);
+            Decide(round);
             return;
         }
 
-        TreeReader.ReadNodes(_client, configs, _scanner.Tree, problem =>
-        {
-            if (problem is null && removable.Length > 0)
-            {
-                IEnumerable<string> paths =
-                    removable.Select(ZnodePaths.Topic).Concat(removable.Select(ZnodePaths.DeleteTopic));
-                TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, then);
-            }
-            else
-            {
-                then(problem);
-            }
-        });
+        TreeReader.ReadNodes(_client, paths, _scanner.Tree, problem => round.Continue(problem, ReadRemovable));
     }
 
-    private void Decide(
-        TreeChanges changes, string[] removable, IReadOnlyList<ControllerCommand> commands, Action<RoundResult> done)
+    private void ReadRemovable(Round round)
     {
-        _tree.Begin(changes, removable, _mailbox.Now);
+        if (round.Removable.Length == 0)
+        {
+            Decide(round);
+            return;
+        }
+
+        IEnumerable<string> paths =
+            round.Removable.Select(ZnodePaths.Topic).Concat(round.Removable.Select(ZnodePaths.DeleteTopic));
+        TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, problem => round.Continue(problem, Decide));
+    }
+
+    private void Decide(Round round)
+    {
+        Action<RoundResult> done = round.Done;
+        _tree.Begin(round.Changes, round.Removable, _mailbox.Now);
         if (_tree.UnusableTopics.Count > 0 && _nextReread == MonotonicTime.Never)
         {
             _nextReread = _mailbox.Now + RereadInterval;
         }
 
         ControllerCommand? last = null;
-        foreach (ControllerCommand command in commands.TakeWhile(_ => !_tree.NeedsReload))
+        foreach (ControllerCommand command in round.Commands.TakeWhile(_ => !_tree.NeedsReload))
         {
             _tree.Execute(last = command);
         }
@@ -169,5 +149,23 @@ internal sealed class TreeRounds
                 done(new RoundResult { Problem = result.ToString(), IsFenced = result.FailedIndex == 0 });
             }
         });
+    }
+
+    /// <param name="Removable">The deleted topics whose znodes it removes.</param>
+    private sealed record Round(
+        IReadOnlyList<ControllerCommand> Commands, TreeChanges Changes, string[] Removable, Action<RoundResult> Done)
+    {
+        /// <summary>Runs the next step, unless the last one has failed.</summary>
+        public void Continue(ZnodeProblem? problem, Action<Round> next)
+        {
+            if (problem is null)
+            {
+                next(this);
+            }
+            else
+            {
+                Done(RoundResult.Failed(problem));
+            }
+        }
     }
 }

@@ -11,6 +11,23 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed class ZooKeeperCommands(
     ControllerLocation location, ControllerChannel channel, EntityCommands entities) : IControllerChannel
 {
+    private enum Origin
+    {
+        Broker,
+        Client,
+    }
+
+    private enum Route
+    {
+        /// <summary>This broker writes the znodes.</summary>
+        ZooKeeper,
+
+        ActiveController,
+
+        /// <summary>Fails with NOT_CONTROLLER unless this broker is the controller.</summary>
+        LocalController,
+    }
+
     public LocalCommands Local { get; } = new(location);
 
     public BrokerId Leader => location.Leader;
@@ -19,17 +36,25 @@ internal sealed class ZooKeeperCommands(
 
     public void Submit(ControllerCommand command, WorkItem whenDone, IMailbox mailbox, ForwardedClient? client = null)
     {
-        if (!location.IsKRaft && EntityCommands.Handles(command))
+        switch (RouteOf(command, client is null ? Origin.Broker : Origin.Client))
         {
-            entities.Submit(command, whenDone, mailbox);
-        }
-        else if (location.IsKRaft || client is null)
-        {
-            channel.Submit(command, whenDone, mailbox, client);
-        }
-        else
-        {
-            Local.Submit(command, whenDone, mailbox);
+            case Route.ZooKeeper:
+                entities.Submit(command, whenDone, mailbox);
+                break;
+            case Route.ActiveController:
+                channel.Submit(command, whenDone, mailbox, client);
+                break;
+            case Route.LocalController:
+                Local.Submit(command, whenDone, mailbox);
+                break;
         }
     }
+
+    private Route RouteOf(ControllerCommand command, Origin origin) => origin switch
+    {
+        _ when location.IsKRaft => Route.ActiveController,
+        _ when EntityCommands.Handles(command) => Route.ZooKeeper,
+        Origin.Broker => Route.ActiveController,
+        _ => Route.LocalController,
+    };
 }
