@@ -26,7 +26,8 @@ public sealed partial class GroupCoordinator
         IPartitionEnds ends,
         IReplyTo<DescribeShareGroupOffsetsResponse> replyTo) =>
         new DescribeShareGroupOffsetsCall(
-            _drivers, PartitionCount, request, _topics, new ShareProgress(_topics, _shareState, ends, replyTo)).Submit();
+            _drivers, PartitionCount, request, _topics, new ShareProgress(_topics, _shareState, ends, replyTo))
+            .Submit();
 
     /// <summary>AlterShareGroupOffsets, version 0.</summary>
     public void AlterShareGroupOffsets(

@@ -19,7 +19,7 @@ public sealed partial class BrokerLayerTests
         [.. Checkout.Sources.Where(static file => file.Path.StartsWith(Project, StringComparison.Ordinal))];
 
     private static readonly SourceFile[] ZooKeeperSources =
-        [.. Checkout.Sources.Where(static file => file.Path.Split('/') is ["src", "Barnabas.Broker.ZooKeeperMode", ..])];
+        [.. Checkout.Sources.Where(static file => file.Path.Split('/') is [_, "Barnabas.Broker.ZooKeeperMode", ..])];
 
     [Fact]
     public void The_table_has_exactly_the_folders_that_exist()
