@@ -1,6 +1,6 @@
 using Barnabas.ZooKeeper;
 
-namespace Barnabas.Broker;
+namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Raises the sequence number of a folder above the notices that a tool has copied into it, because no broker follows
