@@ -468,6 +468,7 @@ public sealed class PartitionTests
             new LogAppender(new FlushBeforeAcknowledge(new SilentMailbox(), new SilentMailbox()), TimeProvider.System),
             transactions: null!,
             schemas: null!,
+            topicIds: null!,
             new TrafficCounters());
         ProduceItem item = new() { Partition = _partition };
         MonotonicTime now = new MonotonicTime(0) + TimeSpan.FromSeconds(seconds);
