@@ -25,13 +25,7 @@ public static class DrainPlanner
                 ? IsLedByDrained(partition)
                 : partition.Replicas.Exists(drained.Contains) || (status.IsReassigning && !partition.IsResumed
                     && partition.From.Any(drained.Contains));
-            string? obstacle = !isAffected ? null
-                : status.IsReassigning
-                    ? "a reassignment is running; repeat the command when it has ended, or cancel it first with "
-                        + "reassign-partitions"
-                : status.Leader is null ? "there is no leader to copy from; see barnabas why"
-                : GapObstacleOf(partition) ?? Drain(partition);
-            if (obstacle is not null)
+            if (isAffected && (WhyNotNow(status) ?? GapObstacleOf(partition) ?? Drain(partition)) is { } obstacle)
             {
                 blocked.Add(new BlockedMove(status.Topic, status.Partition, obstacle));
             }
@@ -78,6 +72,14 @@ public static class DrainPlanner
             return obstacle;
         }
     }
+
+    private static string? WhyNotNow(PartitionStatus status) => status switch
+    {
+        { IsReassigning: true } => "a reassignment is running; repeat the command when it has ended, or cancel it "
+            + "first with reassign-partitions",
+        { Leader: null } => "there is no leader to copy from; see barnabas why",
+        _ => null,
+    };
 
     private static void ThrowIfReplicasAreHidden(ClusterStatus cluster, int[] drained)
     {

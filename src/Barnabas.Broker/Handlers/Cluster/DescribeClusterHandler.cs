@@ -71,12 +71,7 @@ internal sealed class DescribeClusterHandler(
 
         if (message.IncludeLogin)
         {
-            response.User = request.Context.Principal.Name;
-            response.UserGroups = [.. request.Context.Principal.Groups];
-            response.ClientAddress = request.Context.Address.ToString();
-            response.CredentialFreshness = (sbyte)(image.ScramCredentials == source.CommittedImage.ScramCredentials
-                ? source.Freshness
-                : MetadataFreshness.Stale);
+            AddLogin(response, request, image);
         }
 
         if (NodeReport.IsRequested(message)
@@ -105,6 +100,16 @@ internal sealed class DescribeClusterHandler(
         {
             request.Reply(response);
         }
+    }
+
+    private void AddLogin(DescribeClusterResponse response, Request request, MetadataImage image)
+    {
+        response.User = request.Context.Principal.Name;
+        response.UserGroups = [.. request.Context.Principal.Groups];
+        response.ClientAddress = request.Context.Address.ToString();
+        response.CredentialFreshness = (sbyte)(image.ScramCredentials == source.CommittedImage.ScramCredentials
+            ? source.Freshness
+            : MetadataFreshness.Stale);
     }
 
     private DescribeClusterResponse AnswerPing(Request request, DescribeClusterRequest ping)
