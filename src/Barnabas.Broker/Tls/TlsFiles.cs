@@ -37,7 +37,7 @@ internal sealed class TlsFiles
     /// <summary>Set by <see cref="Parse"/> if dynamic mapping rules are invalid, and so name no user.</summary>
     public string? RulesProblem { get; private set; }
 
-    /// <summary>Set by <see cref="Parse"/> if Apache Kafka skips certificates of the trust store.</summary>
+    /// <summary>Set by <see cref="Parse"/> if it skips certificates of the trust store. Names them.</summary>
     public string? TrustProblem { get; private set; }
 
     /// <summary>The parameters for accepted connections; outgoing ones differ only in their side.</summary>
@@ -120,9 +120,10 @@ internal sealed class TlsFiles
             byte[] bytes = _trustStore ?? Encoding.UTF8.GetBytes(text);
             if (Guard(key, () => TrustStore.IsUnmarked(bytes, _values[TlsKeys.TrustStorePassword])))
             {
-                TrustProblem = $"{Describe(key)} marks no certificate as trusted. All of them admit clients here, but "
-                    + "Apache Kafka trusts none of them. Use a PEM file, or create the store with keytool -importcert";
-                return [.. trusted];
+                throw Problem(
+                    key,
+                    "marks no certificate as trusted, so Apache Kafka admits no client with it. Use a PEM file, or "
+                        + "create the store with keytool -importcert");
             }
 
             // It finds none in a binary store, nor in text with which Apache Kafka does not start.

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
 using Barnabas.Configuration;
 using Barnabas.Kernel;
@@ -15,7 +14,6 @@ public sealed class TrustedAuthorityTests : ITlsEvents, IDisposable
     private static readonly CertificateAuthority Old = CertificateAuthority.Create("CN=old", Begin, End);
     private static readonly CertificateAuthority New = CertificateAuthority.Create("CN=new", Begin, End);
 
-    private readonly ConcurrentQueue<string> _warnings = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("barnabas-tls").FullName;
     private readonly PlatformSeams _platform =
         PlatformSeams.Create(new TransportOptions { Reactors = 1, OnFault = static (_, _) => { } });
@@ -37,13 +35,11 @@ public sealed class TrustedAuthorityTests : ITlsEvents, IDisposable
     }
 
     [Fact]
-    public void A_PKCS12_store_without_the_marks_of_Java_is_trusted_with_a_warning()
+    public void A_PKCS12_store_without_the_marks_of_Java_admits_no_clients()
     {
         File.WriteAllBytes($"{_folder}/trust", TrustStore.FromPem(Old.CertificatePem).Export(X509ContentType.Pkcs12)!);
         Assert.Single(Trusted("none"));
-        Assert.DoesNotContain("Apache Kafka trusts none", string.Concat(_warnings));
-        Assert.Single(Trusted("required"));
-        Assert.Contains("Apache Kafka trusts none", string.Concat(_warnings));
+        Assert.Contains("keytool", Assert.Throws<TlsException>(() => Trusted("required")).Message);
     }
 
     public void Dispose()
@@ -52,7 +48,9 @@ public sealed class TrustedAuthorityTests : ITlsEvents, IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    void ITlsEvents.TlsProblem(string what) => _warnings.Enqueue(what);
+    void ITlsEvents.TlsProblem(string what)
+    {
+    }
 
     private X509Certificate2[] Trusted(string clientAuth)
     {
