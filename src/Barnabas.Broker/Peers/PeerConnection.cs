@@ -202,7 +202,16 @@ internal sealed class PeerConnection : IConnectionHandler
         _isClosed = true;
         _login?.Release();
         _frames.Release();
-        _transport.Close();
+        if (kind == PeerFailureKind.Closed || _inFlight.Count == 0)
+        {
+            _transport.Close();
+        }
+        else
+        {
+            // These requests will be retried, so a late copy must not arrive: a marker could end the next transaction.
+            _transport.Abort();
+        }
+
         _channel.OnDisconnected(this);
         PeerFailure failure = new(kind, $"{_channel}: {reason}.");
         while (_inFlight.TryDequeue(out PeerRequest? request))

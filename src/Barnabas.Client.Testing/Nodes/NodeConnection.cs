@@ -50,6 +50,8 @@ internal sealed class NodeConnection(IConnection connection, NodeNetwork network
 
     public void Close() => connection.Close();
 
+    public void Abort() => connection.Abort();
+
     public void OnReadable()
     {
         if (!TryHold())

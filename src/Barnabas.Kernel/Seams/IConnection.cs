@@ -65,4 +65,10 @@ public interface IConnection
     /// reactor, but never within this call.
     /// </summary>
     void Close();
+
+    /// <summary>
+    /// Like <see cref="Close"/>, but resets the connection: the system discards the bytes that it has not delivered
+    /// yet, instead of retransmitting them for minutes.
+    /// </summary>
+    void Abort() => Close();
 }

@@ -208,6 +208,16 @@ internal sealed class TlsConnection(TlsEndpoint endpoint, IConnection transport,
         }
     }
 
+    public void Abort()
+    {
+        if (!_isClosed)
+        {
+            _isClosed = true;
+            _handshake?.End();
+            transport.Abort();
+        }
+    }
+
     public void Close()
     {
         if (_isClosed)

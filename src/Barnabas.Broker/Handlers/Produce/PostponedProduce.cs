@@ -37,8 +37,8 @@ internal sealed class PostponedProduce(
     }
 
     /// <summary>
-    /// The connection is closed: what was not appended yet never will be. With acks=0 a producer may close it as soon
-    /// as it has sent the records, so those are still appended.
+    /// The connection is closed: batches that need the bulk mailbox are not appended any more. With acks=0 a producer
+    /// may close it as soon as it has sent the records, so those still are.
     /// </summary>
     public void Cancel() => _isCancelled = job.Acks != 0;
 
@@ -115,7 +115,7 @@ internal sealed class PostponedProduce(
             ExpansionBudget budget = _jobs.BudgetOf(_connection, _home.Now);
             foreach (ref ProduceItem item in job.Items)
             {
-                if (item.AwaitsTopicId && !_isCancelled)
+                if (item.AwaitsTopicId)
                 {
                     Span<byte> records = RecordsOf(item).Span;
                     handler.AppendPartition(ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget);

@@ -176,6 +176,15 @@ internal sealed unsafe class EpollConnection : EpollTarget, IConnection
         NoteAttention();
     }
 
+    public void Abort()
+    {
+        if (!_closed)
+        {
+            SocketCalls.ResetOnClose(Descriptor);
+            Close();
+        }
+    }
+
     public override void Close()
     {
         if (_closed)

@@ -19,6 +19,7 @@ internal static unsafe class SocketCalls
     private const int SendBuffer = 7;
     private const int ReceiveBuffer = 8;
     private const int KeepAlive = 9;
+    private const int Linger = 13;
     private const int NoDelay = 1;
     private const int OnlyV6 = 26;
 
@@ -112,6 +113,13 @@ internal static unsafe class SocketCalls
     {
         SetOption(socket, LevelTcp, NoDelay, 1);
         SetOption(socket, LevelSocket, KeepAlive, 1);
+    }
+
+    public static void ResetOnClose(int socket)
+    {
+        // struct linger: on, for zero seconds.
+        int* linger = stackalloc int[] { 1, 0 };
+        _ = Libc.SetOption(socket, LevelSocket, Linger, linger, 2 * sizeof(int));
     }
 
     private static int Open(IPEndPoint point)

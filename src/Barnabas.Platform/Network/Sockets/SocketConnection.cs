@@ -155,6 +155,15 @@ internal sealed class SocketConnection : IConnection, IDisposable
         AwaitReadable();
     }
 
+    public void Abort()
+    {
+        if (!_closed)
+        {
+            Close();
+            _socket.Close(timeout: 0);
+        }
+    }
+
     public void Close()
     {
         if (_closed)
@@ -212,7 +221,7 @@ internal sealed class SocketConnection : IConnection, IDisposable
             _socket.Shutdown(SocketShutdown.Both);
             return true;
         }
-        catch (SocketException)
+        catch (Exception failure) when (failure is SocketException or ObjectDisposedException)
         {
             return false;
         }
