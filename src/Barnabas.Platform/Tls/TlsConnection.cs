@@ -208,7 +208,7 @@ internal sealed class TlsConnection(TlsEndpoint endpoint, IConnection transport,
         }
     }
 
-    public void Abort()
+    void IConnection.Abort()
     {
         if (!_isClosed)
         {
