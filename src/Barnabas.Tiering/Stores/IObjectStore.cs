@@ -6,13 +6,13 @@ namespace Barnabas.Tiering;
 /// </summary>
 public interface IObjectStore : IDisposable
 {
-    /// <summary>For messages: a folder, or <c>s3://bucket/prefix</c>.</summary>
+    /// <summary>For messages: a folder, or <c>s3://bucket</c>.</summary>
     string Location { get; }
 
     /// <summary>Throws if the store cannot be used. Cheap.</summary>
     void Probe();
 
-    /// <summary>Creates or replaces an object, atomically and durably.</summary>
+    /// <summary>Creates or replaces an object, atomically and durably. Damage in transit fails the call.</summary>
     void Put(string key, ObjectContent content);
 
     /// <summary>Creates an object unless the key exists. Of concurrent callers at most one gets true.</summary>
