@@ -20,10 +20,11 @@ internal sealed class LogAppender(FlushBeforeAcknowledge flushes, TimeProvider t
         in TransactionClaim claim,
         ExpansionBudget? budget,
         RecordInspector? inspector,
+        IBlockingCaller? caller,
         out bool awaitsFlush)
     {
         AppendResult result = partition.AppendAsLeader(
-            records, AppendOrigin.Client, needsMinInSync, time.UnixMilliseconds, claim, budget, inspector);
+            records, AppendOrigin.Client, needsMinInSync, time.UnixMilliseconds, claim, budget, inspector, caller);
         awaitsFlush = RequestFlush(partition, result.Error);
         return result;
     }

@@ -22,6 +22,7 @@ internal sealed class ReactorWorkspace(IReactor reactor, IMailbox longRequests, 
     /// </summary>
     private const int PooledOutputBytesMax = 16 << 20;
 
+    private readonly Stack<byte[]> _spareSlabs = new();
     private readonly Stack<Request> _requests = new();
     private readonly Stack<OutputBuffer> _outputs = new();
     private readonly Dictionary<Type, object> _scratch = [];
@@ -41,7 +42,24 @@ internal sealed class ReactorWorkspace(IReactor reactor, IMailbox longRequests, 
     /// <summary>
     /// The receive buffer, in which requests are also handled. Its content is valid for the current call only.
     /// </summary>
-    public byte[] Slab { get; } = GC.AllocateUninitializedArray<byte>(SlabBytes, pinned: true);
+    public byte[] Slab { get; private set; } = NewSlab();
+
+    public DetachedCaller Detached { get; } = new(reactor);
+
+    /// <summary>Leaves the receive buffer to a suspended connection; the others get a spare one.</summary>
+    public byte[] TakeSlab()
+    {
+        byte[] taken = Slab;
+        Slab = _spareSlabs.TryPop(out byte[]? spare) ? spare : NewSlab();
+        return taken;
+    }
+
+    /// <summary>It does not become a spare, because the connection still uses it and may be suspended again.</summary>
+    public void RestoreSlab(byte[] taken)
+    {
+        _spareSlabs.Push(Slab);
+        Slab = taken;
+    }
 
     public Request RentRequest() => _requests.TryPop(out Request? request) ? request : new Request(this);
 
@@ -89,4 +107,6 @@ internal sealed class ReactorWorkspace(IReactor reactor, IMailbox longRequests, 
         _scratch.Add(typeof(T), made);
         return made;
     }
+
+    private static byte[] NewSlab() => GC.AllocateUninitializedArray<byte>(SlabBytes, pinned: true);
 }

@@ -21,21 +21,22 @@ internal sealed class FrameReceiver
     private const int RentedAheadMax = 16 << 20;
 
     private readonly IConnection _transport;
-    private readonly byte[] _slab;
+    private readonly Func<byte[]> _currentSlab;
     private readonly BufferPool _pool;
+    private byte[] _slab;
     private BufferLease _partial;
     private int _partialLength;
     private byte[] _bytes;
     private int _at;
     private int _end;
 
-    /// <param name="slab">The receive buffer of the reactor. Its content is valid for one turn.</param>
-    public FrameReceiver(IConnection transport, byte[] slab, BufferPool pool)
+    /// <param name="slab">Returns the receive buffer of the reactor. Its content is valid for one turn.</param>
+    public FrameReceiver(IConnection transport, Func<byte[]> slab, BufferPool pool)
     {
         _transport = transport;
-        _slab = slab;
+        _currentSlab = slab;
         _pool = pool;
-        _bytes = slab;
+        _bytes = _slab = slab();
     }
 
     /// <summary>
@@ -57,7 +58,7 @@ internal sealed class FrameReceiver
             return IsAllowed(total) && ReceiveInPlace(total);
         }
 
-        _bytes = _slab;
+        _bytes = _slab = _currentSlab();
         int have = _partialLength;
         _partial.Span[..have].CopyTo(_slab);
         ReturnPartial();

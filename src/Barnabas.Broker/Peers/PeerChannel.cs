@@ -101,6 +101,12 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
     }));
 
     /// <summary>
+    /// For blocking calls during <see cref="PeerRequest.OnResponse"/>, after <see cref="TryKeepLargeResponse"/>. To be
+    /// read before the first of them, because the channel can reconnect meanwhile.
+    /// </summary>
+    public IBlockingCaller? Caller { get; private set; }
+
+    /// <summary>
     /// During <see cref="PeerRequest.OnResponse"/>: takes over the buffer of a response that was too large for that of
     /// the reactor. Its bytes stay valid until the caller returns it.
     /// </summary>
@@ -150,6 +156,7 @@ internal sealed class PeerChannel : WorkItem, IConnectionAcceptor
         _addresses.OnConnected();
         PeerConnection made = new(connection, this, _network.ReceiverFor(connection, _workspace), _target);
         _connection = made;
+        Caller = new ReceivingCaller(connection, _workspace);
         made.Begin();
         return made;
     }

@@ -93,6 +93,9 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
         }
     }
 
-    internal FrameReceiver ReceiverFor(IConnection connection, ReactorWorkspace workspace) =>
-        new(connection, BufferBytes is { } bytes ? new byte[bytes] : workspace.Slab, _partials);
+    internal FrameReceiver ReceiverFor(IConnection connection, ReactorWorkspace workspace)
+    {
+        byte[]? own = BufferBytes is { } bytes ? new byte[bytes] : null;
+        return new FrameReceiver(connection, () => own ?? workspace.Slab, _partials);
+    }
 }

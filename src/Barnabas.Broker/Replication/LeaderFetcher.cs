@@ -34,6 +34,7 @@ internal sealed class LeaderFetcher : WorkItem
     private readonly ConcurrentQueue<(Partition Partition, LeaderEpoch? Epoch)> _inbox = new();
     private readonly HashSet<Partition> _syncingTopicIds = [];
     private BulkAppend? _bulk;
+    private IBlockingCaller? _caller;
     private bool _isRequestInFlight;
     private bool _isFlushing;
     private bool _isClosed;
@@ -97,6 +98,7 @@ internal sealed class LeaderFetcher : WorkItem
     public void OnResponse()
     {
         // Not for the express fetcher, whose partitions the other one may fetch at any time.
+        _caller = _express is null ? null : _channel.Caller;
         if (_express is not null && _channel.TryKeepLargeResponse(out BufferLease response))
         {
             _bulk = new BulkAppend(response, _core, _channel.Reactor, _time);
@@ -134,6 +136,12 @@ internal sealed class LeaderFetcher : WorkItem
         {
             // The append would block the reactor. The records are fetched again after the sync.
             SyncTopicId(followed.Partition);
+            return;
+        }
+
+        if (isPlain && followed.TakesResponse && MayAppendInBulk(followed.Partition))
+        {
+            _core.OnAppended(followed, Append(followed.Partition, followed.Epoch, taken), taken, _channel.Reactor.Now);
             return;
         }
 
@@ -204,6 +212,15 @@ internal sealed class LeaderFetcher : WorkItem
         partition.Log.Config.FlushMessages == long.MaxValue
         && !_expressPartitions.Contains(partition)
         && (partition.Log.IsTopicIdDurable || partition.IsThrottledAsFollower);
+
+    /// <summary>If it blocks, the reactor goes on as during a <see cref="BulkAppend"/>.</summary>
+    private ErrorCode Append(Partition partition, LeaderEpoch epoch, in FollowerFetchResult result)
+    {
+        using (new BlockingCall(_caller))
+        {
+            return partition.Follower.Append(result, epoch, _time.UnixMilliseconds).Error;
+        }
+    }
 
     private void OnAppended()
     {

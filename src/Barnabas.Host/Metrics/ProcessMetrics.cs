@@ -40,6 +40,7 @@ internal static class ProcessMetrics
         Histogram turns = transport.Turns;
         RecentDistribution recent = new();
         registry.Add("barnabas:type=reactor,name=connections_moved", "connections", transport.Moves);
+        registry.Add("barnabas:type=reactor,name=takeovers", "takeovers", transport.Takeovers);
         registry.Add(
             "barnabas:type=reactor,name=turn_microseconds", MetricKind.Distribution, "us", () => [Sample.Of(turns)]);
         registry.Add(

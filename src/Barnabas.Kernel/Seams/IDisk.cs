@@ -50,6 +50,14 @@ public interface IDisk
     /// </summary>
     void DeleteFile(string path);
 
+    /// <summary>
+    /// Before a file or a folder of files is deleted: frees their cached pages in small steps, which the deletion would
+    /// do in one long call. Changes no contents and never fails. Blocks.
+    /// </summary>
+    void EvictFromCache(string path)
+    {
+    }
+
     /// <summary>Deletes a directory with its contents; does nothing if it does not exist.</summary>
     void DeleteDirectory(string path);
 

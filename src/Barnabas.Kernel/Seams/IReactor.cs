@@ -17,4 +17,12 @@ public interface IReactor : IMailbox
     /// of each turn, after the other events. The item must not be waiting in a queue already. Thread-safe.
     /// </summary>
     void PostLowPriority(WorkItem item) => Post(item);
+
+    /// <summary>For <see cref="BlockingCall"/>. Returns the call's number; 0 if it cannot be suspended.</summary>
+    long BeginBlocking(IBlockingCaller caller) => 0;
+
+    /// <summary>For <see cref="BlockingCall"/>. Returns when this thread runs the reactor again.</summary>
+    void EndBlocking(IBlockingCaller caller, long number)
+    {
+    }
 }

@@ -125,6 +125,25 @@ public sealed class LinuxDisk : IDisk
         }
     }
 
+    public void EvictFromCache(string path)
+    {
+        try
+        {
+            foreach (string name in Directory.Exists(path) ? List(path).Select(name => $"{path}/{name}") : [path])
+            {
+                if (File.Exists(name))
+                {
+                    using LinuxFile file = new(name, OpenHandle(name, ReadOnly | NonBlocking));
+                    file.Evict();
+                }
+            }
+        }
+        catch (DiskException)
+        {
+            // The deletion reports what matters.
+        }
+    }
+
     public void DeleteDirectory(string path)
     {
         if (Directory.Exists(path))

@@ -22,6 +22,11 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
     // About a millisecond of a disk's time.
     private const int WriteOutStep = 1024 * 1024;
 
+    // POSIX_FADV_DONTNEED. A step takes less than a millisecond of a processor.
+    private const int DontNeed = 4;
+    private const int EvictionStep = 8 * 1024 * 1024;
+    private const uint EvictionPauseMicroseconds = 100;
+
     private CacheHints _hints;
 
     public string Path { get; } = path;
@@ -183,6 +188,23 @@ internal sealed unsafe class LinuxFile(string path, SafeFileHandle handle) : IDi
 
             // As final as a failed sync: the kernel reports a lost page only once.
             throw DiskFailure.FromErrno(Errno.Last, "sync_file_range", Path);
+        }
+    }
+
+    /// <summary>See <see cref="IDisk.EvictFromCache"/>. Skips dirty pages, which would be written first.</summary>
+    public void Evict()
+    {
+        long length = Length;
+        for (long position = 0; position + EvictionStep <= length; position += EvictionStep)
+        {
+            CacheRange range = new() { Position = (ulong)position, Count = EvictionStep };
+            CacheCounts counts;
+            if (Libc.CacheStatistics(CacheStatisticsNumber, Handle, &range, &counts, 0) != 0
+                || (counts.Cached > 0 && counts.Dirty == 0))
+            {
+                _ = Libc.AdviseFile(Handle, position, EvictionStep, DontNeed);
+                _ = Libc.Sleep(EvictionPauseMicroseconds);
+            }
         }
     }
 

@@ -45,6 +45,12 @@ internal static unsafe partial class Libc
     [LibraryImport(Name, EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int SyncData(SafeFileHandle file);
 
+    [LibraryImport(Name, EntryPoint = "usleep")]
+    public static partial int Sleep(uint microseconds);
+
+    [LibraryImport(Name, EntryPoint = "posix_fadvise")]
+    public static partial int AdviseFile(SafeFileHandle file, long position, long count, int advice);
+
     [LibraryImport(Name, EntryPoint = "sync_file_range", SetLastError = true)]
     public static partial int SyncRange(SafeFileHandle file, long position, long count, uint flags);
 

@@ -41,4 +41,7 @@ public sealed record TransportOptions
 
     /// <summary>The number of connections that were moved to another reactor.</summary>
     public Counter Moves { get; init; } = new();
+
+    /// <summary>How often a standby thread has taken over a reactor, because an append took long.</summary>
+    public Counter Takeovers { get; init; } = new();
 }

@@ -19,6 +19,8 @@ internal sealed class MailboxTurns(string name, TimeProvider time, Action<string
     /// <summary>When the next timer is due, on the mailbox.</summary>
     public MonotonicTime NextDeadline => _wheel.NextDeadline();
 
+    public bool IsFiringTimers { get; private set; }
+
     /// <summary>True if a posted item has not run yet.</summary>
     public bool HasPosted => !_queue.IsEmpty;
 
@@ -51,10 +53,12 @@ internal sealed class MailboxTurns(string name, TimeProvider time, Action<string
     public void Run()
     {
         Begin();
+        IsFiringTimers = true;
         while (!TryAdvance())
         {
         }
 
+        IsFiringTimers = false;
         RunPosted();
     }
 

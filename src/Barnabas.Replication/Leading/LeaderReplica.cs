@@ -60,8 +60,14 @@ public sealed class LeaderReplica
     public ErrorCode OnFollowerFetch(in FollowerFetch fetch, out IsrProposal? proposal)
     {
         proposal = null;
+        if (!_replica.TryEnter(out Lock.Scope gate))
+        {
+            // The records of the blocked append end this fetch, and the next one reports the position again.
+            return Leadership.Replicas.Contains(fetch.Replica) ? ErrorCode.None : ErrorCode.UnknownLeaderEpoch;
+        }
+
         bool moved;
-        using (_replica.Enter())
+        using (gate)
         {
             if (_leading is not { } leading)
             {
@@ -95,14 +101,14 @@ public sealed class LeaderReplica
     /// </summary>
     public IsrProposal? CheckIsr(MonotonicTime now)
     {
-        if (!_replica.HasLog || Volatile.Read(ref _leading) is null)
+        if (!_replica.HasLog || Volatile.Read(ref _leading) is null || !_replica.TryEnter(out Lock.Scope gate))
         {
             return null;
         }
 
         IsrProposal? proposal;
         bool moved;
-        using (_replica.Enter())
+        using (gate)
         {
             proposal = _leading?.ProposeShrink(Log.LogEndOffset, now);
             moved = (Leadership.IsLocal && AdvanceHighWatermark(Leadership)) || Log.LogStartOffset != _checkedLogStart;
@@ -151,7 +157,12 @@ public sealed class LeaderReplica
     /// <summary>See <see cref="LeaderState.FindReadReplica"/>.</summary>
     public BrokerId? FindReadReplica(Offset offset, Func<BrokerId, bool> isNear)
     {
-        using (_replica.Enter())
+        if (!_replica.TryEnter(out Lock.Scope gate))
+        {
+            return null;
+        }
+
+        using (gate)
         {
             return _leading?.FindReadReplica(offset, isNear);
         }
@@ -198,7 +209,12 @@ public sealed class LeaderReplica
     /// <summary>True if the fetches of a follower need not be reported until the partition makes progress.</summary>
     internal bool TryMarkIdle(BrokerId replica, FetchSessionPartition sleeping)
     {
-        using (_replica.Enter())
+        if (!_replica.TryEnter(out Lock.Scope gate))
+        {
+            return false;
+        }
+
+        using (gate)
         {
             return Log.HighWatermark == Log.LogEndOffset
                 && _leading?.TryMarkIdle(replica, Log.LogEndOffset, sleeping) == true;

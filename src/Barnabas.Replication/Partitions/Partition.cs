@@ -156,8 +156,9 @@ public sealed class Partition
         long nowMs,
         in TransactionClaim claim = default,
         ExpansionBudget? budget = null,
-        RecordInspector? inspector = null) =>
-        Append(records, null, origin, needsMinInSync, nowMs, claim, budget, inspector);
+        RecordInspector? inspector = null,
+        IBlockingCaller? caller = null) =>
+        Append(records, null, origin, needsMinInSync, nowMs, claim, budget, inspector, caller);
 
     /// <summary>
     /// Like <see cref="AppendAsLeader"/>, but fails unless <paramref name="epoch"/> is the current one: a coordinator
@@ -165,7 +166,7 @@ public sealed class Partition
     /// </summary>
     public AppendResult AppendInEpoch(
         Span<byte> records, LeaderEpoch epoch, AppendOrigin origin, long nowMs, in TransactionClaim claim = default) =>
-        Append(records, epoch, origin, needsMinInSync: true, nowMs, claim, budget: null, inspector: null);
+        Append(records, epoch, origin, needsMinInSync: true, nowMs, claim, budget: null, inspector: null, caller: null);
 
     /// <summary>
     /// A producer is about to write records of a transaction; see <see cref="PartitionLog.BeginVerification"/>.
@@ -382,16 +383,8 @@ public sealed class Partition
 
     public void Remove(PartitionWaiter waiter) => _replica.Remove(waiter);
 
-    /// <param name="onlyIn">The required leader epoch; null for any.</param>
-    private AppendResult Append(
-        Span<byte> records,
-        LeaderEpoch? onlyIn,
-        AppendOrigin origin,
-        bool needsMinInSync,
-        long nowMs,
-        in TransactionClaim claim,
-        ExpansionBudget? budget,
-        RecordInspector? inspector)
+    /// <returns>Null if nothing that can be seen without the lock prevents an append.</returns>
+    private AppendResult? CheckWritable()
     {
         if (!IsOnline || HasFailed)
         {
@@ -412,15 +405,41 @@ public sealed class Partition
                 ErrorCode.KafkaStorageError, "The broker cannot follow the metadata, because a disk is full or hangs.");
         }
 
+        return null;
+    }
+
+    /// <param name="onlyIn">The required leader epoch; null for any.</param>
+    private AppendResult Append(
+        Span<byte> records,
+        LeaderEpoch? onlyIn,
+        AppendOrigin origin,
+        bool needsMinInSync,
+        long nowMs,
+        in TransactionClaim claim,
+        ExpansionBudget? budget,
+        RecordInspector? inspector,
+        IBlockingCaller? caller)
+    {
+        if (CheckWritable() is { } refusal)
+        {
+            return refusal;
+        }
+
         ValidationResult? validated = null;
         if (origin == AppendOrigin.Client)
         {
-            Log.PrepareAppend(records);
+            using (new BlockingCall(caller))
+            {
+                Log.PrepareAppend(records);
+            }
+
             validated = Log.Validate(records, nowMs, budget, inspector);
         }
 
         AppendResult result;
-        using (_replica.Enter())
+        // A refusal is noted in the budget, which other connections must not use before the caller has seen that.
+        using (new BlockingCall(validated is { Error: ErrorCode.None } ? caller : null))
+        using (_replica.EnterToAppend())
         {
             PartitionLeadership leadership = Leadership;
             if (!leadership.IsLocal || (onlyIn is { } epoch && epoch != leadership.Epoch))

@@ -13,10 +13,18 @@ namespace Barnabas.Replication;
 /// </remarks>
 internal sealed class Replica(PartitionLog? log)
 {
+    private const int AppendWaitMs = 2;
+
     private PartitionLog? _log = log;
     private PartitionLeadership _leadership = PartitionLeadership.Unknown;
     private WaiterList? _waiters;
     private volatile bool _isRetired;
+
+    /// <summary>Raised at the beginning and the end of each append as the leader, so it is odd during one.</summary>
+    private long _appendPhase;
+
+    /// <summary>The phase that somebody has waited for in vain.</summary>
+    private long _blockedPhase = -1;
 
     /// <summary>False if the log could not be opened.</summary>
     public bool HasLog => _log is not null;
@@ -60,6 +68,40 @@ internal sealed class Replica(PartitionLog? log)
         }
     }
 
+    /// <summary>Like <see cref="Enter"/>; meanwhile <see cref="TryEnter"/> may give up.</summary>
+    public AppendScope EnterToAppend() => new(this);
+
+    /// <summary>
+    /// Like <see cref="Enter"/>, but false if an append holds the gate for long. Only the first callers wait for it.
+    /// </summary>
+    public bool TryEnter(out Lock.Scope scope)
+    {
+        Lock gate = Log.Gate;
+        while (!gate.TryEnter())
+        {
+            long phase = Volatile.Read(ref _appendPhase);
+            if (phase == Volatile.Read(ref _blockedPhase))
+            {
+                scope = default;
+                return false;
+            }
+
+            if (gate.TryEnter(AppendWaitMs))
+            {
+                break;
+            }
+
+            if (long.IsOddInteger(phase))
+            {
+                Volatile.Write(ref _blockedPhase, phase);
+            }
+        }
+
+        scope = Enter();
+        gate.Exit();
+        return true;
+    }
+
     /// <summary>Continues with another log that has the same records.</summary>
     /// <param name="replace">
     /// Called under the gate, so that nothing is appended meanwhile. Returns null to keep the current log.
@@ -100,4 +142,23 @@ internal sealed class Replica(PartitionLog? log)
     }
 
     public void Remove(PartitionWaiter waiter) => Volatile.Read(ref _waiters)?.Remove(waiter);
+
+    public ref struct AppendScope
+    {
+        private readonly Replica _replica;
+        private Lock.Scope _gate;
+
+        internal AppendScope(Replica replica)
+        {
+            _replica = replica;
+            _gate = replica.Enter();
+            Volatile.Write(ref replica._appendPhase, replica._appendPhase + 1);
+        }
+
+        public void Dispose()
+        {
+            Volatile.Write(ref _replica._appendPhase, _replica._appendPhase + 1);
+            _gate.Dispose();
+        }
+    }
 }

@@ -57,6 +57,7 @@ internal sealed class DeletionQueue(IDisk disk)
 
     private void Remove(string path, bool isDirectory)
     {
+        disk.EvictFromCache(path);
         if (isDirectory)
         {
             disk.DeleteDirectory(path);

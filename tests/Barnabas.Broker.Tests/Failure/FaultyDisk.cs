@@ -30,6 +30,12 @@ internal sealed class FaultyDisk(IDisk real, FaultyDisk? before = null) : IDisk
         set => _brokenFor = value;
     }
 
+    /// <summary>Called with the path of the file, and may block.</summary>
+    public Action<string>? BeforeWrite { get; set; }
+
+    /// <inheritdoc cref="BeforeWrite"/>
+    public Action<string>? BeforeSync { get; set; }
+
     /// <summary>How often segment files of partitions were read so far.</summary>
     public long SegmentReads => Volatile.Read(ref _reads);
 
@@ -97,6 +103,7 @@ internal sealed class FaultyDisk(IDisk real, FaultyDisk? before = null) : IDisk
         {
             disk.CheckHealth(Path);
             disk.CheckSpace(Path);
+            disk.BeforeWrite?.Invoke(Path);
             real.Write(source, position);
         }
 
@@ -111,6 +118,7 @@ internal sealed class FaultyDisk(IDisk real, FaultyDisk? before = null) : IDisk
         public void Sync()
         {
             disk.CheckHealth(Path);
+            disk.BeforeSync?.Invoke(Path);
             real.Sync();
         }
 

@@ -113,12 +113,14 @@ internal sealed class PostponedProduce(
         try
         {
             ExpansionBudget budget = _jobs.BudgetOf(_connection, _home.Now);
+            IBlockingCaller caller = request.Workspace.Detached;
             foreach (ref ProduceItem item in job.Items)
             {
                 if (item.AwaitsTopicId)
                 {
                     Span<byte> records = RecordsOf(item).Span;
-                    handler.AppendPartition(ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget);
+                    handler.AppendPartition(
+                        ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget, caller);
                 }
             }
 

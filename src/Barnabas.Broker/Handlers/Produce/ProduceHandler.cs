@@ -113,13 +113,14 @@ internal sealed class ProduceHandler(
     {
         MonotonicTime now = request.Mailbox.Now;
         ExpansionBudget budget = jobs.BudgetOf(request.Connection, now);
+        IBlockingCaller? caller = request.IsLong ? null : request.Connection.Caller;
         Remainder remainder = Remainder.None;
         foreach (ref ProduceItem item in job.Items)
         {
             NoteAbsence(request.Connection, item.Partition, now);
             Span<byte> records = frame.Slice(item.RecordsOffset, item.RecordsLength);
             ErrorCode error = denial == ErrorCode.None && transaction is { } producer
-                ? BeginTransaction(ref item, producer, request, records)
+                ? BeginTransaction(ref item, producer, request, records, caller)
                 : denial;
             if (item.AwaitsCoordinator)
             {
@@ -127,7 +128,7 @@ internal sealed class ProduceHandler(
                 continue;
             }
 
-            AppendPartition(ref item, job.Acks, request.Version, records, error, now, budget);
+            AppendPartition(ref item, job.Acks, request.Version, records, error, now, budget, caller);
             if (item.IsPostponed && remainder == Remainder.None)
             {
                 remainder = Remainder.Postponed;
@@ -207,6 +208,7 @@ internal sealed class ProduceHandler(
     /// <summary>Appends the records of one partition, or records the error.</summary>
     /// <param name="refusal">An error that was found before.</param>
     /// <param name="budget">Given on a reactor. An item that would take long there is only postponed.</param>
+    /// <param name="caller">Lets the reactor go on with other work if the append blocks.</param>
     public void AppendPartition(
         ref ProduceItem item,
         short acks,
@@ -214,7 +216,8 @@ internal sealed class ProduceHandler(
         Span<byte> records,
         ErrorCode refusal,
         MonotonicTime now,
-        ExpansionBudget? budget = null)
+        ExpansionBudget? budget = null,
+        IBlockingCaller? caller = null)
     {
         item.AwaitsTopicId = budget is not null
             && refusal == ErrorCode.None
@@ -228,7 +231,7 @@ internal sealed class ProduceHandler(
         item.Result = refusal != ErrorCode.None
             ? AppendResult.Refused(refusal, null)
             : acks is >= -1 and <= 1 || item.Absence == ErrorCode.TopicAuthorizationFailed
-                ? ValidateAndAppend(ref item, version, acks, records, now, budget)
+                ? ValidateAndAppend(ref item, version, acks, records, now, budget, caller)
                 : AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
         item.IsPostponed = (budget?.TakeRefusal() ?? false) || item.SchemaCheck is { IsDone: false };
         if (item.IsPostponed)
@@ -315,7 +318,11 @@ internal sealed class ProduceHandler(
     /// earlier records of the connection wait for that, later ones wait behind them.
     /// </summary>
     private ErrorCode BeginTransaction(
-        ref ProduceItem item, ProducerIdAndEpoch producer, Request request, ReadOnlySpan<byte> records)
+        ref ProduceItem item,
+        ProducerIdAndEpoch producer,
+        Request request,
+        ReadOnlySpan<byte> records,
+        IBlockingCaller? caller)
     {
         if (item.Partition is not { } partition || !IsTransactional(records))
         {
@@ -329,19 +336,26 @@ internal sealed class ProduceHandler(
             return ErrorCode.InvalidProducerIdMapping;
         }
 
-        ErrorCode error = transactions.Begin(
-            partition,
-            producer,
-            batch.BaseSequence,
-            request.Version >= ProduceErrors.FirstVersionAddingPartitions,
-            out item.Claim);
+        bool addsPartition = request.Version >= ProduceErrors.FirstVersionAddingPartitions;
+        ErrorCode error;
+        using (new BlockingCall(caller))
+        {
+            error = transactions.Begin(partition, producer, batch.BaseSequence, addsPartition, out item.Claim);
+        }
+
         item.AwaitsCoordinator = error == ErrorCode.None
             && (item.Claim.Verification > 0 || ProducerConnection.Find(request.Connection) is { Queue.IsEmpty: false });
         return error;
     }
 
     private AppendResult ValidateAndAppend(
-        ref ProduceItem item, short version, short acks, Span<byte> records, MonotonicTime now, ExpansionBudget? budget)
+        ref ProduceItem item,
+        short version,
+        short acks,
+        Span<byte> records,
+        MonotonicTime now,
+        ExpansionBudget? budget,
+        IBlockingCaller? caller)
     {
         if (item.Partition is not { } partition)
         {
@@ -371,11 +385,12 @@ internal sealed class ProduceHandler(
             }
         }
 
-        error = CheckOrder(partition, new RecordBatch(records), now);
+        error = CheckOrder(partition, new RecordBatch(records), now, caller);
+        bool needsMinInSync = acks == -1;
         AppendResult result = error != ErrorCode.None
             ? AppendResult.Refused(error, null)
             : appender.AppendFromClient(
-                partition, records, needsMinInSync: acks == -1, item.Claim, budget, inspector, out item.AwaitsFlush);
+                partition, records, needsMinInSync, item.Claim, budget, inspector, caller, out item.AwaitsFlush);
         return partition.IsRetired ? AppendResult.Refused(ErrorCode.UnknownTopicOrPartition, null) : result;
     }
 
@@ -394,7 +409,8 @@ internal sealed class ProduceHandler(
     }
 
     /// <summary>See <see cref="FirstBatches"/>. A transaction is aborted if one of its batches fails.</summary>
-    private static ErrorCode CheckOrder(Partition partition, RecordBatch batch, MonotonicTime now)
+    private static ErrorCode CheckOrder(
+        Partition partition, RecordBatch batch, MonotonicTime now, IBlockingCaller? caller)
     {
         if (!batch.HasProducerId || batch.IsTransactional || batch.BaseSequence <= 0)
         {
@@ -405,8 +421,16 @@ internal sealed class ProduceHandler(
         ErrorCode error = partition.CheckServing(LeaderEpoch.None);
         bool mayOvertake = error == ErrorCode.None
             && partition.FirstBatches.IsChecking(now)
-            && !partition.Log.KnowsProducer(batch.Producer.ProducerId)
+            && !KnowsProducer(partition.Log, batch.Producer.ProducerId, caller)
             && !partition.FirstBatches.MayBegin(batch.Producer, batch.BaseSequence, now);
         return mayOvertake ? ErrorCode.NotLeaderOrFollower : error;
+    }
+
+    private static bool KnowsProducer(PartitionLog log, long producerId, IBlockingCaller? caller)
+    {
+        using (new BlockingCall(caller))
+        {
+            return log.KnowsProducer(producerId);
+        }
     }
 }

@@ -113,6 +113,7 @@ internal sealed class VerifiedProduce(ProduceHandler handler, ProduceJob job, Re
     private bool TryAppendAll()
     {
         ExpansionBudget budget = request.Scratch<ProduceJobPool>().BudgetOf(_connection, Mailbox.Now);
+        IBlockingCaller caller = request.Workspace.Detached;
         bool all = true;
         foreach (ref ProduceItem item in job.Items)
         {
@@ -120,7 +121,8 @@ internal sealed class VerifiedProduce(ProduceHandler handler, ProduceJob job, Re
             {
                 item.AwaitsCoordinator = false;
                 Span<byte> records = _records.AsSpan(item.RecordsOffset, item.RecordsLength);
-                handler.AppendPartition(ref item, job.Acks, _version, records, ErrorOf(in item), Mailbox.Now, budget);
+                handler.AppendPartition(
+                    ref item, job.Acks, _version, records, ErrorOf(in item), Mailbox.Now, budget, caller);
             }
 
             all &= !item.IsPostponed;

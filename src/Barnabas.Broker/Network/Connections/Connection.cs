@@ -23,6 +23,7 @@ internal sealed class Connection : IConnectionHandler
     private OutputQueue _output;
 
     private Muting? _muting;
+    private ReceivingCaller? _caller;
 
     private bool _paused;
     private bool _handling;
@@ -96,11 +97,14 @@ internal sealed class Connection : IConnectionHandler
 
     public ConnectionCounters Counters => _acceptor.Counters;
 
+    /// <summary>For a handler, until it returns.</summary>
+    public IBlockingCaller Caller => _caller ??= new ReceivingCaller(_transport, _workspace);
+
     private ConnectionLimits Limits => _acceptor.Limits;
 
     public void OnReadable()
     {
-        if (IsClosed || _paused)
+        if (IsClosed || _paused || _handling)
         {
             return;
         }
@@ -166,6 +170,7 @@ internal sealed class Connection : IConnectionHandler
     {
         _workspace = _acceptor.WorkspaceOf(Reactor);
         _output = new OutputQueue(_transport, _workspace);
+        _caller = null;
         _idle.Start();
     }
 

@@ -26,13 +26,16 @@ public sealed class EpollNetwork : INetwork, IDisposable
             _reactors[i] = new EpollReactor(this, i, options);
         }
 
-        Array.ForEach(_reactors, static reactor => reactor.Start());
+        Watchdog = new ReactorWatchdog(_reactors.Select(static reactor => reactor.Threads));
+        Array.ForEach(_reactors, static reactor => reactor.Threads.Start());
     }
 
     public IReadOnlyList<IReactor> Reactors => _reactors;
 
     /// <summary>The load of all reactors. Used under its lock, by each reactor at most once a second.</summary>
     internal ReactorBalance Balance { get; }
+
+    internal ReactorWatchdog Watchdog { get; }
 
     public IListener Listen(IPEndPoint local, IConnectionAcceptor acceptor)
     {
@@ -64,6 +67,8 @@ public sealed class EpollNetwork : INetwork, IDisposable
         {
             reactor.Dispose();
         }
+
+        Watchdog.Dispose();
     }
 
     internal long NextConnectionId() => Interlocked.Increment(ref _connections);

@@ -7,19 +7,20 @@ namespace Barnabas.Platform;
 /// One thread and one epoll instance: a mailbox that also serves connections. A turn consists of due timers, posted
 /// items, at most 256 events, what these have posted, a share of the <see cref="LowPriorityQueue"/>, and then the
 /// connections that were closed or changed their event mask. Between turns it sleeps in the kernel until the next
-/// timer, event or post: an idle reactor uses no CPU.
+/// timer, event or post: an idle reactor uses no CPU. If the thread blocks, <see cref="ReactorThreads"/> replaces it.
 /// </summary>
 internal sealed class EpollReactor : IReactor, IDisposable
 {
     private readonly EpollSet _set = new();
     private readonly MailboxTurns _turns;
     private readonly LowPriorityQueue _lowPriority;
-    private readonly Thread _thread;
     private readonly Queue<EpollConnection> _attention = new();
     private readonly List<EpollReactor> _toWake = [];
     private readonly Lock _door = new();
     private byte[]? _scratch;
     private IdleSpin _spin;
+    private int _eventCount;
+    private int _nextEvent;
     private int _asleep;
     private int _accepted;
     private bool _stopping;
@@ -33,7 +34,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
         Options = options;
         _turns = new MailboxTurns(Name, options.Time, options.OnFault);
         _lowPriority = new LowPriorityQueue(options.Time, _turns.Report);
-        _thread = new Thread(Loop) { Name = Name, IsBackground = true };
+        Threads = new ReactorThreads(this, _turns, options, Serve);
         Moves = new ConnectionMoves(this);
     }
 
@@ -63,7 +64,22 @@ internal sealed class EpollReactor : IReactor, IDisposable
     /// reactor.</summary>
     public byte[] Scratch => _scratch ??= GC.AllocateUninitializedArray<byte>(64 * 1024, pinned: true);
 
-    public void Start() => _thread.Start();
+    public ReactorThreads Threads { get; }
+
+    public long BeginBlocking(IBlockingCaller caller)
+    {
+        // Another thread can continue the events and posted items of a turn, but not its timers.
+        if (!IsCurrent || _turns.IsFiringTimers || Volatile.Read(ref _stopping))
+        {
+            return 0;
+        }
+
+        long call = Threads.BeginCall(caller);
+        Network.Watchdog.Wake();
+        return call;
+    }
+
+    public void EndBlocking(IBlockingCaller caller, long number) => Threads.EndCall(caller, number);
 
     public void Post(WorkItem item)
     {
@@ -168,44 +184,55 @@ internal sealed class EpollReactor : IReactor, IDisposable
     {
         Volatile.Write(ref _stopping, true);
         _set.Wake();
-        if (!IsCurrent)
+        Threads.Join();
+    }
+
+    /// <summary>Begins with the rest of the turn in which another thread has blocked, if there is one.</summary>
+    private void Serve()
+    {
+        while (true)
         {
-            _thread.Join();
+            MonotonicTime ended = RunTurn();
+            if (Threads.TryHandBack())
+            {
+                return;
+            }
+
+            if (Volatile.Read(ref _stopping) && !Threads.HasSuspended)
+            {
+                End();
+                return;
+            }
+
+            (_nextEvent, _eventCount) = (0, AwaitEvents(ended));
         }
     }
 
-    private void Loop()
+    /// <returns>When it ended.</returns>
+    private MonotonicTime RunTurn()
     {
-        _turns.Own();
-        TimeSlice.Shorten();
-        MonotonicTime idle = Options.Time.Monotonic;
-        while (!Volatile.Read(ref _stopping))
+        _turns.Run();
+        WakeOthers();
+        int served = 0;
+        while (_nextEvent < _eventCount)
         {
-            int events = AwaitEvents(idle);
-            _turns.Run();
+            served += Dispatch(_nextEvent++) ? 1 : 0;
             WakeOthers();
-            int served = 0;
-            for (int i = 0; i < events; i++)
-            {
-                served += Dispatch(i) ? 1 : 0;
-                WakeOthers();
-            }
-
-            // What the events have posted, like the response to a waiting fetch, needs no turn of its own.
-            _turns.RunPosted();
-            if (!_lowPriority.IsEmpty)
-            {
-                WakeOthers();
-                _lowPriority.RunShare(_turns.Now);
-            }
-
-            GiveAttention();
-            idle = Options.Time.Monotonic;
-            Options.Turns.Record((idle - _turns.Now).Ticks / TimeSpan.TicksPerMicrosecond);
-            Moves.OnTurnEnded(_turns.Now, idle, served);
         }
 
-        End();
+        // What the events have posted, like the response to a waiting fetch, needs no turn of its own.
+        _turns.RunPosted();
+        if (!_lowPriority.IsEmpty)
+        {
+            WakeOthers();
+            _lowPriority.RunShare(_turns.Now);
+        }
+
+        GiveAttention();
+        MonotonicTime ended = Options.Time.Monotonic;
+        Options.Turns.Record((ended - _turns.Now).Ticks / TimeSpan.TicksPerMicrosecond);
+        Moves.OnTurnEnded(_turns.Now, ended, served);
+        return ended;
     }
 
     /// <param name="now">When the last turn ended.</param>
@@ -331,6 +358,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
         GiveAttention();
         WakeOthers();
         _set.Dispose();
+        Threads.End();
     }
 
     private sealed class LowPriorityItem(LowPriorityQueue queue, WorkItem item) : WorkItem

@@ -1,0 +1,27 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Lets a connection make a <see cref="BlockingCall"/> while it handles what it has received. If that is suspended, the
+/// connection keeps the reactor's receive buffer and is not read from. It can be closed meanwhile.
+/// </summary>
+internal sealed class ReceivingCaller(IConnection transport, ReactorWorkspace workspace) : IBlockingCaller
+{
+    private byte[]? _slab;
+
+    public IReactor Reactor => workspace.Reactor;
+
+    public void OnSuspended()
+    {
+        _slab = workspace.TakeSlab();
+        transport.NotifyWhenReadable(false);
+    }
+
+    public void OnResumed()
+    {
+        workspace.RestoreSlab(_slab!);
+        _slab = null;
+        transport.NotifyWhenReadable(true);
+    }
+}
