@@ -202,7 +202,7 @@ internal sealed class PeerConnection : IConnectionHandler
         _isClosed = true;
         _login?.Release();
         _frames.Release();
-        if (kind == PeerFailureKind.Closed || _inFlight.Count == 0)
+        if (kind == PeerFailureKind.Closed || _versions is null || _inFlight.Count == 0)
         {
             _transport.Close();
         }
