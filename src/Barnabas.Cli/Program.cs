@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Barnabas.Host;
 
 namespace Barnabas.Cli;
 
@@ -9,6 +10,12 @@ internal static class Program
         using Utf8Console? console = OperatingSystem.IsWindows() ? new() : null;
         RootCommand root = Root();
         ParseResult parsed = root.Parse(KafkaCommandLine.Translate(KafkaCommandLine.Program(), args, root));
+        if (parsed.CommandResult.Command is { Name: "start" or "server-start" or "container-start" } command
+            && root.Subcommands.Contains(command))
+        {
+            YoungGeneration.FitToMachine();
+        }
+
         MoveCommand.AllowCleanup(parsed);
         return UsageErrors.Report(parsed) ?? parsed.Invoke();
     }

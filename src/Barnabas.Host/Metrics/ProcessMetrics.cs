@@ -16,16 +16,18 @@ internal static class ProcessMetrics
         registry.Add("process:type=resident,name=memory_bytes", "bytes", () => Environment.WorkingSet);
         registry.Add("process:type=threads", "threads", () => Read(process => process.Threads.Count));
         registry.Add("dotnet:type=gc,name=heap_bytes", "bytes", () => GC.GetTotalMemory(forceFullCollection: false));
-        registry.Add(
-            "dotnet:type=gc,name=collections",
-            MetricKind.Count,
-            "collections",
-            () => [Sample.Of(GC.CollectionCount(0))]);
+        AddCount("dotnet:type=gc,name=collections", "collections", () => GC.CollectionCount(0));
+        AddCount("dotnet:type=gc,name=allocated_bytes", "bytes", () => GC.GetTotalAllocatedBytes());
+        AddCount("dotnet:type=gc,name=pause_seconds", "s", () => GC.GetTotalPauseDuration().TotalSeconds);
+        AddCount("dotnet:type=lock,name=contentions", "waits", () => Monitor.LockContentionCount);
         AddOfLinux("process:type=open,name=fds", "files", ProcFiles.OpenFiles);
         AddOfLinux("process:type=max,name=fds", "files", ProcFiles.OpenFilesMax);
         // These only grow, but are gauges in Kafka.
         AddOfLinux("kafka.server:type=KafkaServer,name=linux-disk-read-bytes", "bytes", ProcFiles.BytesRead);
         AddOfLinux("kafka.server:type=KafkaServer,name=linux-disk-write-bytes", "bytes", ProcFiles.BytesWritten);
+
+        void AddCount(string bean, string unit, Func<double> read) =>
+            registry.Add(bean, MetricKind.Count, unit, () => [Sample.Of(read())]);
 
         void AddOfLinux(string bean, string unit, Func<double?> read) =>
             registry.Add(bean, MetricKind.Value, unit, () => read() is { } value ? [Sample.Of(value)] : []);
