@@ -75,6 +75,22 @@ public sealed class ConnectionFramingTests : ScriptedConnection
         AssertReplies(1);
     }
 
+    [Theory]
+    [InlineData(300_000, 300_000, 512 << 10)]
+    [InlineData(300_000, 3_000_000, 512 << 10)]
+    [InlineData(300_000, 1000, BufferPool.BufferBytesMin)]
+    [InlineData(5_000_000, 5_000_000, BufferPool.BufferBytesMin)]
+    public void A_frame_gets_as_much_room_as_an_earlier_one_while_memory_is_plentiful(int first, int second, int room)
+    {
+        Open();
+        Transport.Arrive(Request("now:1", 1, first));
+        byte[] frame = Request("now:2", 2, second);
+        Transport.Arrive(frame.AsSpan(0, 100));
+        Assert.Equal(room, Pool.RentedBytes);
+        Transport.Arrive([.. frame.AsSpan(100), .. Request("now:3", 3)]);
+        AssertReplies(1, 2, 3);
+    }
+
     [Fact]
     public void M2_an_announced_length_costs_nothing()
     {

@@ -45,6 +45,13 @@ internal sealed class PartialRequests(BufferPool buffers)
         return buffers.RentedBytes + bytes <= limit - (limit / 8) && TryRent(bytes, out lease);
     }
 
+    /// <summary>Memory for bytes that are only announced. False unless three quarters stay free.</summary>
+    public bool TryRentAhead(int bytes, out BufferLease lease)
+    {
+        lease = default;
+        return buffers.RentedBytes + bytes <= buffers.Options.LimitBytes / 4 && TryRent(bytes, out lease);
+    }
+
     /// <summary>Closes the connection that has stalled the longest, if there is one.</summary>
     public void MakeRoom(MonotonicTime now)
     {

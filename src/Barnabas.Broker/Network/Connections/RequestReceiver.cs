@@ -12,8 +12,8 @@ namespace Barnabas.Broker;
 /// <remarks>
 /// Usage in each turn: <see cref="Receive"/> or <see cref="Resume"/>, then <see cref="TryNext"/> until it returns
 /// false, then <see cref="TryKeepRest"/>. Invariants between turns: the kept bytes begin with the start of a frame;
-/// their buffer is at most twice as large as what has arrived, whatever length the frame announced. While it grows, the
-/// previous one exists, too.
+/// their buffer is at most twice as large as what has arrived, or as an earlier request of the connection, whatever
+/// length the frame announced. While it grows, the previous one exists, too.
 /// </remarks>
 internal sealed class RequestReceiver(IConnection transport, PartialRequests memory, int frameBytesMax)
 {
@@ -26,11 +26,22 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
     /// </summary>
     private const int LargeBytesPerTurn = GrowingBuffer.CopyBytesMax;
 
+    /// <summary>For a request of this size, a system call of its own costs less than a copy.</summary>
+    private const int LargeBytesMin = 64 * 1024;
+
+    /// <summary>What is read first of a request that will probably not fit into the receive buffer.</summary>
+    private const int HeadBytes = 16 * 1024;
+
     private int _frameBytesMin = FrameBytesMin;
     private int _frameBytesMax = frameBytesMax;
     private GrowingBuffer _kept;
     private int _keptLength;
     private bool _trickles;
+
+    // Of the frames that have arrived whole, including their lengths.
+    private int _lastFrameBytes;
+    private int _largestFrameBytes;
+
     private int _grownLength;
     private long _grewAt;
     private RetryTimer? _retry;
@@ -83,7 +94,8 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
         int have = _keptLength;
         _kept.Lease.Span[..have].CopyTo(slab);
         Release();
-        IoResult received = transport.Receive(slab.AsSpan(have));
+        int end = have == 0 && _lastFrameBytes > slab.Length ? HeadBytes : slab.Length;
+        IoResult received = transport.Receive(slab.AsSpan(have..end));
         Begin(slab, have + received.Count, isSlab: true);
         _trickles = have > 0;
         return received.Status != IoStatus.Closed;
@@ -115,7 +127,9 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
         }
 
         frame = rest.Slice(sizeof(int), size);
-        _at += sizeof(int) + size;
+        _lastFrameBytes = sizeof(int) + size;
+        _largestFrameBytes = Math.Max(_largestFrameBytes, _lastFrameBytes);
+        _at += _lastFrameBytes;
         _trickles = false;
         return true;
     }
@@ -160,7 +174,7 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
 
         if (_isInSlab)
         {
-            if (!Memory.TryRent(rest.Length, out BufferLease lease))
+            if (!TryRentAhead(rest, out BufferLease lease) && !Memory.TryRent(rest.Length, out lease))
             {
                 return false;
             }
@@ -202,10 +216,19 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
         _end = length;
     }
 
+    /// <summary>A peer that has sent large requests before gets room for the next, which saves copies.</summary>
+    private bool TryRentAhead(ReadOnlySpan<byte> rest, out BufferLease lease)
+    {
+        long announced = rest.Length < sizeof(int) ? 0 : (long)BinaryPrimitives.ReadInt32BigEndian(rest) + sizeof(int);
+        int bytes = (int)Math.Min(announced, _largestFrameBytes);
+        lease = default;
+        return bytes > rest.Length && Memory.TryRentAhead(bytes, out lease);
+    }
+
     /// <summary>
     /// The total length of the current frame if its bytes are received into its own buffer, otherwise null. This is
-    /// done if the frame does not fit into the receive buffer, and also if it arrives in very small parts: copying it
-    /// back and forth each time would take quadratic time.
+    /// done if the frame is large, and also if it arrives in very small parts: copying it back and forth each time
+    /// would take quadratic time.
     /// </summary>
     private int? BytesToGather()
     {
@@ -215,7 +238,8 @@ internal sealed class RequestReceiver(IConnection transport, PartialRequests mem
         }
 
         int size = BinaryPrimitives.ReadInt32BigEndian(_kept.Lease.Span);
-        return _trickles || size > ReactorWorkspace.SlabBytes - sizeof(int) ? size + sizeof(int) : null;
+        bool isLarge = size >= LargeBytesMin && size >= _keptLength - sizeof(int);
+        return _trickles || isLarge ? size + sizeof(int) : null;
     }
 
     private bool Gather(int total)
