@@ -98,7 +98,17 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
             ReturnMemoryOfStart();
         }
 
-        if (Task.WaitAny(signals.Requested, node.Failed) == 0)
+        IdleCollection idle = new();
+        while (Task.WaitAny([signals.Requested, node.Failed], IdleCollection.Interval) < 0)
+        {
+            if (idle.IsDue(Environment.CpuUsage.TotalTime, GC.GetTotalMemory(forceFullCollection: false)))
+            {
+                ReturnMemory();
+                idle.OnCollected(GC.GetTotalMemory(forceFullCollection: false));
+            }
+        }
+
+        if (signals.Requested.IsCompleted)
         {
             Log.StopAsked(_log, signals.Requested.Result.ToString());
             return ExitCodes.Success;
@@ -117,9 +127,12 @@ public sealed class NodeProcess(NodeConfiguration configuration, ILoggerFactory 
     {
         if (GC.GetTotalMemory(forceFullCollection: false) is >= CollectedHeapMin and <= CollectedHeapMax)
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            ReturnMemory();
         }
     }
+
+    private static void ReturnMemory() =>
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
     private void Announce()
     {
