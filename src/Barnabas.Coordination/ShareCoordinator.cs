@@ -98,7 +98,7 @@ public sealed class ShareCoordinator : ICoordinatorPartitions
     {
         if (_added[partition] is not { } operations)
         {
-            _added[partition] = operations = [];
+            _added[partition] = operations = new(capacity: 1);
             _busy.Enqueue(partition);
         }
 

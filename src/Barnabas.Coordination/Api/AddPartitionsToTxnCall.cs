@@ -19,7 +19,7 @@ internal sealed class AddPartitionsToTxnCall(
     private const short FirstVersionWithProducerFenced = 2;
     private const short FirstVersionOfBrokers = 4;
 
-    private readonly List<AddPart> _parts = [];
+    private readonly List<AddPart> _parts = new(capacity: 1);
 
     /// <summary>With transaction version 2, brokers send this request instead of clients.</summary>
     private short TransactionVersion => context.ApiVersion >= FirstVersionOfBrokers
@@ -84,7 +84,7 @@ internal sealed class AddPartitionsToTxnCall(
         private readonly AddPartitionsToTxnCall _whole;
         private readonly AddPartitionsToTxnRequest.AddPartitionsToTxnTransaction _transaction;
         private readonly AddPartitionsToTxnResponse.AddPartitionsToTxnResult _result;
-        private readonly List<TopicPartition> _partitions = [];
+        private readonly List<TopicPartition> _partitions = new(capacity: 1);
         private readonly ErrorCode[] _errors;
 
         public AddPart(
@@ -162,14 +162,14 @@ internal sealed class AddPartitionsToTxnCall(
         private ErrorCode[] FindPartitions()
         {
             var errors = new List<ErrorCode>();
-            var known = new HashSet<TopicIdPartition>();
+            HashSet<TopicIdPartition>? known = _transaction.Topics is [{ Partitions.Count: 1 }] ? null : [];
             foreach (AddPartitionsToTxnRequest.AddPartitionsToTxnTopic topic in _transaction.Topics)
             {
                 bool isKnownTopic = _whole.Topics.TryGetId(topic.Name, out Uuid id);
                 foreach (int index in topic.Partitions)
                 {
                     bool exists = isKnownTopic && _whole.Topics.HasPartition(id, index);
-                    if (!exists || known.Add(new TopicIdPartition(id, index)))
+                    if (!exists || known is null || known.Add(new TopicIdPartition(id, index)))
                     {
                         _partitions.Add(new TopicPartition(topic.Name, index));
                         errors.Add(exists ? ErrorCode.OperationNotAttempted : ErrorCode.UnknownTopicOrPartition);

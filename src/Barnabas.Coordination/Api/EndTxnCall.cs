@@ -41,7 +41,7 @@ internal sealed class EndTxnCall(
         if (next is not null)
         {
             _completion = shard.Completions.Begin(next);
-            producer = next.Complete(now.UnixMilliseconds).Producer;
+            producer = next.ProducerWhenComplete;
         }
         else if (shard.Store.TryFind(TransactionalId, out TransactionMetadata? complete))
         {

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Globalization;
 
 using Barnabas.Kernel;
@@ -27,7 +28,18 @@ public readonly record struct SharePartitionKey(string GroupId, Uuid TopicId, in
     }
 
     /// <summary>The partition of <c>__share_group_state</c> that contains its state.</summary>
-    public int StatePartition(int partitions) => GroupPartition.Of(ToString(), partitions);
+    public int StatePartition(int partitions)
+    {
+        // Every write asks for this, so only a long key becomes a string.
+        Span<byte> id = stackalloc byte[Uuid.Size];
+        TopicId.Write(id);
+        Span<char> topic = stackalloc char[Base64Url.GetEncodedLength(Uuid.Size)];
+        Base64Url.EncodeToChars(id, topic);
+        Span<char> text = stackalloc char[256];
+        return text.TryWrite(CultureInfo.InvariantCulture, $"{GroupId}:{topic}:{Partition}", out int length)
+            ? GroupPartition.Of(text[..length], partitions)
+            : GroupPartition.Of(ToString(), partitions);
+    }
 
     /// <summary>The key as FindCoordinator takes it: <c>group:topicId:partition</c>.</summary>
     public override string ToString() =>

@@ -18,7 +18,7 @@ internal sealed class ShareStateCall(
     /// <summary>The most that lengths, attributes and deltas add to a record.</summary>
     private const int RecordOverhead = 32;
 
-    private readonly List<ShareStateResult> _results = [];
+    private readonly List<ShareStateResult> _results = new(capacity: 1);
     private readonly MonotonicTime _began = time.Monotonic;
     private List<DiscardedDeadLetters>? _discarded;
     private int _completed;
@@ -29,7 +29,7 @@ internal sealed class ShareStateCall(
 
     public override CoordinatorResult Execute(ShareStateShard shard, CoordinatorTime now, long committed)
     {
-        List<CoordinatorRecord> records = [];
+        List<CoordinatorRecord> records = new(capacity: 1);
         long logEnd = shard.Store.LogEnd;
         long bytes = 0;
         for (int i = first; i < End; i++)

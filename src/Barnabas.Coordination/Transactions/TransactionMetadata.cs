@@ -101,6 +101,9 @@ internal sealed record TransactionMetadata
 
     public bool RaisesEpoch => Version >= FirstVersionRaisingEpoch;
 
+    public ProducerIdAndEpoch ProducerWhenComplete =>
+        RaisesEpoch && NextProducerId != NoProducerId ? new ProducerIdAndEpoch(NextProducerId, 0) : Producer;
+
     /// <summary>The state from the log.</summary>
     public static TransactionMetadata Restore(TransactionState state, TransactionMetadata rest) =>
         rest with { State = state };
@@ -143,10 +146,10 @@ internal sealed record TransactionMetadata
     public TransactionMetadata InitializeAs(long producerId, short? held, int timeoutMs, long nowMs) =>
         Restart(new ProducerIdAndEpoch(producerId, 0), held ?? NoEpoch, timeoutMs, nowMs);
 
-    public TransactionMetadata Add(IEnumerable<TopicPartition> partitions, short version, long nowMs) =>
+    public TransactionMetadata Add(IReadOnlyList<TopicPartition> partitions, short version, long nowMs) =>
         MoveTo(TransactionState.Ongoing, nowMs) with
         {
-            Partitions = Partitions.Union(partitions),
+            Partitions = partitions is [var only] ? Partitions.Add(only) : Partitions.Union(partitions),
             StartMs = State == TransactionState.Ongoing ? StartMs : nowMs,
             Version = version,
         };
@@ -191,9 +194,7 @@ internal sealed record TransactionMetadata
             : TransactionState.CompleteAbort;
         return MoveTo(complete, nowMs) with
         {
-            Producer = RaisesEpoch && NextProducerId != NoProducerId
-                ? new ProducerIdAndEpoch(NextProducerId, 0)
-                : Producer,
+            Producer = ProducerWhenComplete,
             NextProducerId = NoProducerId,
             Partitions = NoPartitions,
         };

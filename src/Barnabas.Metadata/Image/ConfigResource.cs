@@ -13,7 +13,7 @@ public readonly record struct ConfigResource(ConfigResourceType Type, string Nam
 
     public int CompareTo(ConfigResource other)
     {
-        int byType = Type.CompareTo(other.Type);
+        int byType = ((int)Type).CompareTo((int)other.Type);
         return byType != 0 ? byType : string.CompareOrdinal(Name, other.Name);
     }
 

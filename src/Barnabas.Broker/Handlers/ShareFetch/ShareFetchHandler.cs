@@ -95,7 +95,10 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
         Request request, ShareFetchRequest message, string group, string member, out ShareSession? session)
     {
         ShareSessions sessions = Services.Delivery.Sessions;
-        List<TopicIdPartition> added = [];
+        SessionChanges changes = request.Scratch<SessionChanges>();
+        (List<TopicIdPartition> added, List<TopicIdPartition> forgotten) = (changes.Added, changes.Forgotten);
+        added.Clear();
+        forgotten.Clear();
         foreach (ShareFetchRequest.FetchTopic topic in message.Topics)
         {
             foreach (ShareFetchRequest.FetchPartition partition in topic.Partitions)
@@ -120,7 +123,6 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
             return error;
         }
 
-        List<TopicIdPartition> forgotten = [];
         foreach (ShareFetchRequest.ForgottenTopic topic in message.ForgottenTopicsData)
         {
             forgotten.AddRange(topic.Partitions.Select(index => new TopicIdPartition(topic.TopicId, index)));
@@ -145,5 +147,12 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
             bytesMax,
             request.ReceivedAt,
             request.ReceivedAt + wait);
+    }
+
+    private sealed class SessionChanges
+    {
+        public List<TopicIdPartition> Added { get; } = [];
+
+        public List<TopicIdPartition> Forgotten { get; } = [];
     }
 }

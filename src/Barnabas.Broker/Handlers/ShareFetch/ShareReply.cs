@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
@@ -55,7 +56,8 @@ internal ref struct ShareReply(
     /// <summary>The partitions of both sorted lists, with their indexes there; -1 where they are missing.</summary>
     private readonly List<(TopicIdPartition Id, int Acknowledged, int Fetched)> Merge()
     {
-        List<(TopicIdPartition, int, int)> shown = [];
+        List<(TopicIdPartition, int, int)> shown = request.Scratch<List<(TopicIdPartition, int, int)>>();
+        shown.Clear();
         Span<AcknowledgedPartition> acknowledged = acknowledgements.Partitions;
         Span<ShareFetchItem> fetched = items.All;
         for (int a = 0, f = 0; a < acknowledged.Length || f < fetched.Length;)
@@ -189,7 +191,7 @@ internal ref struct ShareReply(
         KafkaWriter writer = Begin();
         writer.WriteCount(endpoints?.Count ?? 0, compact: true);
         End(writer);
-        foreach (ShareFetchResponse.NodeEndpoint endpoint in endpoints ?? [])
+        foreach (ShareFetchResponse.NodeEndpoint endpoint in CollectionsMarshal.AsSpan(endpoints))
         {
             int textBytes = SizeOf(endpoint.Host) + SizeOf(endpoint.Rack);
             writer = Begin(textBytes);

@@ -95,12 +95,11 @@ internal sealed class DelayedWriteTxnMarkers : WorkItem
     /// </summary>
     private IEnumerable<ReplicationWait?> Named()
     {
-        HashSet<TopicPartition> seen = [];
         foreach (WriteTxnMarkersRequest.WritableTxnMarker marker in _request.Markers)
         {
             List<ReplicationWait> partitions = [];
             _markers.Add(partitions);
-            seen.Clear();
+            HashSet<TopicPartition>? seen = marker.Topics is [{ PartitionIndexes.Count: 1 }] ? null : [];
             foreach (WriteTxnMarkersRequest.WritableTxnMarkerTopic topic in marker.Topics)
             {
                 // The hash of a name that no topic can have may take long.
@@ -108,7 +107,7 @@ internal sealed class DelayedWriteTxnMarkers : WorkItem
                 foreach (int index in topic.PartitionIndexes)
                 {
                     TopicPartition id = new(topic.Name, index);
-                    if (isPossible && !seen.Add(id))
+                    if (isPossible && seen?.Add(id) == false)
                     {
                         yield return null;
                         continue;

@@ -15,6 +15,9 @@ internal sealed class TransactionMarkerChannel(
 {
     private readonly Dictionary<BrokerId, TxnMarkerQueue> _queues = [];
 
+    // The partitions of the transaction that is being enqueued, by leader.
+    private readonly Dictionary<BrokerId, List<int>> _indexes = [];
+
     /// <summary>
     /// The result contains an error code per partition, in their order. Partitions that no longer exist need no marker;
     /// those without a leader must be retried later. From any thread.
@@ -26,7 +29,7 @@ internal sealed class TransactionMarkerChannel(
     {
         MetadataImage image = cluster.Image;
         PendingCompleteTxn pending = new(transaction, replyTo);
-        Dictionary<BrokerId, List<int>> indexes = [];
+        _indexes.Clear();
         for (int i = 0; i < transaction.Partitions.Count; i++)
         {
             TopicPartition partition = transaction.Partitions[i];
@@ -39,17 +42,17 @@ internal sealed class TransactionMarkerChannel(
             {
                 pending.SetResult(i, ErrorCode.LeaderNotAvailable);
             }
-            else if (indexes.TryGetValue(state.Leader, out List<int>? known))
+            else if (_indexes.TryGetValue(state.Leader, out List<int>? known))
             {
                 known.Add(i);
             }
             else
             {
-                indexes.Add(state.Leader, [i]);
+                _indexes.Add(state.Leader, [i]);
             }
         }
 
-        foreach ((BrokerId leader, List<int> at) in indexes)
+        foreach ((BrokerId leader, List<int> at) in _indexes)
         {
             QueueOf(leader).Add(pending, at);
         }

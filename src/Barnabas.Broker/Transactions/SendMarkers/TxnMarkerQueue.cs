@@ -18,6 +18,7 @@ internal sealed class TxnMarkerQueue(
     private readonly Queue<(PendingCompleteTxn Pending, List<int> Indexes)> _waiting = new();
     private readonly List<(PendingCompleteTxn Pending, List<int> Indexes)> _sent = [];
     private readonly HashSet<long> _producers = [];
+    private readonly Dictionary<(long Producer, TopicPartition Partition), ErrorCode> _results = [];
     private WriteTxnMarkersResponse? _response;
 
     /// <param name="indexes">The indexes of the transaction's partitions that the broker leads.</param>
@@ -36,16 +37,14 @@ internal sealed class TxnMarkerQueue(
     /// <summary>The response has arrived.</summary>
     public override void Run()
     {
-        // Apache Kafka does not keep the order of the request.
-        ILookup<long, WriteTxnMarkersResponse.WritableTxnMarkerResult>? results =
-            _response?.Markers.ToLookup(static marker => marker.ProducerId);
+        IndexResults();
         foreach ((PendingCompleteTxn pending, List<int> indexes) in _sent)
         {
+            EndedTransaction transaction = pending.Transaction;
             foreach (int index in indexes)
             {
-                pending.SetResult(
-                    index,
-                    Find(results?[pending.Transaction.Producer.ProducerId], pending.Transaction.Partitions[index]));
+                (long, TopicPartition) key = (transaction.Producer.ProducerId, transaction.Partitions[index]);
+                pending.SetResult(index, _results.GetValueOrDefault(key, ErrorCode.NetworkException));
             }
         }
 
@@ -104,23 +103,21 @@ internal sealed class TxnMarkerQueue(
         return marker;
     }
 
-    /// <summary>The result of one partition.</summary>
-    /// <param name="markers">The results for the producer; null without a response.</param>
-    private static ErrorCode Find(
-        IEnumerable<WriteTxnMarkersResponse.WritableTxnMarkerResult>? markers, TopicPartition partition)
+    /// <summary>Apache Kafka does not keep the order of the request.</summary>
+    private void IndexResults()
     {
-        foreach (WriteTxnMarkersResponse.WritableTxnMarkerTopicResult topic in
-            (markers ?? []).SelectMany(static marker => marker.Topics))
+        _results.Clear();
+        _results.TrimExcess(TransactionsMax);
+        foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult marker in _response?.Markers ?? [])
         {
-            foreach (WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result in topic.Partitions)
+            foreach (WriteTxnMarkersResponse.WritableTxnMarkerTopicResult topic in marker.Topics)
             {
-                if (result.PartitionIndex == partition.Partition && topic.Name == partition.Topic)
+                foreach (WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult result in topic.Partitions)
                 {
-                    return (ErrorCode)result.ErrorCode;
+                    TopicPartition partition = new(topic.Name, result.PartitionIndex);
+                    _results.TryAdd((marker.ProducerId, partition), (ErrorCode)result.ErrorCode);
                 }
             }
         }
-
-        return ErrorCode.NetworkException;
     }
 }

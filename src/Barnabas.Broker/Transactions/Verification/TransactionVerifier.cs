@@ -126,12 +126,17 @@ internal sealed class TransactionVerifier(
         {
             foreach (AddPartitionsToTxnResponse.AddPartitionsToTxnTopicResult topic in transaction.TopicResults)
             {
-                int at = topic.Name == partition.Topic
-                    ? topic.ResultsByPartition.FindIndex(result => result.PartitionIndex == partition.Partition)
-                    : -1;
-                if (at >= 0)
+                if (topic.Name != partition.Topic)
                 {
-                    return (ErrorCode)topic.ResultsByPartition[at].PartitionErrorCode;
+                    continue;
+                }
+
+                foreach (var result in topic.ResultsByPartition)
+                {
+                    if (result.PartitionIndex == partition.Partition)
+                    {
+                        return (ErrorCode)result.PartitionErrorCode;
+                    }
                 }
             }
         }
