@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""The kit's compare.py, with the same arguments and three more scenarios for clusters.
+"""The kit's compare.py, with the same arguments and four more scenarios for clusters.
 
+    cluster-flush         cluster-produce-16k on a topic with flush.messages=1
     cluster-busy-core     cluster-latency beside a process that keeps a core busy
     cluster-disk-writer   cluster-latency beside a process that writes to the same file system and syncs
     cluster-disk-limit    what the disk has to do in cluster-catch-up, without a broker: after the bytes of two nodes
@@ -11,6 +12,7 @@ KIT is the folder of the benchmark kit (default ../shared/bench).
 
 import multiprocessing
 import os
+import subprocess
 import sys
 import tempfile
 import time
@@ -81,6 +83,14 @@ def beside(neighbour: Neighbour) -> Callable[[KitCluster, KitSize, str, float], 
     return measure
 
 
+def flush_each_batch(cluster: KitCluster, size: KitSize, topic: str, seconds: float) -> Figures:
+    subprocess.run([os.path.join(ROOT, "out", "barnabas"), "configs", "--bootstrap-server", cluster.address, "--alter",
+                    "--topic", topic, "--add-config", "flush.messages=1"], check=True, stdout=subprocess.DEVNULL)
+    # A discarded run comes first, during which all nodes learn of it.
+    figures: Figures = scenarios.produce(batch_bytes=16384, acks=-1)(cluster, size, topic, seconds)
+    return figures
+
+
 def write_partitions(folder: str, total_bytes: int) -> None:
     os.mkdir(folder)
     files = [os.open(os.path.join(folder, str(n)), os.O_WRONLY | os.O_CREAT) for n in range(PARTITIONS)]
@@ -109,6 +119,7 @@ def main() -> None:
     clusters = cluster_scenarios.CLUSTERS
     catch_up = [scenario.name for scenario in clusters].index("cluster-catch-up")
     clusters[catch_up:catch_up] = [
+        scenarios.Scenario("cluster-flush", "with flush.messages=1", scenarios.COSTS, flush_each_batch, PARTITIONS),
         scenarios.Scenario("cluster-busy-core", "beside a busy core", latencies, beside(busy_core), PARTITIONS),
         scenarios.Scenario("cluster-disk-writer", "beside a disk writer", latencies, beside(disk_writer), PARTITIONS),
         scenarios.Scenario("cluster-disk-limit", "plain writes", ("write_s",), disk_limit, warm=False),

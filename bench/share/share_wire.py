@@ -3,6 +3,7 @@ import socket
 import struct
 from typing import NamedTuple
 
+LOOPBACK = "127.0.0.1"
 ACCEPT = 1
 # Of coordinators that are not there yet, or load.
 RETRIABLE = {14, 15, 16}
@@ -67,8 +68,8 @@ class Reader:
 
 
 class Connection:
-    def __init__(self, port: int) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
+    def __init__(self, port: int, host: str = LOOPBACK) -> None:
+        self.socket = socket.create_connection((host, port), timeout=60)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.buffer = bytearray(1 << 16)
 
@@ -120,8 +121,9 @@ def produce_request(topic: str, value: bytes) -> bytes:
 class Member(Connection):
     """It accepts the records of each fetch with the next one, as Java's consumer does by default."""
 
-    def __init__(self, port: int, group: str, name: str, records_max: int, bytes_max: int) -> None:
-        super().__init__(port)
+    def __init__(self, port: int, group: str, name: str, records_max: int, bytes_max: int,
+                 host: str = LOOPBACK) -> None:
+        super().__init__(port, host)
         self.names = text(group) + text(name)
         self.limits = struct.pack(">iiiiibb", 500, 1, bytes_max, records_max, records_max, 0, 0)
         self.member_epoch = self.session_epoch = 0

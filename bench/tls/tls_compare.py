@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 """The cost of TLS in several brokers, in alternating rounds: CPU per GB, handshakes, memory, and stalled handshakes.
 
-Each broker has a plain-text listener and two with TLS 1.3, one with a key on P-256 and one with RSA-2048. Each uses
-the cipher suite that it prefers; the key exchange is on P-256. Stands on the kit of the side-by-side comparison
-(--kit). Loopback only.
+Each broker has a plain-text listener and two with TLS 1.3, one with a key on P-256 and one with RSA-2048. All use
+the same cipher suite; the key exchange is on P-256. Needs the benchmark kit (--kit). Loopback only.
 """
 
 import collections
@@ -50,7 +49,7 @@ def make_keys(folder: str) -> ssl.SSLContext:
     return context
 
 
-def add_listeners(target: KitTarget, folder: str) -> dict[str, int]:
+def add_listeners(target: KitTarget, folder: str, cipher: str) -> dict[str, int]:
     """Returns the port for each key."""
     ports = {name: target.controller_port + 2 + number for number, name in enumerate(KEYS)}
     listeners = "PLAINTEXT://127.0.0.1:{port}" + "".join(f",T{port}://127.0.0.1:{port}" for port in ports.values())
@@ -60,6 +59,7 @@ def add_listeners(target: KitTarget, folder: str) -> dict[str, int]:
         "listener.security.protocol.map":
             "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT" + "".join(f",T{port}:SSL" for port in ports.values()),
         "ssl.keystore.type": "PEM",
+        "ssl.cipher.suites": cipher,
         **{f"listener.name.t{port}.ssl.keystore.location": f"{folder}/{name}.pem" for name, port in ports.items()},
     })
     return ports
@@ -77,7 +77,8 @@ class Subject:
 
     def cipher(self) -> str:
         with self.connect().socket as connection:
-            return str(connection.cipher()) if isinstance(connection, ssl.SSLSocket) else ""
+            chosen = connection.cipher() if isinstance(connection, ssl.SSLSocket) else None
+            return chosen[0] if chosen else "no cipher"
 
     def cpu_per(self, work: Callable[..., float], *arguments: object) -> float:
         """CPU seconds of the broker for each unit that `work` returns."""
@@ -151,6 +152,9 @@ def main() -> None:
     options = parser(__doc__)
     options.add_argument("--rounds", type=int, default=5)
     options.add_argument("--small", action="store_true", help="one round of a tenth of the size, without a warm-up")
+    options.add_argument("--cipher", default="TLS_AES_128_GCM_SHA256", help="of TLS 1.3 (default %(default)s)")
+    options.add_argument("--warm-up", type=float, default=600, metavar="SECONDS", help="the longest warm-up")
+    options.add_argument("--traffic", action="store_true", help="only the CPU per GB")
     arguments = options.parse_args()
     sys.path.insert(0, arguments.kit)
     from kit.target import Broker  # type: ignore[import]
@@ -171,19 +175,22 @@ def main() -> None:
         context = make_keys(work)
         try:
             for target in load_targets(arguments):
-                ports = add_listeners(target, work)
+                ports = add_listeners(target, work, arguments.cipher)
                 broker = Broker(target, os.path.join(work, target.name), tools)
                 subjects.append(subject := Subject(broker, ports, context, 0.1 if arguments.small else 1))
                 broker.format()
                 broker.start()
-                say(f"{target.name} prefers {subject.cipher()}")
-                # Once, and first: later the process has memory that it can use again.
-                note(subject, subject.idle())
-                if not arguments.small:
-                    say(f"{target.name}: {describe(warm_up(broker.tree, subject.cycle, 180))}")
+                if (cipher := subject.cipher()) != arguments.cipher:
+                    raise SystemExit(f"{target.name} uses {cipher}")
+                if not arguments.traffic:
+                    # Once, and first: later the process has memory that it can use again.
+                    note(subject, subject.idle())
+                cycle = subject.traffic if arguments.traffic else subject.cycle
+                warmth = "NOT WARM" if arguments.small else describe(warm_up(broker.tree, cycle, arguments.warm_up))
+                print(f"{target.name}: {cipher}, {warmth}\n", flush=True)
             for number in range(1 if arguments.small else arguments.rounds):
                 for subject in in_order(subjects, number):
-                    note(subject, subject.cycle() | subject.stalled())
+                    note(subject, subject.traffic() if arguments.traffic else subject.cycle() | subject.stalled())
                 say(f"round {number + 1} is done")
         finally:
             for subject in subjects:

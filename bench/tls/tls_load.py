@@ -55,8 +55,8 @@ def batch(records: int) -> bytes:
 class Client:
     """A connection, with TLS if there is a context. It uses partition 0."""
 
-    def __init__(self, port: int, context: ssl.SSLContext | None) -> None:
-        plain = socket.create_connection(("127.0.0.1", port), timeout=120)
+    def __init__(self, port: int, context: ssl.SSLContext | None, host: str = "127.0.0.1") -> None:
+        plain = socket.create_connection((host, port), timeout=120)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.socket = context.wrap_socket(plain, server_hostname="localhost") if context else plain
         self.buffer = memoryview(bytearray(4096))

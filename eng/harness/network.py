@@ -2,6 +2,7 @@
 A direction can be cut by itself, which nothing on either side is told of (nftables)."""
 
 import atexit
+import ctypes
 import os
 import shutil
 import subprocess
@@ -47,6 +48,17 @@ class Network:
     def enter(self, node: int) -> tuple[str, ...]:
         """The command before a command that puts it into a node's namespace, 0: that of the clients."""
         return ("ip", "netns", "exec", self.name(node))
+
+    def join_clients(self) -> None:
+        """Moves this thread, and what it starts from now on, into the namespace of the clients."""
+        with open(f"/run/netns/{self.clients}", "rb") as namespace:
+            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0) != 0:
+                raise OSError(ctypes.get_errno(), f"cannot enter {self.clients}")
+
+    def split_packets(self) -> None:
+        """Otherwise a virtual link passes up to 64 KiB at once, whatever its MTU."""
+        for node in range(self.count + 1):
+            self.ip(node, "link", "set", "eth0" if node else "bridge", "mtu", "1500", "gso_max_segs", "1")
 
     def ip(self, node: int, *arguments: str) -> None:
         call("ip", "-n", self.name(node), *arguments)
