@@ -14,18 +14,24 @@ public sealed class SilentLeaderTests
     [InlineData(false, true)]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public Task Clients_follow_the_cluster_to_the_new_leader(bool isController, bool isDetected) =>
+    [InlineData(false, true, 0)]
+    [InlineData(true, true, 0)]
+    public Task Clients_follow_the_cluster_to_the_new_leader(bool isController, bool isDetected, int voters = 3) =>
         // Not a thread of the pool: that belongs to the client.
         Task.Factory.StartNew(
-            () => Run(isController, isDetected),
+            () => Run(isController, isDetected, voters),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
 
-    private static void Run(bool isController, bool isDetected)
+    private static void Run(bool isController, bool isDetected, int voters)
     {
         SimulatedWorld world = new(1);
-        ClusterLayout layout = new(3, 0, 0) { Properties = $"barnabas.death.detection.enable={isDetected}" };
+        ClusterLayout layout = new(voters, 0, 3 - voters)
+        {
+            ZooKeepers = voters == 0 ? 1 : 0,
+            Properties = $"barnabas.death.detection.enable={isDetected}",
+        };
         SimulatedCluster cluster = new(world, layout, new Findings(world));
         ClientMachine machine = new(world);
         cluster.Revive();

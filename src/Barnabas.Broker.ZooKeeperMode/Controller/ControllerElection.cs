@@ -5,9 +5,9 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Runs for <c>/controller</c> during one session. It runs when the znode is gone, or when the process that holds it is
-/// known to have ended. Whatever happens, it reads the two znodes of the election and concludes from them, so a write
-/// with an unknown outcome needs no special care. Only from the controller's mailbox.
+/// Runs for <c>/controller</c> during one session. It runs when the znode is gone, or when the process that holds it
+/// has ended or is silent. Whatever happens, it reads the two znodes of the election and concludes from them, so a
+/// write with an unknown outcome needs no special care. Only from the controller's mailbox.
 /// </summary>
 internal sealed class ControllerElection
 {
@@ -21,6 +21,7 @@ internal sealed class ControllerElection
     private BrokerWatch? _holder;
     private (BrokerId Id, long Epoch)? _deposing;
     private (BrokerId Id, long Epoch)? _deposed;
+    private (int Epoch, MonotonicTime Deadline) _silent;
     private bool _isChecking;
     private bool _hasNews;
 
@@ -48,6 +49,13 @@ internal sealed class ControllerElection
         // The epoch is read first: a write that checks its version then fails if /controller is of a later election.
         _isChecking = true;
         Read(ZnodePaths.ControllerEpoch, epoch => Read(ZnodePaths.Controller, holder => Decide(epoch, holder)));
+    }
+
+    /// <summary>Replaces the silent controller of this epoch, if ZooKeeper can be read before the deadline.</summary>
+    public void Replace(int epoch, MonotonicTime deadline)
+    {
+        _silent = (epoch, deadline);
+        Check();
     }
 
     public void Close()
@@ -123,7 +131,7 @@ internal sealed class ControllerElection
         }
         else
         {
-            Follow(holder, () => Write(
+            Follow(holder, last.Epoch, () => Write(
                 [ZnodeOperation.Delete(ZnodePaths.Controller, ZnodeStat.AnyVersion), .. Candidacy(last, epoch)]));
         }
     }
@@ -230,8 +238,8 @@ internal sealed class ControllerElection
     private ControllerEpochZnode Next(ControllerEpochZnode last) =>
         new(Math.Max(last.Epoch, _context.HighestEpoch()) + 1);
 
-    /// <summary>Watches the process of another controller, and deposes it if that has ended.</summary>
-    private void Follow(Znode holder, Action depose)
+    /// <summary>Watches the process of another controller, and deposes it if that has ended or is silent.</summary>
+    private void Follow(Znode holder, int epoch, Action depose)
     {
         Decoded<ControllerZnode> decoded = ControllerZnode.Decode(holder.Data);
         if (decoded.Value is { IsKRaft: true } && !_context.IsMigrating)
@@ -266,6 +274,14 @@ internal sealed class ControllerElection
                 && (_holder.HasResponded || _deposed != (broker.Id, broker.Epoch)))
             {
                 _deposing = (broker.Id, broker.Epoch);
+                depose();
+            }
+            else if (_silent.Epoch == epoch && _context.Mailbox.Now < _silent.Deadline)
+            {
+                // It is not known to have ended, so it is not fenced.
+                (_deposing, _silent) = (null, default);
+                _context.Tree.Warn($"The controller, broker {controller.Broker}, is silent. This broker runs for "
+                    + "controller before the ZooKeeper session of that one expires");
                 depose();
             }
             else

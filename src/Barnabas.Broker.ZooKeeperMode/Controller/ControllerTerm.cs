@@ -64,12 +64,15 @@ internal sealed class ControllerTerm
             Answered = OnResponse,
         };
         _watches = new BrokerWatches(context, session, _memory, Wake);
+        Reports = new WitnessReports(context, _memory, _channels, Wake);
         _notices = new Notices(context, session, election.Fence, _channels.Repeat);
         _turn = new ActionItem(Turn);
         _timer = new ActionTimer(OnTimer);
     }
 
     public WonElection Election { get; }
+
+    public WitnessReports Reports { get; }
 
     /// <summary>Why the controller cannot change anything; null if it can.</summary>
     public string? Problem { get; private set; }
@@ -159,6 +162,7 @@ internal sealed class ControllerTerm
             _watches.Update(state.Image);
         }
 
+        Reports.OnPublished(state.Image);
         if (previous is null)
         {
             _notices.Start();

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker.ZooKeeperMode;
@@ -85,6 +86,19 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
             _context.Mailbox.Post(_wake);
         }
     }
+
+    /// <summary>Takes the report of a witness, and calls <paramref name="reply"/> on the given mailbox.</summary>
+    public void Report(DescribeClusterRequest report, IMailbox mailbox, Action<DescribeClusterResponse> reply) =>
+        _context.Mailbox.Post(new ActionItem(() =>
+        {
+            DescribeClusterResponse response =
+                _term?.Reports.Store(report) ?? new() { ErrorCode = (short)ErrorCode.NotController };
+            mailbox.Post(new ActionItem(() => reply(response)));
+        }));
+
+    /// <inheritdoc cref="ControllerElection.Replace"/>
+    public void Replace(int epoch, MonotonicTime deadline) =>
+        _context.Mailbox.Post(new ActionItem(() => _election?.Replace(epoch, deadline)));
 
     /// <summary>A changed configuration may allow an unclean election.</summary>
     public void Apply(MetadataImage image, MetadataDelta delta)

@@ -34,6 +34,7 @@ internal sealed class ZooKeeperBroker
     private readonly ActionTimer _retry;
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
+    private ZooKeeperSilence? _silence;
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
@@ -312,7 +313,11 @@ internal sealed class ZooKeeperBroker
         ControllerReasons controller = new(_source.Brokers, _source.Problems);
         _node.Reasons.Add(controller.Find);
         _node.Reasons.AddAsync(new EnsembleReasons(_source.Client.On(_node.Control), _node.Control).Report);
-        HandlerTable.AddDescribeCluster(table, _node, _shared.Cluster, Runtime, () => Problems, former, controller);
+        _silence = _node.Configuration.Quorum.SilenceTimeout > TimeSpan.Zero ? new(_node, _source) : null;
+        _silence?.Start(_replicas.Services, _shared.Cluster);
+        Action<Request, DescribeClusterRequest>? reported = _silence is null ? null : _silence.Reply;
+        HandlerTable.AddDescribeCluster(
+            table, _node, _shared.Cluster, Runtime, () => Problems, former, controller, _silence?.Witness, reported);
         table.Add(new LeaderAndIsrHandler(_requests, request => _yielding!.Handle(request, _replicas.Ordered.Apply)));
         table.Add(new StopReplicaHandler(_requests, _replicas.Ordered, _topics));
         table.Add(new UpdateMetadataHandler(_requests, _topics));
@@ -431,6 +436,7 @@ internal sealed class ZooKeeperBroker
         ControlOrigin controller = _source.Brokers.Controller;
         _shared.Cluster.ControllerBroker = controller.IsKRaft ? null : controller.Controller;
         _source.Brokers.Publish();
+        _silence?.ReportNow();
     }
 
     private void OnStopped()
@@ -440,6 +446,7 @@ internal sealed class ZooKeeperBroker
             MigratingEpoch.Write(_directories, _registration!.Epoch, _source.Brokers.QuorumEpoch);
         }
 
+        _silence?.Stop();
         _requests.Stop();
         _unwritten.Stop();
         _replicas.Supervision.Stop();

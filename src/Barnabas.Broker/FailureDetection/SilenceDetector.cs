@@ -1,5 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Replication;
 
 namespace Barnabas.Broker;
@@ -20,23 +21,38 @@ internal sealed class SilenceDetector : TimerItem
 
     private readonly IReactor _reactor;
     private readonly QuorumSettings _settings;
-    private readonly ControllerWatch _controller;
+    private readonly ControllerWatch? _controller;
     private readonly WitnessLeases _leases;
     private LocalBroker? _broker;
     private MonotonicTime _dueAt;
     private MonotonicTime _doubtEndsAt = MonotonicTime.Never;
 
+    /// <param name="committed">The latest committed image.</param>
+    /// <param name="applied">The latest image that this node has applied.</param>
     public SilenceDetector(
-        NodeConfiguration configuration, MetadataQuorum quorum, PeerNetwork peers, NodeSeams seams, Action<string> log)
+        NodeConfiguration configuration,
+        Func<MetadataImage> committed,
+        Func<MetadataImage> applied,
+        PeerNetwork peers,
+        NodeSeams seams,
+        Action<string> log)
     {
         _reactor = seams.Network.Reactors[0];
         _settings = configuration.Quorum;
         BrokerId self = new(configuration.NodeId);
         TimeSpan timeout = _settings.SilenceTimeout;
-        Witness = new Witness(self, timeout, seams.Time, () => quorum.CommittedImage, log);
-        _controller = new ControllerWatch(self, quorum, peers, timeout, _settings.FetchTimeout, _reactor);
+        Witness = new(self, timeout, seams.Time, committed, log) { UsesZooKeeper = configuration.IsZooKeeperMode };
         _leases = new WitnessLeases(
-            self, peers, configuration.InterBrokerListenerName, timeout, () => quorum.Image, _reactor, PublishLease);
+            self, Witness, peers, configuration.InterBrokerListenerName, timeout, applied, _reactor, PublishLease);
+    }
+
+    /// <summary>In KRaft mode, where it also watches the active controller.</summary>
+    public SilenceDetector(
+        NodeConfiguration configuration, MetadataQuorum quorum, PeerNetwork peers, NodeSeams seams, Action<string> log)
+        : this(configuration, () => quorum.CommittedImage, () => quorum.Image, peers, seams, log)
+    {
+        BrokerId self = new(configuration.NodeId);
+        _controller = new(self, quorum, peers, _settings.SilenceTimeout, _settings.FetchTimeout, _reactor);
     }
 
     public Witness Witness { get; }
@@ -48,12 +64,9 @@ internal sealed class SilenceDetector : TimerItem
     public void Start() => _reactor.Post(new ActionItem(() => Arm(TimeSpan.Zero)));
 
     /// <summary>This node's broker is about to register. From any thread.</summary>
-    public void AddBroker(BrokerLease registration, BrokerStandings standings, LocalTopics topics)
-    {
-        registration.Witness = Witness;
-        Witness.Changed = registration.ReportNow;
-        _reactor.Post(new ActionItem(() => _broker = new LocalBroker(registration, standings, topics)));
-    }
+    /// <param name="epoch">Its epoch; -1 while it has none.</param>
+    public void AddBroker(Func<long> epoch, BrokerStandings standings, LocalTopics topics, ClusterView cluster) =>
+        _reactor.Post(new ActionItem(() => _broker = new LocalBroker(epoch, standings, topics, cluster)));
 
     /// <summary>From any thread.</summary>
     public void Stop() => _reactor.Post(new ActionItem(() => _reactor.Disarm(this)));
@@ -62,15 +75,15 @@ internal sealed class SilenceDetector : TimerItem
     {
         MonotonicTime now = _reactor.Now;
         TimeSpan delay = now - _dueAt;
-        _controller.Tick(now, delay);
+        _controller?.Tick(now, delay);
         Witness.Tick(now, delay);
-        if (_broker?.Registration.Epoch is >= 0 and long epoch)
+        if (_broker?.Epoch() is >= 0 and long epoch)
         {
             _leases.Tick(epoch);
             PublishLease();
         }
 
-        Arm(_controller.IsWatching || _leases.HasWitnesses ? PingInterval : IdleInterval);
+        Arm(_controller is { IsWatching: true } || _leases.HasPeers ? PingInterval : IdleInterval);
     }
 
     private void Arm(TimeSpan interval)
@@ -97,6 +110,7 @@ internal sealed class SilenceDetector : TimerItem
         }
 
         BrokerStandings standings = _broker!.Standings;
+        _broker.Cluster.IsCutOff = now - until >= _settings.SilenceTimeout && !_leases.IsRefused;
         bool wereHeldBack = standings.AcknowledgesAloneUntil <= now;
         standings.WitnessedUntil = until;
         standings.AcknowledgesAloneUntil = now >= _doubtEndsAt ? now + _settings.SilenceTimeout : until;
@@ -118,5 +132,6 @@ internal sealed class SilenceDetector : TimerItem
         }
     }
 
-    private sealed record LocalBroker(BrokerLease Registration, BrokerStandings Standings, LocalTopics Topics);
+    private sealed record LocalBroker(
+        Func<long> Epoch, BrokerStandings Standings, LocalTopics Topics, ClusterView Cluster);
 }

@@ -109,7 +109,8 @@ internal static class HandlerTable
         Func<IReadOnlyList<string>> problems,
         FormerBrokers? former = null,
         IZooKeeperStatus? controller = null,
-        Witness? witness = null)
+        Witness? witness = null,
+        Action<Request, DescribeClusterRequest>? silenceReported = null)
     {
         ReplicaServices replicas = runtime.Replicas;
         node.Reasons.Add(
@@ -137,6 +138,7 @@ internal static class HandlerTable
         {
             Former = former,
             Witness = witness,
+            SilenceReported = silenceReported,
             IsMigrating = controller is null ? null : controller.IsMigrating,
         });
     }

@@ -55,6 +55,9 @@ internal sealed class KRaftMetadataSource : IMetadataSource
     /// <summary>Set before the start.</summary>
     public ReplicaServices Replicas { get; set; } = null!;
 
+    /// <summary>Set before the start.</summary>
+    public ClusterView Cluster { get; set; } = null!;
+
     public IControllerChannel Controller { get; }
 
     public IMailbox Mailbox => Quorum.Mailbox;
@@ -106,7 +109,9 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             Events = _node.Events,
             Failed = _fail,
         };
-        _silence?.AddBroker(registration.Lease, Replicas.Brokers, Replicas.Topics);
+        registration.Lease.Witness = Witness;
+        Witness?.Changed = registration.Lease.ReportNow;
+        _silence?.AddBroker(() => registration.Lease.Epoch, Replicas.Brokers, Replicas.Topics, Cluster);
         Replicas.Yielding.Start(new KRaftYielding(
             Quorum, registration.Lease, Replicas.Assignments, _directories, Replicas.Topics, _node.Self));
         Replicas.Unwritable.Start(

@@ -34,6 +34,7 @@ internal sealed class KRaftNode : IClusterNode
         }
 
         _source.Replicas = replicas;
+        _source.Cluster = _shared.Cluster;
         Runtime = new NodeRuntime(node, storage, _shared, _source, replicas, _failure, whenReady);
         _controller = node.Configuration.Roles.HasFlag(ProcessRoles.Controller)
             ? new ControllerServer(node, _shared, _source)

@@ -6,18 +6,22 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// This broker as one of the <see cref="Witnesses"/> of others. It answers each ping with a lease, the promise not to
-/// report the sender for that long, and reports in its heartbeats those whose lease has run out. A broker that has
-/// never pinged, such as one of Apache Kafka, is never reported. From any thread.
+/// report the sender for that long, and reports those whose pings stop, or whose listener stops responding. A broker
+/// that has never pinged, such as one of Apache Kafka, is never reported. From any thread.
 /// </summary>
 /// <remarks>
 /// I-58: after a report, leases resume only when the controller has acknowledged its withdrawal. They then name the
-/// metadata offset from which the sender learns what the report has caused.
+/// metadata offset from which the sender learns what the report has caused. ZooKeeper mode has no common offsets, so
+/// there the acknowledgement must say that the sender has learned it.
 /// </remarks>
 /// <param name="timeout"><c>barnabas.silence.timeout.ms</c>.</param>
 /// <param name="committed">The latest committed image.</param>
 internal sealed class Witness(
     BrokerId self, TimeSpan timeout, TimeProvider clock, Func<MetadataImage> committed, Action<string> log)
 {
+    /// <summary>A blocked listener is rare, so it gets more time, and adds few false alarms.</summary>
+    private const double ListenerFactor = 1.5;
+
     private readonly Lock _lock = new();
     private readonly List<Subject> _subjects = [];
     private object? _checkedBrokers;
@@ -38,6 +42,11 @@ internal sealed class Witness(
     /// <summary>Gets what is logged, for <c>barnabas why</c>.</summary>
     public RecentEvents? Events { get; set; }
 
+    public bool UsesZooKeeper { get; init; }
+
+    /// <summary>The brokers whose listeners must be probed. Replaced when it changes.</summary>
+    public IReadOnlyList<BrokerRegistration> Subjects { get; private set; } = [];
+
     public DescribeClusterResponse OnPing(BrokerId sender, long epoch)
     {
         lock (_lock)
@@ -48,8 +57,12 @@ internal sealed class Witness(
             Subject? subject = _subjects.Find(known => known.Id == sender && known.Epoch == epoch);
             if (subject is null && Watches(image, sender, epoch))
             {
-                subject = new Subject(sender, epoch, new AdaptiveTimeout(timeout, now)) { Offset = image.Offset };
-                _subjects.Add(subject);
+                subject = Add(image.Brokers[sender], OffsetOf(image), now);
+            }
+
+            if (UsesZooKeeper && subject is not { IsWatched: true })
+            {
+                return Lease(TimeSpan.Zero, OffsetOf(image));
             }
 
             if (subject is null)
@@ -58,13 +71,30 @@ internal sealed class Witness(
             }
 
             subject.Silence.OnHeard(now);
-            if (subject.State == ReportState.Reported)
+            TimeSpan lease = new(Math.Clamp((subject.Listener.Deadline - now).Ticks, 0, subject.Silence.Timeout.Ticks));
+            if (subject.State == ReportState.Reported && subject.IsReachable)
             {
                 Log(subject, "is heard again");
                 Withdraw(subject);
             }
 
-            return Lease(subject.State == ReportState.None ? subject.Silence.Timeout : TimeSpan.Zero, subject.Offset);
+            return Lease(subject.State == ReportState.None ? lease : TimeSpan.Zero, subject.Offset);
+        }
+    }
+
+    /// <summary>The listener of a broker has responded.</summary>
+    public void OnReached(BrokerId broker, MonotonicTime now)
+    {
+        lock (_lock)
+        {
+            foreach (Subject subject in _subjects)
+            {
+                if (subject.Id == broker)
+                {
+                    subject.Listener.OnHeard(now);
+                    subject.IsReachable = true;
+                }
+            }
         }
     }
 
@@ -84,16 +114,21 @@ internal sealed class Witness(
             {
                 Subject subject = _subjects[i];
                 bool hasExpired = subject.Silence.HasExpired(now, delay);
+                subject.IsReachable &= !subject.Listener.HasExpired(now, delay);
                 switch (subject.IsWatched, subject.State)
                 {
                     case (true, not ReportState.Reported) when hasExpired:
-                        Report(subject);
+                        Report(subject, "heard", subject.Silence);
+                        break;
+                    case (true, not ReportState.Reported) when !subject.IsReachable:
+                        Report(subject, "reached", subject.Listener);
                         break;
                     case (false, ReportState.Reported):
                         Withdraw(subject);
                         break;
                     case (false, ReportState.None) when image.Offset >= subject.Offset:
                         _subjects.RemoveAt(i);
+                        Subjects = _subjects.ConvertAll(static known => known.Broker);
                         break;
                 }
             }
@@ -128,11 +163,48 @@ internal sealed class Witness(
         }
     }
 
+    /// <summary>The controller in ZooKeeper mode has accepted a report. False if withdrawals remain.</summary>
+    /// <param name="informed">The brokers that know what reports have caused; null if these cause nothing.</param>
+    public bool OnAcknowledged(int version, List<int>? informed)
+    {
+        lock (_lock)
+        {
+            foreach (Subject subject in _subjects)
+            {
+                if (subject.State == ReportState.Withdrawing
+                    && subject.WithdrawnIn <= version
+                    && (informed is null || !subject.IsWatched || informed.Contains(subject.Id.Value)))
+                {
+                    subject.State = ReportState.None;
+                }
+            }
+
+            return !_subjects.Exists(static subject => subject.State == ReportState.Withdrawing);
+        }
+    }
+
     private static DescribeClusterResponse Lease(TimeSpan time, long offset) =>
         new() { LeaseMs = (int)time.TotalMilliseconds, LeaseMetadataOffset = offset };
 
+    private long OffsetOf(MetadataImage image) => UsesZooKeeper ? -1 : image.Offset;
+
+    private Subject Add(BrokerRegistration broker, long offset, MonotonicTime now)
+    {
+        Subject subject = new(broker, new(timeout, now), new(timeout * ListenerFactor, now)) { Offset = offset };
+        _subjects.Add(subject);
+        Subjects = _subjects.ConvertAll(static known => known.Broker);
+        if (UsesZooKeeper)
+        {
+            // An earlier process, or the previous witness, may have reported it.
+            Withdraw(subject);
+        }
+
+        return subject;
+    }
+
     private bool Watches(MetadataImage image, BrokerId id, long epoch) =>
-        image.TryGetBroker(id, out BrokerRegistration? broker)
+        epoch >= 0
+        && image.TryGetBroker(id, out BrokerRegistration? broker)
         && broker.IsActive
         && broker.Epoch == epoch
         && Witnesses.Of(image, id).Any(witness => witness.Id == self);
@@ -145,9 +217,9 @@ internal sealed class Witness(
         Events?.Add(new RecentEvent(RecentEvent.OfBroker, $"{text} by broker {self}") { Broker = subject.Id });
     }
 
-    private void Report(Subject subject)
+    private void Report(Subject subject, string verb, AdaptiveTimeout expired)
     {
-        Log(subject, $"has not been heard for {(long)subject.Silence.Timeout.TotalMilliseconds} ms");
+        Log(subject, $"has not been {verb} for {(long)expired.Timeout.TotalMilliseconds} ms");
         subject.State = ReportState.Reported;
         _version++;
         Changed?.Invoke();
@@ -161,8 +233,15 @@ internal sealed class Witness(
     }
 
     /// <summary>A broker that has pinged this one.</summary>
-    private sealed record Subject(BrokerId Id, long Epoch, AdaptiveTimeout Silence)
+    private sealed record Subject(BrokerRegistration Broker, AdaptiveTimeout Silence, AdaptiveTimeout Listener)
     {
+        public BrokerId Id => Broker.Id;
+
+        public long Epoch => Broker.Epoch;
+
+        /// <summary>False from the expiry of <see cref="Listener"/> until the next response.</summary>
+        public bool IsReachable { get; set; } = true;
+
         /// <summary>False once it is fenced or has other witnesses.</summary>
         public bool IsWatched { get; set; } = true;
 

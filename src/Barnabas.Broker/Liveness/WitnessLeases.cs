@@ -4,13 +4,17 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
 
-/// <summary>Pings the <see cref="Witnesses"/> of this broker, and collects their leases. On one mailbox.</summary>
+/// <summary>
+/// Pings the <see cref="Witnesses"/> of this broker, and collects their leases. It also probes the listeners of the
+/// brokers that this one watches, which in a small cluster takes no further requests. On one mailbox.
+/// </summary>
 /// <param name="listener"><c>inter.broker.listener.name</c>.</param>
 /// <param name="timeout"><c>barnabas.silence.timeout.ms</c>.</param>
 /// <param name="applied">The latest image that this broker has applied.</param>
 /// <param name="renewed">Called when a witness has granted a lease.</param>
 internal sealed class WitnessLeases(
     BrokerId self,
+    Witness local,
     PeerNetwork network,
     string listener,
     TimeSpan timeout,
@@ -19,9 +23,14 @@ internal sealed class WitnessLeases(
     Action renewed)
 {
     private readonly List<Link> _links = [];
+    private readonly List<Link> _probes = [];
     private object? _checkedBrokers;
+    private object? _checkedSubjects;
 
-    public bool HasWitnesses => _links.Count > 0;
+    public bool HasPeers => _links.Count + _probes.Count > 0;
+
+    /// <summary>The machine of a witness refuses connections, so the network still works.</summary>
+    public bool IsRefused => _links.Exists(static link => link.IsRefused);
 
     /// <summary>
     /// Until when at most one witness can have reported this broker, which is too few to move its leaderships.
@@ -48,8 +57,24 @@ internal sealed class WitnessLeases(
         MetadataImage image = applied();
         if (!ReferenceEquals(image.Brokers, _checkedBrokers))
         {
-            _checkedBrokers = image.Brokers;
-            Follow(Witnesses.Of(image, self));
+            (_checkedBrokers, _checkedSubjects) = (image.Brokers, null);
+            // A new witness reports nobody before the first ping, but it must not revive a lease that has run out.
+            Follow(_links, Witnesses.Of(image, self), Until > mailbox.Now ? mailbox.Now + timeout : default);
+        }
+
+        if (local.Subjects is var subjects && !ReferenceEquals(subjects, _checkedSubjects))
+        {
+            _checkedSubjects = subjects;
+            Follow(_probes, [.. subjects.Where(subject => !_links.Exists(link => link.LeadsTo(subject)))], default);
+        }
+
+        foreach (Link probe in _probes)
+        {
+            if (!probe.IsRequestInFlight)
+            {
+                // Without an epoch, the recipient does not begin to watch this broker.
+                Ping(probe, epoch: -1);
+            }
         }
 
         foreach (Link link in _links)
@@ -61,22 +86,20 @@ internal sealed class WitnessLeases(
         }
     }
 
-    private void Follow(IReadOnlyList<BrokerRegistration> witnesses)
+    private void Follow(List<Link> links, IReadOnlyList<BrokerRegistration> brokers, MonotonicTime initialLease)
     {
-        // A new witness reports nobody before the first ping, but it must not revive a lease that has run out.
-        MonotonicTime initial = Until > mailbox.Now ? mailbox.Now + timeout : default;
-        foreach (Link link in _links.FindAll(link => !witnesses.Any(link.LeadsTo)))
+        foreach (Link link in links.FindAll(link => !brokers.Any(link.LeadsTo)))
         {
             network.Close(link.Channel);
-            _links.Remove(link);
+            links.Remove(link);
         }
 
-        foreach (BrokerRegistration witness in witnesses)
+        foreach (BrokerRegistration broker in brokers)
         {
-            if (!_links.Exists(link => link.LeadsTo(witness)) && witness.FindEndpoint(listener) is { } endpoint)
+            if (!links.Exists(link => link.LeadsTo(broker)) && broker.FindEndpoint(listener) is { } endpoint)
             {
-                PeerAddress address = new(witness.Id, endpoint.Host, endpoint.Port);
-                _links.Add(new Link(witness, network.OpenForPings(self, () => address)) { LeaseUntil = initial });
+                PeerAddress address = new(broker.Id, endpoint.Host, endpoint.Port);
+                links.Add(new Link(broker, network.OpenForPings(self, () => address)) { LeaseUntil = initialLease });
             }
         }
     }
@@ -90,6 +113,12 @@ internal sealed class WitnessLeases(
         link.Channel.Send(new PeerCall<DescribeClusterResponse>(ping, timeout * 4, mailbox, result =>
         {
             link.IsRequestInFlight = false;
+            link.IsRefused = !result.HasResponse && result.Failure.Kind == PeerFailureKind.Refused;
+            if (result.HasResponse)
+            {
+                local.OnReached(link.Id, mailbox.Now);
+            }
+
             if (result.Response is { ErrorCode: 0, LeaseMs: not 0 } lease
                 && lease.LeaseMetadataOffset <= applied().Offset)
             {
@@ -103,12 +132,20 @@ internal sealed class WitnessLeases(
 
     private sealed class Link(BrokerRegistration witness, PeerChannel channel)
     {
+        public BrokerId Id => witness.Id;
+
         public PeerChannel Channel => channel;
 
         public MonotonicTime LeaseUntil { get; set; }
 
         public bool IsRequestInFlight { get; set; }
 
-        public bool LeadsTo(BrokerRegistration broker) => broker.Id == witness.Id && broker.Epoch == witness.Epoch;
+        public bool IsRefused { get; set; }
+
+        /// <summary>In ZooKeeper mode the epoch and the endpoints of a restarted broker arrive separately.</summary>
+        public bool LeadsTo(BrokerRegistration broker) =>
+            broker.Id == witness.Id
+            && broker.Epoch == witness.Epoch
+            && broker.Endpoints.SequenceEqual(witness.Endpoints);
     }
 }

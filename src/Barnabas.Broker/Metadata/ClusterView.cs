@@ -17,6 +17,8 @@ internal sealed class ClusterView(
     private MetadataImage _image = MetadataImage.Empty;
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
+    private volatile bool _isCutOff;
+    private long _newestConnection = -1;
 
     public string ClusterId { get; } = clusterId;
 
@@ -59,6 +61,30 @@ internal sealed class ClusterView(
     {
         get => _isStalled;
         set => _isStalled = value;
+    }
+
+    /// <summary>This broker has lost its witnesses, so others may lead its partitions without its knowledge.</summary>
+    public bool IsCutOff
+    {
+        get => _isCutOff;
+        set => _isCutOff = value;
+    }
+
+    /// <summary>
+    /// False if a request for leaders or coordinators has to close its connection. A broker that is cut off does that
+    /// only to connections from before, because it may be the only one left.
+    /// </summary>
+    /// <param name="connection">Its id. Later connections have higher ones.</param>
+    public bool TryAdmit(long connection)
+    {
+        bool isNew = connection > Volatile.Read(ref _newestConnection);
+        if (isNew && !IsCutOff)
+        {
+            // A race only spares a connection.
+            Volatile.Write(ref _newestConnection, connection);
+        }
+
+        return !IsStalled && (isNew || !IsCutOff);
     }
 
     public void Publish(MetadataImage image) => Volatile.Write(ref _image, image);

@@ -56,7 +56,7 @@ public static class BarnabasKeys
 
     public static readonly ConfigKey<int> SilenceTimeoutMs =
         Key<int>("barnabas.silence.timeout.ms", Int, "500", Medium, Fixed,
-            "In KRaft mode, a broker or active controller that several nodes have not heard for this long is " +
+            "A broker or active controller that several nodes have not heard for this long is " +
             "replaced. The time grows by itself, up to eight times, while gaps recur. Use the same value on all nodes.",
             Between(100, 600_000));
 

@@ -48,6 +48,9 @@ internal sealed class SimulatedConnection : IConnection
 
     public IPEndPoint Remote { get; }
 
+    /// <summary>This end has opened the connection.</summary>
+    public bool IsOutbound { get; init; }
+
     private SimulatedWorld World => _reactor.World;
 
     private SimulatedNode Node => _reactor.Owner.Node;
@@ -320,7 +323,9 @@ internal sealed class SimulatedConnection : IConnection
             return;
         }
 
-        if (_peer._goneSilently || World.Links.IsCut(Node, _peer.Node))
+        if (_peer._goneSilently
+            || World.Links.IsCut(Node, _peer.Node)
+            || (IsOutbound && World.Links.IsBlocked(Node, _peer.Node)))
         {
             Stall();
             return;

@@ -11,6 +11,7 @@ public sealed class SimulatedLinks
     private readonly SimulatedWorld _world;
     private readonly HashSet<(int From, int To)> _cuts = [];
     private readonly HashSet<(int From, int To)> _rejections = [];
+    private readonly HashSet<(int From, int To)> _blocks = [];
 
     internal SimulatedLinks(SimulatedWorld world)
     {
@@ -37,6 +38,13 @@ public sealed class SimulatedLinks
         _rejections.Add((from.Index, to.Index));
     }
 
+    /// <summary>Cuts only the connections that one machine opens to the other, like a firewall for its ports.</summary>
+    public void Block(SimulatedNode from, SimulatedNode to)
+    {
+        _world.Trace.Record(SimulatedTraceKind.Link, from.Index, to.Index);
+        _blocks.Add((from.Index, to.Index));
+    }
+
     /// <summary>Cuts a machine off from all others.</summary>
     public void Isolate(SimulatedNode node)
     {
@@ -56,6 +64,8 @@ public sealed class SimulatedLinks
         _cuts.Remove((other.Index, one.Index));
         _rejections.Remove((one.Index, other.Index));
         _rejections.Remove((other.Index, one.Index));
+        _blocks.Remove((one.Index, other.Index));
+        _blocks.Remove((other.Index, one.Index));
     }
 
     public void HealAll()
@@ -63,6 +73,7 @@ public sealed class SimulatedLinks
         _world.Trace.Record(SimulatedTraceKind.Link, -1);
         _cuts.Clear();
         _rejections.Clear();
+        _blocks.Clear();
     }
 
     /// <summary>Cuts the link in both directions for a limited time.</summary>
@@ -74,6 +85,9 @@ public sealed class SimulatedLinks
 
     internal bool IsCut(SimulatedNode from, SimulatedNode to) =>
         _cuts.Count > 0 && _cuts.Contains((from.Index, to.Index));
+
+    internal bool IsBlocked(SimulatedNode from, SimulatedNode to) =>
+        _blocks.Count > 0 && _blocks.Contains((from.Index, to.Index));
 
     internal bool IsRejected(SimulatedNode from, SimulatedNode to) => _rejections.Contains((from.Index, to.Index));
 

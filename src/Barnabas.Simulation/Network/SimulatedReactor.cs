@@ -40,7 +40,7 @@ internal sealed class SimulatedReactor(SimulatedLife life, SimulatedTime time, s
         SimulatedNode here = Life.Node;
         SimulatedNode? there = FindNode(remote.Address);
         bool isSilent = there is null || (!there.IsRunning && World.Random.OneIn(2))
-            || World.Links.IsCut(here, there) || World.Links.IsCut(there, here);
+            || World.Links.IsCut(here, there) || World.Links.IsCut(there, here) || World.Links.IsBlocked(here, there);
         if (there is null || isSilent)
         {
             if (there is null || World.Now.Ticks >= giveUpAt)
@@ -78,7 +78,7 @@ internal sealed class SimulatedReactor(SimulatedLife life, SimulatedTime time, s
         long id = World.NextConnectionId();
         IPEndPoint local = new(ownAddress, FirstEphemeralPort + (int)(id % 2_000));
         SimulatedReactor target = listener.NextReactor();
-        SimulatedConnection near = new(this, id, local, remote);
+        SimulatedConnection near = new(this, id, local, remote) { IsOutbound = true };
         SimulatedConnection far = new(target, World.NextConnectionId(), remote, local);
         SimulatedConnection.Join(near, far);
         World.Plan(TimeSpan.Zero, target.Life, () => target.Serve(() => far.Begin(listener.Acceptor)));

@@ -1,6 +1,7 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -15,10 +16,17 @@ public sealed class SilentMachineTests
     private SimulatedBroker _leader = null!;
     private SimulatedBroker[] _followers = [];
 
+    private SimulatedBroker Admin => _cluster.Controller ?? _leader;
+
     private PartitionImage State => _cluster.Newest(Topic, 0)!;
 
-    private SimulatedBroker Controller =>
-        _cluster.Nodes.Single(static node => node.Gauges.Quorum is { Role: Raft.QuorumRole.Leader });
+    private int ControllerEpoch =>
+        _cluster.Ensemble?.Store.Get(ZnodePaths.ControllerEpoch) is { } znode
+            ? ControllerEpochZnode.Decode(znode.Data).Value!.Epoch
+            : Controller.Gauges.Quorum!.Value.Epoch;
+
+    private SimulatedBroker Controller => _cluster.Controller
+        ?? _cluster.Nodes.Single(static node => node.Gauges.Quorum is { Role: Raft.QuorumRole.Leader });
 
     [Theory]
     [InlineData(3, 0, 0, false)]
@@ -26,6 +34,9 @@ public sealed class SilentMachineTests
     [InlineData(5, 0, 0, true)]
     [InlineData(3, 0, 3, true)]
     [InlineData(0, 1, 3, false)]
+    [InlineData(0, 0, 3, false)]
+    [InlineData(0, 0, 3, true)]
+    [InlineData(0, 0, 6, true)]
     public void Writes_resume_within_a_second(int combined, int controllers, int brokers, bool isController)
     {
         for (int seed = 1; seed <= 6; seed++)
@@ -92,10 +103,12 @@ public sealed class SilentMachineTests
         }
     }
 
-    [Fact]
-    public void A_silent_follower_delays_writes_for_less_than_a_second()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void A_silent_follower_delays_writes_for_less_than_a_second(int voters)
     {
-        Start(new(0, 1, 3));
+        Start(new(0, voters, 3));
         MonotonicTime start = _world.Now;
         _world.Links.Isolate(_followers[0].Node);
         Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic).Error);
@@ -103,12 +116,14 @@ public sealed class SilentMachineTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Short_pauses_and_one_bad_link_move_nothing(bool isController)
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    public void Short_pauses_and_one_bad_link_move_nothing(int combined, bool isController)
     {
-        Start(new(3, 0, 0), isController);
-        (int, int) Epochs() => (State.PartitionEpoch, Controller.Gauges.Quorum!.Value.Epoch);
+        Start(new(combined, 0, 3 - combined), isController);
+        (int, int) Epochs() => (State.PartitionEpoch, ControllerEpoch);
         (int, int) before = Epochs();
         _world.Links.Cut(_leader.Node, _followers[0].Node);
         Run(5000);
@@ -142,11 +157,13 @@ public sealed class SilentMachineTests
         Await(_cluster.IsWhole);
     }
 
-    [Fact]
-    public void A_false_alarm_elects_nobody_uncleanly()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void A_false_alarm_elects_nobody_uncleanly(int voters)
     {
-        Start(new(0, 1, 3) { Properties = "unclean.leader.election.enable=true" });
-        _client.CreateTopic(_leader, "pair", [_leader.Id, _followers[0].Id]);
+        Start(new(0, voters, 3) { Properties = "unclean.leader.election.enable=true" });
+        _client.CreateTopic(Admin, "pair", [_leader.Id, _followers[0].Id]);
         _world.Links.Cut(_leader.Node, _followers[0].Node);
         Await(() => _client.Produce(_leader, "pair").Error == ErrorCode.None);
 
@@ -168,6 +185,86 @@ public sealed class SilentMachineTests
         Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_leader, Topic, acks: 1).Error);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void On_ZooKeeper_a_leader_that_wakes_gets_no_lease_before_it_has_heard_the_controller(bool restartsWitness)
+    {
+        Start(new(0, 0, 3));
+        _world.Links.Block(Controller.Node, _leader.Node);
+        Pause(1500, _leader);
+        Assert.NotEqual(_leader.Id, State.Leader.Value);
+        if (restartsWitness)
+        {
+            _followers[0].Stop(SimulatedEnd.Kill);
+            _cluster.Revive();
+        }
+
+        Run(2500);
+        Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_leader, Topic, acks: 1).Error);
+
+        _world.Links.HealAll();
+        Await(_cluster.IsWhole);
+        _client.CreateTopic(Admin, "pair", [_leader.Id, _followers[0].Id]);
+        Run(2500);
+        _followers[0].Node.Pause();
+        MonotonicTime start = _world.Now;
+        Assert.Equal(ErrorCode.None, _client.Produce(_leader, "pair", acks: 1).Error);
+        Assert.InRange((_world.Now - start).TotalMilliseconds, 0, 100);
+    }
+
+    [Fact]
+    public void On_ZooKeeper_a_minority_that_is_cut_off_does_not_replace_the_controller()
+    {
+        Start(new(0, 0, 5), isController: true);
+        int epoch = ControllerEpoch;
+        SimulatedBroker[] minority = [_cluster.Nodes[_leader.Id % 5], _cluster.Nodes[(_leader.Id + 1) % 5]];
+        foreach (SimulatedBroker node in _cluster.Nodes.Except(minority))
+        {
+            Array.ForEach(minority, other => _world.Links.Cut(node.Node, other.Node));
+        }
+
+        Run(5000);
+        Assert.Equal(epoch, ControllerEpoch);
+    }
+
+    [Theory]
+    [InlineData(1, 3, false)]
+    [InlineData(1, 7, false)]
+    [InlineData(0, 3, false)]
+    [InlineData(0, 3, true)]
+    public void A_leader_whose_inbound_connections_are_blocked_gives_way(int voters, int brokers, bool isController)
+    {
+        Start(new(0, voters, brokers), isController);
+        Assert.Equal(0, State.PartitionEpoch);
+        MonotonicTime start = _world.Now;
+        _cluster.Nodes.ForEach(node => _world.Links.Block(node.Node, _leader.Node));
+        Await(() => _followers.All(node => !StateOn(node).Isr.Contains(new BrokerId(_leader.Id))));
+        Assert.Equal(ErrorCode.None, _client.Produce(_followers[0], Topic).Error);
+        Assert.InRange((_world.Now - start).TotalMilliseconds, 600, 1000);
+        Assert.NotEqual(ErrorCode.None, _client.Produce(_leader, Topic, acks: 1).Error);
+
+        (int, int) epochs = (State.PartitionEpoch, ControllerEpoch);
+        Run(15_000);
+        Assert.Equal(epochs, (State.PartitionEpoch, ControllerEpoch));
+        _world.Links.HealAll();
+        Await(_cluster.IsWhole);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void A_broker_that_is_cut_off_sends_its_clients_away_but_serves_those_that_return(int voters)
+    {
+        Start(new(0, voters, 3));
+        SimulatedClient connection = _client.Connect(_leader);
+        Assert.NotNull(_client.TryAsk<MetadataResponse>(connection, new MetadataRequest(), 9));
+        _cluster.Nodes.ForEach(node => _world.Links.Cut(node.Node, _leader.Node));
+        Run(1200);
+        Assert.Null(_client.TryAsk<MetadataResponse>(connection, new MetadataRequest(), 9));
+        Assert.NotNull(_client.TryAsk<MetadataResponse>(_leader, new MetadataRequest(), 9));
+    }
+
     [Fact]
     public void The_only_survivor_acknowledges_alone_after_a_session_timeout()
     {
@@ -180,10 +277,12 @@ public sealed class SilentMachineTests
         Assert.InRange((_world.Now - start).TotalSeconds, 3, 4);
     }
 
-    [Fact]
-    public void Repeated_alarms_back_off_for_a_while()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void Repeated_alarms_back_off_for_a_while(int voters)
     {
-        Start(new(0, 1, 3));
+        Start(new(0, voters, 3));
         bool LeavesIsr()
         {
             int before = State.PartitionEpoch;
@@ -226,11 +325,13 @@ public sealed class SilentMachineTests
         Assert.Equal(ErrorCode.OffsetOutOfRange, (ErrorCode)response.Responses[0].Partitions[0].ErrorCode);
     }
 
-    [Fact]
-    public void Without_the_detection_the_session_timeout_applies()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void Without_the_detection_the_session_timeout_applies(int voters)
     {
-        Start(new(0, 1, 3) { Properties = "barnabas.death.detection.enable=false" });
-        Pause(6000, _leader);
+        Start(new(0, voters, 3) { Properties = "barnabas.death.detection.enable=false" });
+        Pause(voters > 0 ? 6000 : 3000, _leader);
         Assert.Equal((_leader.Id, 3), (State.Leader.Value, State.Isr.Length));
     }
 
@@ -239,17 +340,19 @@ public sealed class SilentMachineTests
             ? state
             : throw new InvalidOperationException();
 
+    /// <param name="layout">Without voters the cluster runs on ZooKeeper.</param>
     /// <param name="isController">Whether the leader of the partition is the active controller.</param>
     private void Start(ClusterLayout layout, bool isController = false, int seed = 1)
     {
+        layout = layout.Voters > 0 ? layout : layout with { ZooKeepers = 1, HasDynamicVoters = false };
         _world = new SimulatedWorld((ulong)seed);
         _cluster = new SimulatedCluster(_world, layout, new Findings(_world));
         _client = new ScriptedClient(_world);
         _cluster.Revive();
         Await(_cluster.IsWhole);
         _leader = _cluster.Brokers.First(node => (node == Controller) == isController);
-        _followers = [.. _cluster.Brokers.Where(node => node != _leader).TakeLast(2)];
-        _client.CreateTopic(_leader, Topic, [_leader.Id, .. _followers.Select(static node => node.Id)]);
+        _followers = [.. _cluster.Brokers.Where(node => node != _leader).OrderBy(node => node == Admin).TakeLast(2)];
+        _client.CreateTopic(Admin, Topic, [_leader.Id, .. _followers.Select(static node => node.Id)]);
         Run(7000);
         Assert.Equal(ErrorCode.None, _client.Produce(_leader, Topic).Error);
     }

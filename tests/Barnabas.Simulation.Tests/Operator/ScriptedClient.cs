@@ -44,9 +44,16 @@ internal sealed class ScriptedClient(SimulatedWorld world)
 
     /// <summary>Null if the node closes the connection.</summary>
     public TResponse? TryAsk<TResponse>(SimulatedBroker node, IApiMessage request, short version)
+        where TResponse : class, IMessage<TResponse>, new() =>
+        TryAsk<TResponse>(Connect(node), request, version);
+
+    public SimulatedClient Connect(SimulatedBroker node) =>
+        new(_seams.Network.Reactors[0], node.Address, "operator", new Findings(world));
+
+    /// <summary>On a connection that may have been used before.</summary>
+    public TResponse? TryAsk<TResponse>(SimulatedClient client, IApiMessage request, short version)
         where TResponse : class, IMessage<TResponse>, new()
     {
-        SimulatedClient client = new(_seams.Network.Reactors[0], node.Address, "operator", new Findings(world));
         TResponse? answer = null;
         bool isOver = false;
         client.Reactor.Post(new Turn(() =>

@@ -50,6 +50,8 @@ internal sealed class BrokerChannel
 
     public bool IsBehind(long update) => _broker is not null && _known.Update < update;
 
+    public bool HasApplied(long update) => _broker is not null && _known.Update >= update;
+
     public void OnUpdate()
     {
         BrokerRegistration? broker = _owner.State.Image.Brokers.GetValueOrDefault(_id);

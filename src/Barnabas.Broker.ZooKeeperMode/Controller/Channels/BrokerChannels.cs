@@ -61,6 +61,10 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
         OnProgress();
     }
 
+    /// <summary>True if a live broker has acknowledged the update with this <see cref="UpdateCount"/>.</summary>
+    public bool HasApplied(BrokerId broker, long update) =>
+        _channels.GetValueOrDefault(broker)?.HasApplied(update) ?? false;
+
     /// <summary>Resends the full state to a broker, so that its response covers each of its replicas.</summary>
     public void Repeat(BrokerId broker) => _channels.GetValueOrDefault(broker)?.Repeat();
 

@@ -29,6 +29,9 @@ internal sealed class DescribeClusterHandler(
     /// <summary>Answers the pings of other brokers. Null if this one does not detect silence.</summary>
     public Witness? Witness { get; init; }
 
+    /// <summary>In ZooKeeper mode: replies to the report of a witness.</summary>
+    public Action<Request, DescribeClusterRequest>? SilenceReported { get; init; }
+
     protected override AccessRule<DescribeClusterRequest> Requires =>
         InHandler(Permission.Cluster(AccessOperation.Describe), Permission.Cluster(AccessOperation.ClusterAction));
 
@@ -39,7 +42,7 @@ internal sealed class DescribeClusterHandler(
     {
         if (message.PingBrokerId >= 0)
         {
-            request.Reply(AnswerPing(request, message));
+            HandlePing(request, message);
             return;
         }
 
@@ -112,16 +115,23 @@ internal sealed class DescribeClusterHandler(
             : MetadataFreshness.Stale);
     }
 
-    private DescribeClusterResponse AnswerPing(Request request, DescribeClusterRequest ping)
+    private void HandlePing(Request request, DescribeClusterRequest ping)
     {
         if (!request.AllowsOnCluster(AccessOperation.ClusterAction))
         {
-            return new() { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed };
+            request.Reply(new DescribeClusterResponse { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed });
+            return;
         }
 
         // A throttled broker would seem silent.
         request.IsExemptFromQuotas = true;
-        return Witness?.OnPing(new BrokerId(ping.PingBrokerId), ping.PingBrokerEpoch) ?? new();
+        if (ping.SilenceVersion >= 0 && SilenceReported is not null)
+        {
+            SilenceReported(request, ping);
+            return;
+        }
+
+        request.Reply(Witness?.OnPing(new BrokerId(ping.PingBrokerId), ping.PingBrokerEpoch) ?? new());
     }
 
     private void ReplyWithQuorum(Request request, DescribeClusterResponse response)

@@ -21,7 +21,7 @@ internal sealed class DescribeTopicPartitionsHandler(ClusterView cluster, int pa
 
     protected override void Handle(Request request, DescribeTopicPartitionsRequest message)
     {
-        if (cluster.IsStalled)
+        if (!cluster.TryAdmit(request.Connection.Id))
         {
             request.Abort();
             return;

@@ -47,7 +47,7 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
 
     protected override void Handle(Request request, MetadataRequest message)
     {
-        if (cluster.IsStalled)
+        if (!cluster.TryAdmit(request.Connection.Id))
         {
             request.Abort();
             return;

@@ -32,7 +32,7 @@ internal sealed class FindCoordinatorHandler(
 
     protected override void Handle(Request request, FindCoordinatorRequest message)
     {
-        if (cluster.IsStalled)
+        if (!cluster.TryAdmit(request.Connection.Id))
         {
             request.Abort();
             return;

@@ -10,9 +10,6 @@ namespace Barnabas.Metadata;
 /// </summary>
 internal static class SilenceReports
 {
-    /// <summary>A broker that was cut off reports everybody, until their connections to it work again.</summary>
-    private static readonly TimeSpan DistrustTime = TimeSpan.FromSeconds(3);
-
     /// <summary>Stores the report in a heartbeat, and updates the sessions that it concerns.</summary>
     public static void Store(ControllerStep step, BrokerSession sender, BrokerHeartbeatRequest heartbeat)
     {
@@ -68,7 +65,7 @@ internal static class SilenceReports
         bool isSilent = step.Options.DetectsSilence && reports >= Witnesses.Required;
         if (session.IsSilent && !isSilent)
         {
-            session.TrustedFrom = step.Now + DistrustTime;
+            session.TrustedFrom = step.Now + Witnesses.DistrustTime;
         }
 
         session.IsSilent = isSilent;

@@ -13,6 +13,9 @@ public static class Witnesses
 
     private const int CountMax = 3;
 
+    /// <summary>A broker that was cut off reports everybody, until their connections to it work again.</summary>
+    public static TimeSpan DistrustTime { get; } = TimeSpan.FromSeconds(3);
+
     /// <summary>
     /// The next active brokers by id, those of other racks first because a rack can fail as a whole. Empty if there
     /// are too few to agree.

@@ -149,6 +149,23 @@ public sealed class TreeObserver
         return hasChanged;
     }
 
+    /// <summary>Sets which brokers are silent (I-57). True if <see cref="Repair"/> may have something to do.</summary>
+    public bool SetSilent(IReadOnlySet<(BrokerId Id, long Epoch)> silent)
+    {
+        bool hasChanged = false;
+        foreach (BrokerRegistration broker in _core.Image.Brokers.Values)
+        {
+            bool isSilent = silent.Contains((broker.Id, broker.Epoch));
+            if (isSilent != (_core.Sessions.Find(broker.Id, broker.Epoch)?.IsSilent ?? false))
+            {
+                _core.Sessions.Open(broker.Id, broker.Epoch).IsSilent = isSilent;
+                hasChanged = true;
+            }
+        }
+
+        return hasChanged;
+    }
+
     /// <summary>The replicas of registered brokers that have a storage error.</summary>
     public ImmutableSortedSet<(TopicIdPartition Partition, BrokerId Broker)> OfflineReplicas() =>
     [

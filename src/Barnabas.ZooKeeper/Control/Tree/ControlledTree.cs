@@ -125,6 +125,8 @@ public sealed class ControlledTree
         }
 
         _observer.SetBrokers(_brokers.Registrations(), now);
+        // While the states may be from a backup, their in-sync replicas prove nothing.
+        _needsRepair |= _observer.SetSilent(isPaused ? [] : _memory.Silent);
         AdoptTopics(changes);
         PauseIfOverwritten();
         AdoptProducerIds(changes);

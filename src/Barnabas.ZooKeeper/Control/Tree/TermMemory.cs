@@ -18,6 +18,9 @@ public sealed class TermMemory(int controllerEpoch, Action<string> warn)
     /// <summary>The registrations whose process is known to have ended.</summary>
     public HashSet<(BrokerId Id, long Epoch)> Ended { get; } = [];
 
+    /// <summary>The registrations that enough witnesses report as silent.</summary>
+    public HashSet<(BrokerId Id, long Epoch)> Silent { get; } = [];
+
     /// <summary>True from the start of a pause of retention until the tree was loaded after its end.</summary>
     internal bool SuspectsExport { get; set; }
 
