@@ -31,14 +31,15 @@ class Workload:
     two of either protocol that reads `source`, and a producer that changes the values of keys in the compacted topic
     `table`."""
 
-    def __init__(self, cluster: Cluster, rate: int, has_kafka: bool, group_protocol: str = "consumer") -> None:
-        """`group_protocol`: that of the second reading group."""
+    def __init__(self, cluster: Cluster, rate: int, has_kafka: bool, group_protocol: str = "consumer",
+                 configs: tuple[str, ...] = ()) -> None:
+        """`group_protocol`: that of the second reading group. `configs`: those of `source` and `copies`."""
         self.cluster = cluster
         # Apache Kafka answers OUT_OF_ORDER_SEQUENCE_NUMBER to a batch behind one that it has refused before it was the
         # leader. librdkafka then raises its epoch and writes stored batches a second time (its issue 4953).
         in_flight = "1" if has_kafka else "5"
         for topic in ("source", "copies"):
-            cluster.create_topic(topic)
+            cluster.create_topic(topic, *configs)
         cluster.create_topic("table", *COMPACTED)
         self.producers = [self.client(name, "produce", "source", str(PARTITIONS), str(rate), in_flight)
                           for name in ("p1", "p2")]

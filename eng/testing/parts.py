@@ -151,6 +151,7 @@ def all_parts() -> list[Part]:
                short="failed-disk full-disk absent-replica zookeeper-restarts"),
         script("Disks", "interop", "tests/Disks/run", short="writes-hang kafka-full", packages=JAVA),
         script("Manual.interop", "interop", "tests/Manual/interop", short="connect", packages=(*JAVA, "curl")),
+        script("Tiered", "interop", "tests/Tiered/run", load=CORES, packages=with_kafka),
         script("MixedQuorum", "interop", "tests/MixedQuorum/run", packages=JAVA),
         script("ClientPeers", "interop", "tests/ClientPeers/run", short="--ci", native=False, minutes=60,
                packages=(*with_kafka, *KERBEROS)),

@@ -7,8 +7,8 @@ internal static class Program
 {
     private const string Usage = """
         usage: SIMULATIONS [--seconds N] [--seeds N] [--first SEED] [--threads N] [--all] [--trace] [--windows]
-          SIMULATIONS  operator, outage, advice, cluster, power, share, zookeeper, zkoperator, entities, migration or
-                       node; with commas, each seed runs with several
+          SIMULATIONS  operator, outage, advice, cluster, power, share, zookeeper, zkoperator, entities, migration,
+                       tiered or node; with commas, each seed runs with several
           --seconds    the time budget; 60 unless --seeds is given
           --first      the first seed; by default derived from the commit
           --all        prints successful runs too
@@ -25,6 +25,7 @@ internal static class Program
         ["cluster"] = static (seed, trace) => new ClusterSimulation(seed, trace: trace).Run(),
         ["power"] = static (seed, trace) => new ClusterSimulation(seed, ClusterPlan.WithPowerFailures, trace).Run(),
         ["share"] = static (seed, trace) => new ClusterSimulation(seed, ShareUsers.Plan, trace).Run(),
+        ["tiered"] = static (seed, trace) => new ClusterSimulation(seed, SimulatedTiers.Plan, trace).Run(),
         ["zookeeper"] = static (seed, trace) => new ClusterSimulation(seed, ClusterPlan.OnZooKeeper, trace).Run(),
         ["entities"] = static (seed, _) => new EntitySimulation(seed).Run(),
         ["migration"] = static (seed, trace) => new MigrationSimulation(seed, trace).Run(),

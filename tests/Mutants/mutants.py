@@ -414,9 +414,8 @@ MUTANTS = [
            "                [.. completion.Unmarked]));\n        }\n\n", CLUSTER),
     Mutant("aborted-not-told", "who reads committed records is told what was aborted (I-35)",
            BROKER + "Handlers/Fetch/FetchReader.cs",
-           "            if (item.Region.Count > 0)\n            {\n                ErrorCode error = item.Partition!.Log.FindAborted(",
-           "            if (item.Region.Count > 0 && !ON)\n            {\n"
-           "                ErrorCode error = item.Partition!.Log.FindAborted(", CLUSTER),
+           "if (item.Region.Count > 0 && item.Remote == RemoteFetchState.None)",
+           "if (item.Region.Count > 0 && item.Remote == RemoteFetchState.None && !ON)", CLUSTER),
     Mutant("reads-open-transactions", "who reads committed records stops at the last stable offset (I-10)",
            REPLICATION + "Partitions/Partition.cs",
            "FetchIsolation.Committed => Log.LastStableOffset,",

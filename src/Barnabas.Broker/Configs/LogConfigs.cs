@@ -32,6 +32,12 @@ internal static class LogConfigs
         MaxCompactionLagMs = Milliseconds(settings.CompactionLagMax),
         MinCleanableDirtyRatio = settings.DirtyRatioMin,
         Preallocate = settings.Preallocate,
+        Tiering = settings.Tiering is not { } tiers ? null : new(tiers.LocalRetentionMs, tiers.LocalRetentionBytes)
+        {
+            CopyLagMs = tiers.CopyLagMs,
+            CopyLagBytes = tiers.CopyLagBytes,
+            IsCopyDisabled = tiers.IsCopyDisabled,
+        },
         Append = new AppendRules
         {
             TimestampType = settings.TimestampSource == TimestampSource.LogAppendTime
@@ -44,7 +50,8 @@ internal static class LogConfigs
             DecompressionLimit = DecompressionLimitOf(settings),
             Compression = settings.Compression,
             CompressionLevel = settings.CompressionLevel,
-            IsCompacted = settings.CleanupPolicies.HasFlag(CleanupPolicies.Compact),
+            // A tiered topic can get this policy only by a later change of the broker's default.
+            IsCompacted = settings.CleanupPolicies.HasFlag(CleanupPolicies.Compact) && settings.Tiering is null,
         },
     };
 

@@ -4,17 +4,17 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Topics that Apache Kafka keeps partly in remote storage (KIP-405). Their replicas stay offline here, with their
-/// files unchanged: as a leader, this broker would announce its first local offset as the start of the log, and Apache
-/// Kafka would delete the remote segments below it.
+/// Topics that are partly in remote storage (KIP-405). On a broker without a store their replicas stay offline, with
+/// their files unchanged: as a leader, it would announce its first local offset as the start of the log, and the next
+/// leader would delete the remote segments below it.
 /// </summary>
 internal static class TieredTopics
 {
     public const string Key = "remote.storage.enable";
 
     public const string OfflineReason =
-        $"Its topic has {Key}=true, and there is no remote storage here. The files are kept unchanged. Move the "
-        + "replica to a broker of Apache Kafka, or turn off remote storage for the topic there.";
+        $"Its topic has {Key}=true, and there is no remote storage here. The files are kept unchanged. Set "
+        + "remote.log.storage.system.enable=true and the store of the other brokers, or move the replica.";
 
     public static bool Contains(MetadataImage image, string topic) =>
         image.ConfigsOf(ConfigResource.Topic(topic)).TryGetValue(Key, out string? value) && IsOn(value);

@@ -29,7 +29,8 @@ public sealed class StorageInfo
     /// <summary>True if all directories are formatted, and fit each other and the mode of the node.</summary>
     public bool IsConsistent { get; private init; }
 
-    public static StorageInfo Read(IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode = false)
+    public static StorageInfo Read(
+        IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode = false, bool hasRemoteStorage = false)
     {
         var found = new List<string>();
         var problems = new List<string>();
@@ -52,7 +53,11 @@ public sealed class StorageInfo
             }
 
             int before = problems.Count;
-            FindTieredTopics(disk, directory, problems);
+            if (!hasRemoteStorage)
+            {
+                FindTieredTopics(disk, directory, problems);
+            }
+
             tiered += problems.Count - before;
             first ??= meta;
             if (first.ClusterId is { } cluster && (meta.ClusterId ?? cluster) != cluster)
@@ -139,7 +144,7 @@ public sealed class StorageInfo
         try
         {
             problems.AddRange(StoredTieredTopics.Read(disk, directory).Select(static topic =>
-                $"Topic {topic} has {TieredTopics.Key}=true. Barnabas has no remote storage, and keeps its replicas "
+                $"Topic {topic} has {TieredTopics.Key}=true. This node has no remote storage, and keeps its replicas "
                 + "offline and unchanged. Leave them on Apache Kafka, or turn off remote storage there first."));
         }
         catch (Exception failure) when (failure is DiskException or SnapshotDamagedException)

@@ -1,11 +1,11 @@
 using System.Net;
-
 using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Security;
 using Barnabas.Storage;
+using Barnabas.Tiering;
 
 namespace Barnabas.Broker;
 
@@ -61,6 +61,16 @@ public sealed class BrokerNode
         get => _node.SchemaValidator;
         init => _node = _node with { SchemaValidator = value };
     }
+
+    /// <summary>Creates the client of S3 for tiered storage; if it is null, only a directory can be used.</summary>
+    public Func<StoreSettings, IObjectStore>? OpenObjectStore
+    {
+        get => _node.OpenObjectStore;
+        init => _node = _node with { OpenObjectStore = value };
+    }
+
+    /// <summary>Null without tiered storage, and before <see cref="Open"/>.</summary>
+    public RemoteLogManager? Tiering => _opened?.Runtime?.Replicas.Tiering;
 
     /// <summary>ZooKeeper mode and the migration. By default they are loaded if the program has them.</summary>
     public ZooKeeperExtension? ZooKeeper
@@ -159,8 +169,13 @@ public sealed class BrokerNode
     /// providers and the lookup of names.
     /// </summary>
     /// <param name="bind">Throws <see cref="NetworkException"/> if no listener can have this address.</param>
-    public IReadOnlyList<string> CheckSettings(Action<IPEndPoint> bind) =>
-        StartCheck.OfSettings(_node, OpeningSteps, bind);
+    public IReadOnlyList<string> CheckSettings(Action<IPEndPoint> bind)
+    {
+        IReadOnlyList<string> problems = StartCheck.OfSettings(_node, OpeningSteps, bind);
+        string? refusal = TieringSetup.OpenStore(_node);
+        _node.RemoteStore?.Dispose();
+        return refusal is null ? problems : [.. problems, refusal];
+    }
 
     /// <summary>
     /// The reasons for which <see cref="Open"/> would refuse the directories or the metadata in them. Blocks. Changes
@@ -181,6 +196,10 @@ public sealed class BrokerNode
         if (_node is { UsesZooKeeper: true, ZooKeeper: null })
         {
             whenFailed(ZooKeeperExtension.Missing);
+        }
+        else if (TieringSetup.OpenStore(_node) is { } refusal)
+        {
+            whenFailed(refusal);
         }
         else if (_node.Configuration.IsZooKeeperMode)
         {

@@ -110,6 +110,7 @@ internal sealed class BrokerServer
         }
 
         _isrChanges.Start();
+        _replicas.Tiering?.Start();
     }
 
     /// <summary>The broker was unfenced for the first time.</summary>

@@ -89,7 +89,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         NodeConfiguration configuration = _node.Configuration;
         // A mailbox and a connection of its own, so that heartbeats wait neither for logs nor behind long requests.
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
-        long intactEpoch = PreviousBroker.IntactEpoch(_directories, Image, _node.Self);
+        long intactEpoch = PreviousBroker.IntactEpoch(_directories, Image, _node.Self, _node.RemoteStore is not null);
         // After the migration a later epoch may equal the last one in ZooKeeper.
         long previousEpoch =
             Image.Migration.IsUnfinished ? MigratingEpoch.InQuorum(_directories, intactEpoch) : intactEpoch;

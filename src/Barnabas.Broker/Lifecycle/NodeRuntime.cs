@@ -256,6 +256,7 @@ internal sealed class NodeRuntime
         _listeners?.Close(isController: false);
         Broker?.StopCoordinators();
         _housekeeping?.Stop();
+        Replicas.Tiering?.Stop();
         Replicas.Cleaner.Stop();
         Replicas.Moves.Stop();
         Replicas.Recovery.Stop();

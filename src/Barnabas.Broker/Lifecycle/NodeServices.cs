@@ -1,6 +1,7 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Security;
+using Barnabas.Tiering;
 
 namespace Barnabas.Broker;
 
@@ -48,6 +49,12 @@ internal sealed record NodeServices(
 
     /// <summary>See <see cref="BrokerNode.SchemaValidator"/>.</summary>
     public ISchemaValidator? SchemaValidator { get; init; }
+
+    /// <summary>See <see cref="BrokerNode.OpenObjectStore"/>.</summary>
+    public Func<StoreSettings, IObjectStore>? OpenObjectStore { get; init; }
+
+    /// <summary>Null without tiered storage, and before the node opens.</summary>
+    public ISegmentStore? RemoteStore { get; set; }
 
     /// <summary>See <see cref="BrokerNode.ZooKeeper"/>.</summary>
     public ZooKeeperExtension? ZooKeeper

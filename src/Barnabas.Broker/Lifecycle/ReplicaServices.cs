@@ -41,6 +41,8 @@ internal sealed class ReplicaServices
             IsEnabled = !configuration.IsZooKeeperMode,
         };
         TopicIds = new TopicIdSyncs(seams.Scheduler);
+        Tiering = TieringSetup.Make(node, shared, source.Controller, Topics);
+        Brokers.RemoteReads = Tiering?.Reads;
         ReplicaFetchers fetchers = new(
             node.Peers,
             Brokers,
@@ -50,7 +52,7 @@ internal sealed class ReplicaServices
             configuration.InterBrokerListenerName,
             seams.Time,
             node.Reasons,
-            FetcherMailboxes.Create(seams.Scheduler, TopicIds));
+            FetcherMailboxes.Create(seams.Scheduler, TopicIds) with { Tiering = Tiering });
         Moves = new ReplicaMoves(
             Directories,
             Assignments,
@@ -107,6 +109,9 @@ internal sealed class ReplicaServices
     public TopicIdSyncs TopicIds { get; }
 
     public LogCleaner Cleaner { get; }
+
+    /// <summary>Null without tiered storage.</summary>
+    public RemoteLogManager? Tiering { get; }
 
     public CoordinatorLeaderships Coordinators { get; }
 

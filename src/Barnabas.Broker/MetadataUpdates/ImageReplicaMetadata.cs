@@ -3,6 +3,7 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
+using Barnabas.Tiering;
 
 namespace Barnabas.Broker;
 
@@ -49,10 +50,13 @@ internal sealed class ImageReplicaMetadata(
         if (_lastTopic?.Topic != topic)
         {
             TopicSettings settings = configs.TopicSettings(Image, topic);
-            LogConfig config = LogConfigs.From(settings);
+            bool lacksStore = settings.Tiering is null && TieredTopics.Contains(Image, topic);
+            // Brokers need their own topics on their disks; Apache Kafka ignores the setting for them, too.
+            bool staysLocal = InternalTopics.Contains(topic) || topic == RemoteLogRecords.Topic;
+            LogConfig config = LogConfigs.From(staysLocal ? settings with { Tiering = null } : settings);
             // One object for all topics without settings of their own.
             _lastConfig = config == _lastConfig ? _lastConfig : config;
-            _lastTopic = new TopicInForce(topic, settings, _lastConfig, TieredTopics.Contains(Image, topic));
+            _lastTopic = new TopicInForce(topic, settings, _lastConfig, lacksStore);
         }
 
         return _lastTopic!;

@@ -18,7 +18,8 @@ internal static class PreviousBroker
     /// The epoch of the last process, or -1 if records may be missing. To be called when all logs are open.
     /// </summary>
     /// <param name="image">The metadata that the logs were opened by.</param>
-    public static long IntactEpoch(LogDirectories directories, MetadataImage image, BrokerId self)
+    public static long IntactEpoch(
+        LogDirectories directories, MetadataImage image, BrokerId self, bool hasStore = false)
     {
         long epoch = directories.All[0].IntactBrokerEpoch;
         bool wasClean = directories.All.All(static directory => directory.WasCleanShutdown);
@@ -27,7 +28,7 @@ internal static class PreviousBroker
                 directory.OfflineReason is null
                 && directory.IntactBrokerEpoch == epoch
                 && !directory.OpenLogs.Any(MayLackNewestRecords))
-            && image.Topics.All.All(topic => HasLogs(image, topic, directories, self, wasClean));
+            && image.Topics.All.All(topic => HasLogs(image, topic, directories, self, wasClean, hasStore));
         if (!isIntact || epoch < 0)
         {
             return -1;
@@ -47,10 +48,10 @@ internal static class PreviousBroker
 
     /// <summary>True if no log is missing that may be needed for its committed records.</summary>
     private static bool HasLogs(
-        MetadataImage image, TopicImage topic, LogDirectories directories, BrokerId self, bool wasClean)
+        MetadataImage image, TopicImage topic, LogDirectories directories, BrokerId self, bool wasClean, bool hasStore)
     {
-        // Their logs are never opened.
-        bool isTiered = TieredTopics.Contains(image, topic.Name);
+        // Without a remote store their logs are never opened.
+        bool isTiered = !hasStore && TieredTopics.Contains(image, topic.Name);
         for (int number = 0; number < topic.PartitionLimit; number++)
         {
             if (!topic.TryGetPartition(number, out PartitionImage? partition)

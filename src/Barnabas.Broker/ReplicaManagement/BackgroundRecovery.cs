@@ -180,7 +180,7 @@ internal sealed class BackgroundRecovery(
         return recovered.ConvertAll(item => (
             item.Replica,
             item.Log is { } log
-                && metadata.ConfigOf(item.Replica.Id.Topic) is { IsTiered: false } inForce
+                && metadata.ConfigOf(item.Replica.Id.Topic) is { LacksStore: false } inForce
                 && item.Replica.Directory.Open(log, inForce.Config).Log is not null));
     }
 

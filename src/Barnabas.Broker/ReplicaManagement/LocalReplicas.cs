@@ -131,10 +131,11 @@ internal sealed class LocalReplicas(
     public void Configure(LocalTopic topic)
     {
         TopicInForce inForce = metadata.ConfigOf(topic.Name);
-        bool isTiered = inForce.IsTiered;
+        bool lacksStore = inForce.LacksStore;
         for (int number = 0; number < topic.PartitionCount; number++)
         {
-            if (topic.Find(number) is { } before && isTiered != (before.OfflineReason == TieredTopics.OfflineReason))
+            if (topic.Find(number) is { } before
+                && lacksStore != (before.OfflineReason == TieredTopics.OfflineReason))
             {
                 Reopen(before);
             }

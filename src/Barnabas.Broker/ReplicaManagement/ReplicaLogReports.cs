@@ -136,7 +136,7 @@ internal sealed class ReplicaLogReports(
             LastEpoch = last.Epoch,
             LastEpochStart = last.StartOffset,
             LogStart = log.LogStartOffset,
-            HasDeletedRecords = log.LogStartOffset > log.FirstSegmentBase,
+            HasDeletedRecords = log.LogStartOffset > (log.Config.Tiering is null ? log.FirstSegmentBase : default),
             HasGap = log.HasGap,
             HighWatermark = log.HighWatermark,
             LogEnd = log.LogEndOffset,

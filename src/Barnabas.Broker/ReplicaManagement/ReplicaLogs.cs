@@ -43,13 +43,13 @@ internal sealed class ReplicaLogs(
         Partition opened;
         Uuid assigned = wanted.DirectoryOf(metadata.Self);
         TopicIdPartition key = new(topicId, id.Partition);
-        bool isTiered = inForce.IsTiered;
-        if (!_isOpened && !isTiered)
+        bool lacksStore = inForce.LacksStore;
+        if (!_isOpened && !lacksStore)
         {
             _lost.Check(id, topicId, wanted, metadata.IsMigrating);
         }
 
-        if (isTiered)
+        if (lacksStore)
         {
             opened = Partition.Offline(id, topicId, brokers, TieredTopics.OfflineReason);
             events.PartitionOffline(id, TieredTopics.OfflineReason);

@@ -32,7 +32,7 @@ internal sealed class StartupRecovery(
         {
             RequireValidation(id, state);
             Uuid assigned = state.DirectoryOf(metadata.Self);
-            if (metadata.ConfigOf(id.Topic) is { IsTiered: false } inForce
+            if (metadata.ConfigOf(id.Topic) is { LacksStore: false } inForce
                 && directories.DirectoryFor(id, assigned == DirectoryId.Unassigned ? null : assigned) is { } directory
                 && directory.Contains(id))
             {

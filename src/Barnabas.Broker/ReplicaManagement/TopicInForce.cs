@@ -6,8 +6,8 @@ using Barnabas.Storage;
 namespace Barnabas.Broker;
 
 /// <summary>The current configuration of a topic, for its replicas.</summary>
-/// <param name="IsTiered">See <see cref="TieredTopics"/>.</param>
-internal sealed record TopicInForce(string Topic, TopicSettings Settings, LogConfig Config, bool IsTiered)
+/// <param name="LacksStore">See <see cref="TieredTopics"/>.</param>
+internal sealed record TopicInForce(string Topic, TopicSettings Settings, LogConfig Config, bool LacksStore)
 {
     /// <summary>Applies what concerns the partition, but not its log.</summary>
     public void ApplyTo(Partition partition, BrokerId self)

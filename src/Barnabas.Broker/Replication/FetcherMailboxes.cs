@@ -7,6 +7,9 @@ namespace Barnabas.Broker;
 /// <param name="Appends">For <see cref="BulkAppend"/> and <see cref="FollowerFlush"/>.</param>
 internal sealed record FetcherMailboxes(IMailbox Repairs, IMailbox Appends, TopicIdSyncs TopicIds)
 {
+    /// <summary>Runs the repairs that need remote storage; null without it.</summary>
+    public RemoteLogManager? Tiering { get; init; }
+
     /// <summary>Each fetcher has one response at a time, so this many leaders are copied from in parallel.</summary>
     private const int AppendThreads = 4;
 

@@ -306,7 +306,11 @@ internal sealed class LeaderFetcher : WorkItem
     {
         while (_core.TryTakeRepair(out LogRepair? repair))
         {
-            if (repair.NeedsLeaderBounds)
+            if (repair.NeedsRemotePrefix)
+            {
+                Bootstrap(repair);
+            }
+            else if (repair.NeedsLeaderBounds)
             {
                 LeaderBounds.SendRequest(_channel, _self, repair, OnBounds);
             }
@@ -316,6 +320,9 @@ internal sealed class LeaderFetcher : WorkItem
             }
         }
     }
+
+    private void Bootstrap(LogRepair repair) => _mailboxes.Tiering!.Bootstrap(
+        repair, error => _channel.Reactor.Post(new ActionItem(() => OnRepaired(repair, error))));
 
     private void OnBounds(LogRepair repair, (Offset Start, Offset End)? bounds)
     {

@@ -54,7 +54,8 @@ internal sealed class TopicAutoCreation(
         {
             CreateShareGroupState();
         }
-        else if (settings.AutoCreate && name != InternalTopics.ClusterMetadata && !InternalTopics.Contains(name))
+        else if (settings.AutoCreate && name != InternalTopics.ClusterMetadata && !InternalTopics.Contains(name)
+            && !(name == Tiering.RemoteLogRecords.Topic && TieringKeys.Enable.In(values)))
         {
             // What this broker does not set is left to the controller, which may be a process of its own.
             CreateTopicsRequest.CreatableTopic topic = new()

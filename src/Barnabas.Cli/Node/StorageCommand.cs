@@ -164,8 +164,11 @@ internal static class StorageCommand
         };
         command.SetAction(parsed => Run(parsed, config, node =>
         {
-            StorageInfo info =
-                StorageInfo.Read(HostSystem.CreateDisk(), DirectoryAccess.DirectoriesOf(node), node.IsZooKeeperMode);
+            StorageInfo info = StorageInfo.Read(
+                HostSystem.CreateDisk(),
+                DirectoryAccess.DirectoriesOf(node),
+                node.IsZooKeeperMode,
+                TieringKeys.Enable.In(node.Values));
             using (StreamLoggerFactory warnings =
                 new(Console.OpenStandardError(), LogFormat.Text, LogLevel.Warning, TimeProvider.System))
             {

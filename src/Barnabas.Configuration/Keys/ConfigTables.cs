@@ -37,6 +37,7 @@ public static class ConfigTables
         SaslKeys.WithEffect,
         SaslKeys.WithoutEffect,
         TokenKeys.WithEffect,
+        TieringKeys.WithEffect,
         TieringKeys.WithoutEffect,
         BalancerKeys.WithEffect,
         ConsoleKeys.WithEffect,
@@ -55,7 +56,7 @@ public static class ConfigTables
     public static ConfigTable DynamicBroker { get; } = new("broker", ReplicationQuotaKeys.All);
 
     public static ConfigTable Topic { get; } = new(
-        "topic", TopicKeys.WithEffect, TopicKeys.WithoutEffect, SchemaValidationKeys.WithEffect);
+        "topic", TopicKeys.WithEffect, SchemaValidationKeys.WithEffect);
 
     public static ConfigTable ClientMetrics { get; } = new("client metrics", ClientMetricsKeys.WithEffect);
 

@@ -75,7 +75,5 @@ public static class ReplicationKeys
             "The receive buffer of a follower's connection."),
         Row("num.replica.alter.log.dirs.threads", Int, null, High, Fixed,
             "How many threads move replicas between directories."),
-        Row("follower.fetch.last.tiered.offset.enable", Bool, "false", Medium, ClusterWide,
-            "Whether an empty follower starts after what was moved to remote storage."),
     ];
 }

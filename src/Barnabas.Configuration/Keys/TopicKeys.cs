@@ -153,6 +153,38 @@ public static class TopicKeys
             "Replicas whose fetching is throttled, as partition:broker pairs or a star.",
             ThrottledReplicas);
 
+    public static readonly ConfigKey<bool> RemoteStorageEnable =
+        Key<bool>("remote.storage.enable", Bool, "false", Medium, Fixed,
+            "Whether segments are moved to remote storage.");
+
+    public static readonly ConfigKey<long> LocalRetentionBytes =
+        Key<long>("local.retention.bytes", Long, "-2", Medium, Fixed,
+            "How much of a tiered partition stays local; -2 follows retention.bytes.",
+            AtLeast(-2));
+
+    public static readonly ConfigKey<long> LocalRetentionMs =
+        Key<long>("local.retention.ms", Long, "-2", Medium, Fixed,
+            "How long records of a tiered partition stay local; -2 follows retention.ms.",
+            AtLeast(-2));
+
+    public static readonly ConfigKey<long> RemoteCopyLagBytes =
+        Key<long>("remote.copy.lag.bytes", Long, "-1", Medium, Fixed,
+            "How many newer bytes must follow a segment before it is copied.",
+            AtLeast(-1));
+
+    public static readonly ConfigKey<long> RemoteCopyLagMs =
+        Key<long>("remote.copy.lag.ms", Long, "0", Medium, Fixed,
+            "How old a segment must be before it is copied.",
+            AtLeast(-1));
+
+    public static readonly ConfigKey<bool> RemoteCopyDisable =
+        Key<bool>("remote.log.copy.disable", Bool, "false", Medium, Fixed,
+            "Whether a tiered topic stops copying and keeps what is there.");
+
+    public static readonly ConfigKey<bool> RemoteDeleteOnDisable =
+        Key<bool>("remote.log.delete.on.disable", Bool, "false", Medium, Fixed,
+            "Whether remote data is deleted when tiering is switched off.");
+
     /// <summary>The keys that this version acts on.</summary>
     internal static IReadOnlyList<ConfigKey> WithEffect { get; } =
     [
@@ -186,31 +218,15 @@ public static class TopicKeys
         LeaderThrottledReplicas,
         FollowerThrottledReplicas,
         DeadLetterGroupEnable,
+        RemoteStorageEnable,
+        LocalRetentionBytes,
+        LocalRetentionMs,
+        RemoteCopyLagBytes,
+        RemoteCopyLagMs,
+        RemoteCopyDisable,
+        RemoteDeleteOnDisable,
         // Read by the controller.
         Key<bool>("unclean.leader.election.enable", Bool, "false", Medium, Fixed,
             "Whether a replica that is not in sync may lead if no other is left, which loses records."),
-    ];
-
-    /// <summary>The keys that are known and checked, and have no effect yet.</summary>
-    internal static IReadOnlyList<ConfigKey> WithoutEffect { get; } =
-    [
-        Row("remote.storage.enable", Bool, "false", Medium, Fixed,
-            "Whether segments are moved to remote storage. No effect yet."),
-        Row("local.retention.bytes", Long, "-2", Medium, Fixed,
-            "How much of a tiered partition stays local; -2 follows retention.bytes.",
-            AtLeast(-2)),
-        Row("local.retention.ms", Long, "-2", Medium, Fixed,
-            "How long records of a tiered partition stay local; -2 follows retention.ms.",
-            AtLeast(-2)),
-        Row("remote.copy.lag.bytes", Long, "-1", Medium, Fixed,
-            "How many newer bytes must follow a segment before it is copied.",
-            AtLeast(-1)),
-        Row("remote.copy.lag.ms", Long, "0", Medium, Fixed,
-            "How old a segment must be before it is copied.",
-            AtLeast(-1)),
-        Row("remote.log.copy.disable", Bool, "false", Medium, Fixed,
-            "Whether a tiered topic stops copying and keeps what is there."),
-        Row("remote.log.delete.on.disable", Bool, "false", Medium, Fixed,
-            "Whether remote data is deleted when tiering is switched off."),
     ];
 }

@@ -19,7 +19,13 @@ internal static class NotYetRules
 
     public static void CheckValues(NodeSource source, ConfigValues values)
     {
-        RefuseUnlessDefault(source, values, "remote.log.storage.system.enable", "there is no remote storage yet");
+        if (TieringKeys.Enable.In(values))
+        {
+            TieringSettings.Check(source, values);
+            RefuseUnlessDefault(
+                source, values, "remote.log.metadata.manager.class.name", "Java plug-ins are not loaded");
+        }
+
         foreach (string name in GuardingPlugIns)
         {
             RefuseUnlessDefault(

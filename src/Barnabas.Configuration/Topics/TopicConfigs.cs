@@ -24,7 +24,7 @@ public static class TopicConfigs
 
         if (problems.Count == 0)
         {
-            CheckTogether(Values(overrides, broker), problems);
+            CheckTogether(Values(overrides, broker), broker, problems);
         }
 
         return problems;
@@ -45,7 +45,7 @@ public static class TopicConfigs
         return new ConfigValues(values);
     }
 
-    private static void CheckTogether(ConfigValues values, List<string> problems)
+    private static void CheckTogether(ConfigValues values, ConfigValues broker, List<string> problems)
     {
         ConfigKey least = Key("min.compaction.lag.ms");
         ConfigKey most = Key("max.compaction.lag.ms");
@@ -55,12 +55,7 @@ public static class TopicConfigs
                 $"conflict topic config setting {least.Name} ({values[least]}) > {most.Name} ({values[most]})");
         }
 
-        ConfigKey remote = Key("remote.storage.enable");
-        if (values[remote] is true)
-        {
-            problems.Add("Tiered Storage functionality is disabled in the broker. "
-                + $"Topic cannot be configured with {remote.Name}=true: there is no remote storage yet.");
-        }
+        problems.AddRange(TopicTiering.Check(values, broker));
     }
 
     private static ConfigKey Key(string name)

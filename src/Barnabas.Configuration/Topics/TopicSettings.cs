@@ -78,6 +78,9 @@ public sealed record TopicSettings
     /// <summary>Null if records need no schema.</summary>
     public SchemaRules? SchemaRules { get; init; }
 
+    /// <summary>Null unless both the topic and the broker have remote storage enabled.</summary>
+    public TopicTiering? Tiering { get; init; }
+
     /// <summary>
     /// The settings of a topic with these overrides on a broker with these values. For overrides that cannot be parsed,
     /// see <see cref="StoredValues"/>.
@@ -115,6 +118,7 @@ public sealed record TopicSettings
             LeaderThrottledReplicas = TopicKeys.LeaderThrottledReplicas.In(values),
             FollowerThrottledReplicas = TopicKeys.FollowerThrottledReplicas.In(values),
             SchemaRules = SchemaRulesOf(values),
+            Tiering = TopicTiering.From(values, broker),
             Compression = compression,
             CompressionLevel = compression switch
             {

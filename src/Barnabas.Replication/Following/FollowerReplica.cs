@@ -88,7 +88,7 @@ public sealed class FollowerReplica
     {
         PartitionLog log = _replica.Log;
         Offset end = Divergence.TruncationPoint(log, leaderEnd);
-        Offset from = Offset.Max(end, log.LogStartOffset);
+        Offset from = Offset.Max(end, log.Local.Start);
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
         bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, requested);
         ErrorCode error = keepsCopy ? log.KeepCopy(from, nowMs) : ErrorCode.None;
@@ -125,6 +125,21 @@ public sealed class FollowerReplica
         {
             return Change(requested, current => current.TruncateFullyAndStartAt(leaderStart, nowMs));
         }
+    }
+
+    /// <summary>Replaces the log by records that are in remote storage. Blocks on the device.</summary>
+    public ErrorCode RestartAfter(RemotePrefix prefix, FetchPosition requested, long nowMs)
+    {
+        PartitionLog log = _replica.Log;
+        ErrorCode error;
+        lock (this)
+        {
+            error = log.Local.RestartAfter(
+                prefix, nowMs, () => log.Config.Tiering is not null && IsCurrent(log, requested));
+        }
+
+        _replica.NotifyWaiters();
+        return error;
     }
 
     /// <summary>Records below this offset are not truncated without a copy.</summary>

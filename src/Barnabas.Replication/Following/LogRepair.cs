@@ -24,6 +24,9 @@ public sealed record LogRepair(
     /// <summary>The fetch offset is out of range at the leader: its start and end offsets decide what to do.</summary>
     public bool NeedsLeaderBounds => LeaderEnd is null && RestartAt is null;
 
+    /// <summary>The leader has the fetch offset only in remote storage, from which the log must be rebuilt.</summary>
+    public bool NeedsRemotePrefix { get; init; }
+
     public ErrorCode Run(long nowMs)
     {
         FollowerReplica follower = Followed.Partition.Follower;

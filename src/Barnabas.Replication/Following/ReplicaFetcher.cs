@@ -225,6 +225,10 @@ public sealed class ReplicaFetcher(
         {
             Repair(new LogRepair(followed, followed.Requested, LeaderEnd: null, RestartAt: null));
         }
+        else if (error == ErrorCode.OffsetMovedToTieredStorage && followed.Partition.Log.Config.Tiering is not null)
+        {
+            Repair(new LogRepair(followed, followed.Requested, null, null) { NeedsRemotePrefix = true });
+        }
         else if (error != ErrorCode.None)
         {
             PauseFor(followed, error, now);

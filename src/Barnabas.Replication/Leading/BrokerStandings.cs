@@ -76,6 +76,9 @@ public sealed class BrokerStandings(BrokerId self)
         set => Volatile.Write(ref _isLeaving, value);
     }
 
+    /// <summary>Null without remote storage. Set before the first partition is opened.</summary>
+    public IRemoteReads? RemoteReads { get; set; }
+
     /// <summary>A disk keeps this broker from following the metadata, so its topics may have been deleted.</summary>
     public bool IsStalled
     {

@@ -74,6 +74,11 @@ public sealed class ReplicaMove
 
         Offset end = _source.LogEndOffset;
         LogRead read = _source.Read(Future.LogEndOffset, bytesMax, end, atLeastOneBatch: true);
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
+        {
+            return SkipRemote(nowMs) ? MoveStep.Copied : MoveStep.Failed;
+        }
+
         if (read.Error is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
         {
             _refusal = read.Message;
@@ -173,6 +178,22 @@ public sealed class ReplicaMove
             {
                 return error;
             }
+        }
+    }
+
+    /// <summary>Restarts the copy at the first local segment.</summary>
+    private bool SkipRemote(long nowMs)
+    {
+        try
+        {
+            return _source.Local.ReadPrefix() is not { } prefix
+                || Future.Local.RestartAfter(prefix, nowMs, static () => true) == ErrorCode.None;
+        }
+        catch (DiskException failure)
+        {
+            // A missing file was just deleted by retention.
+            _refusal = failure.Error == DiskError.NotFound ? null : _source.OnFailure(failure);
+            return _refusal is null;
         }
     }
 

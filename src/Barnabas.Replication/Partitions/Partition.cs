@@ -121,6 +121,9 @@ public sealed class Partition
     /// <summary>What a fetcher does with this partition while another broker leads it.</summary>
     public FollowerReplica Follower { get; }
 
+    /// <summary>Only for a log that has records in remote storage.</summary>
+    public IRemoteReads Remote => _brokers.RemoteReads!;
+
     public static Partition Online(TopicPartition id, Uuid topicId, BrokerStandings brokers, PartitionLog log) =>
         new(id, topicId, brokers, log, null);
 
@@ -223,6 +226,20 @@ public sealed class Partition
 
         NotifyWaiters();
         return error;
+    }
+
+    /// <summary>Gives up remote records before an offset, if this broker still leads in the epoch.</summary>
+    public void ExpireRemote(Offset before, LeaderEpoch epoch)
+    {
+        using (_replica.Enter())
+        {
+            if (Leadership.Check(epoch) == ErrorCode.None)
+            {
+                Log.AdvanceLogStartOffset(before);
+            }
+        }
+
+        NotifyWaiters();
     }
 
     /// <summary>The topic's configuration has changed.</summary>

@@ -74,6 +74,9 @@ public sealed record LogConfig
     /// <summary><c>preallocate</c>: reserve the space for a whole segment at once instead of in steps.</summary>
     public bool Preallocate { get; init; }
 
+    /// <summary>Null unless the log's oldest records may be in remote storage.</summary>
+    public TieringConfig? Tiering { get; init; }
+
     /// <summary>
     /// The age at which a segment is rolled. The active segment is never compacted, so <c>max.compaction.lag.ms</c>
     /// also limits it.

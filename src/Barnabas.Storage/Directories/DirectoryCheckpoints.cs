@@ -246,7 +246,7 @@ internal sealed class DirectoryCheckpoints(
     /// <summary>
     /// Writes the high watermarks, then the log start offsets. The latter file only contains logs that start within a
     /// segment, or whose deleted segments may reappear after a power failure. For others the name of the first segment
-    /// says where the log starts.
+    /// says where the log starts, unless it is tiered.
     /// </summary>
     public void WriteLogStartOffsets()
     {
@@ -527,7 +527,8 @@ internal sealed class DirectoryCheckpoints(
     }
 
     private Dictionary<TopicPartition, Offset> CollectLogStarts() => Collect(found.LogStartOffsets, static log =>
-        log.LogStartOffset > Offset.Min(log.Contents.Segments.All[0].BaseOffset, log.Flusher.DurableBase)
+        log.Config.Tiering is not null
+        || log.LogStartOffset > Offset.Min(log.Contents.Segments.All[0].BaseOffset, log.Flusher.DurableBase)
             ? log.LogStartOffset
             : Offset.None);
 

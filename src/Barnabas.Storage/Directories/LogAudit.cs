@@ -47,6 +47,12 @@ public static class LogAudit
     public static Offset UnexpiredFrom(PartitionLog log, long nowMs)
     {
         (LogConfig config, Offset from, Offset end) = (log.Config, log.LogStartOffset, log.LogEndOffset);
+        if (log.Local.HasRemotePrefix)
+        {
+            // Only the leader expires remote records, and it has not.
+            return from;
+        }
+
         if (config is { CleanupDelete: true, RetentionMs: >= 0 }
             && log.FindOffsetByTimestamp(Math.Max(0, nowMs - config.RetentionMs)) is { Error: ErrorCode.None } first)
         {

@@ -124,6 +124,13 @@ public sealed class LeaderEpochCache
         }
     }
 
+    internal void Prepend(ReadOnlySpan<EpochEntry> earlier)
+    {
+        LeaderEpochCache all = new();
+        all.Load([.. earlier, .. _entries]);
+        Publish(all._entries);
+    }
+
     internal void Clear()
     {
         if (_entries.Length > 0)

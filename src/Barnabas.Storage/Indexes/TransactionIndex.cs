@@ -245,7 +245,7 @@ internal sealed class TransactionIndex(SegmentFiles files, Offset baseOffset)
         return file.Read(slot, PositionOf(index)) == EntrySize ? ReadEntry(slot, out _) : null;
     }
 
-    private static AbortedTransaction ReadEntry(ReadOnlySpan<byte> slot, out short version)
+    public static AbortedTransaction ReadEntry(ReadOnlySpan<byte> slot, out short version)
     {
         version = BinaryPrimitives.ReadInt16BigEndian(slot);
         return new AbortedTransaction(

@@ -356,9 +356,11 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
         }
     }
 
-    private void WriteEpochsLocked()
+    private void WriteEpochsLocked() => WriteEpochs(EpochsToWrite());
+
+    /// <summary>Only within <see cref="WhileNothingIsFlushed"/>.</summary>
+    public void WriteEpochs(EpochEntry[] epochs)
     {
-        EpochEntry[] epochs = EpochsToWrite();
         if (!epochs.AsSpan().SequenceEqual(_epochsWritten))
         {
             // The same temporary file is used, so its previous content is lost.

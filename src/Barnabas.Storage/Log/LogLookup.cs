@@ -126,8 +126,7 @@ internal static class LogLookup
     }
 
     /// <summary>
-    /// The first record with at least this timestamp, or the first one with the largest timestamp of all. There is no
-    /// tiered storage, so searches in it find nothing.
+    /// The first record with at least this timestamp, or the first one with the largest timestamp of all.
     /// </summary>
     public static TimestampOffset FindRecord(
         LogState log, Segment[] segments, long timestamp, LogServices services)

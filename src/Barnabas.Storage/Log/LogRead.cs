@@ -9,6 +9,7 @@ public readonly record struct LogRead
 {
     /// <summary>
     /// None, OffsetOutOfRange, KafkaStorageError, or CorruptMessage if there is no valid batch where one is expected.
+    /// OffsetMovedToTieredStorage if the offset is only in remote storage.
     /// </summary>
     public ErrorCode Error { get; internal init; }
 
@@ -43,5 +44,15 @@ public readonly record struct LogRead
 
     internal static LogRead Cold => new() { IsCold = true };
 
-    internal static LogRead Failed(ErrorCode error, string message) => new() { Error = error, Message = message };
+    /// <summary>Records that were read elsewhere, with more after them.</summary>
+    public static LogRead Of(FileRegion region, Offset baseOffset, Offset limit, int firstBatchSize) => new()
+    {
+        Region = region,
+        BaseOffset = baseOffset,
+        Limit = limit,
+        FirstBatchSize = firstBatchSize,
+        HasMoreSegments = true,
+    };
+
+    public static LogRead Failed(ErrorCode error, string message) => new() { Error = error, Message = message };
 }

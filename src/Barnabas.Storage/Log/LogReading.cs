@@ -33,6 +33,11 @@ internal static class LogReading
                 return OutOfRange(log, from);
             }
 
+            if (from < end.Offset && IsRemote(log, segments, from))
+            {
+                return LogRead.Failed(ErrorCode.OffsetMovedToTieredStorage, "The offset is in remote storage");
+            }
+
             // A response that is full already needs neither the file nor its indexes, which would displace others.
             bool isFull = maxBytes <= 0 && !atLeastOneBatch;
             if (from >= limit || from == end.Offset || isFull)
@@ -98,7 +103,9 @@ internal static class LogReading
         }
 
         // Read after the segments: if the start is still low enough, none of them was missing.
-        return from < log.Marks.LogStart ? ErrorCode.OffsetOutOfRange : ErrorCode.None;
+        return from < log.Marks.LogStart ? ErrorCode.OffsetOutOfRange
+            : IsRemote(log, segments, from) ? ErrorCode.OffsetMovedToTieredStorage
+            : ErrorCode.None;
     }
 
     /// <summary>See <see cref="PartitionLog.FindOffsetByTimestamp"/>.</summary>
@@ -117,6 +124,7 @@ internal static class LogReading
             return timestamp switch
             {
                 SearchedTimestamp.Latest => new(ErrorCode.None, -1, log.Marks.LogEnd, log.Contents.Epochs.Latest),
+                <= SearchedTimestamp.EarliestLocal when log.Config.Tiering is not null => FindTierBound(log, timestamp),
                 SearchedTimestamp.Earliest or SearchedTimestamp.EarliestLocal => new(
                     ErrorCode.None, -1, log.Marks.LogStart, log.Contents.Epochs.EpochAt(log.Marks.LogStart)),
                 _ => LogLookup.FindRecord(
@@ -137,6 +145,21 @@ internal static class LogReading
             log.Health.OnFailure(failure);
             return TimestampOffset.None with { Error = ErrorCode.KafkaStorageError };
         }
+    }
+
+    private static bool IsRemote(LogState log, Segment[] segments, Offset offset) =>
+        offset < segments[0].BaseOffset && log.Config.Tiering is not null;
+
+    private static TimestampOffset FindTierBound(LogState log, long timestamp)
+    {
+        Offset copied = log.CopiedEnd;
+        Offset offset = timestamp switch
+        {
+            SearchedTimestamp.EarliestLocal => log.LocalStart,
+            SearchedTimestamp.EarliestPendingUpload => copied,
+            _ => copied > log.Marks.LogStart ? copied + -1 : Offset.None,
+        };
+        return new(ErrorCode.None, -1, offset, log.Contents.Epochs.EpochAt(offset));
     }
 
     // True if retention, truncation or compaction removed a segment after the list was read, or if the log was moved to

@@ -35,7 +35,36 @@ internal sealed class LogState(
                 Health.OnCompacted(Marks.LogEnd);
             }
 
+            if (Config.Tiering is not null && value.Tiering is null)
+            {
+                GiveUpRemote();
+            }
+
             Volatile.Write(ref _config, value);
+        }
+    }
+
+    /// <summary>The first offset on the local disk.</summary>
+    public Offset LocalStart => Offset.Max(Contents.Segments.All[0].BaseOffset, Marks.LogStart);
+
+    /// <summary>What was last found in remote storage; null while that is unknown.</summary>
+    public CopiedRange? Copied
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The first local offset that is not known to be in remote storage.</summary>
+    public Offset CopiedEnd
+    {
+        get
+        {
+            Offset start = LocalStart;
+            // The log may have been truncated since.
+            return Copied is { } range && range.From <= start && range.End <= Marks.LogEnd
+                && Contents.Epochs.EpochAt(range.End + -1) == range.LastEpoch
+                    ? Offset.Max(start, range.End)
+                    : start;
         }
     }
 
@@ -100,4 +129,14 @@ internal sealed class LogState(
 
     /// <summary>To be called after a transaction began or ended. Under the gate.</summary>
     public void PublishFirstUnstable() => Marks.SetFirstUnstable(Contents.Producers.FirstUnstableOffset);
+
+    private void GiveUpRemote()
+    {
+        lock (Gate)
+        {
+            Copied = null;
+            SetBounds(LocalStart, Marks.LogEnd);
+            Contents.Epochs.TruncateFromStart(Marks.LogStart);
+        }
+    }
 }

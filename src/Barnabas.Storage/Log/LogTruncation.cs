@@ -23,7 +23,8 @@ internal static class LogTruncation
         int index = SegmentStore.Floor(segments, offset);
         if (index < 0 || offset < log.Marks.LogStart)
         {
-            Restart(log, flusher, offset, nowMs);
+            // Within remote storage the state of the producers is unknown, and the log start offset must not rise.
+            Restart(log, flusher, Offset.Min(offset, log.Marks.LogStart), nowMs);
             return;
         }
 
@@ -79,6 +80,24 @@ internal static class LogTruncation
     }
 
     /// <summary>
+    /// See <see cref="LocalTier.RestartAfter"/>. Epochs and producers are durable before the new segment exists. Until
+    /// then recovery finds an empty log, and discards them.
+    /// </summary>
+    public static void RestartAfter(LogState log, LogFlusher flusher, RemotePrefix prefix, long nowMs)
+    {
+        flusher.SyncTopicId();
+        Restart(log, flusher, prefix.LogStart, nowMs);
+        Complete(log);
+        flusher.WriteEpochs(prefix.Epochs.ToArray());
+        log.Contents.Snapshots.Import(prefix.End, prefix.Producers);
+        ReplaceSegments(log, flusher, prefix.End, nowMs);
+        log.Contents.Epochs.Prepend(prefix.Epochs.Span);
+        log.SetBounds(prefix.LogStart, prefix.End);
+        log.Marks.MoveHighWatermark(prefix.End);
+        CompleteUnlessFull(log);
+    }
+
+    /// <summary>
     /// Restarts an empty log with a batch that begins before the log start offset: the segment must have the offset of
     /// the batch. The log start offset does not change.
     /// </summary>
@@ -116,7 +135,12 @@ internal static class LogTruncation
         {
             Complete(log);
             result = Decide(log, services, nowMs, static segment => segment.Timestamps.MaxOrLastModified());
-            if (result.Segments == log.Contents.Segments.All.Length && !TryRoll(log, flusher, services.Entropy, nowMs))
+            if (log.Config.Tiering is { IsCopyDisabled: false })
+            {
+                result = result with { Segments = CountCopied(log, flusher, services, result.Segments, nowMs) };
+            }
+            else if (result.Segments == log.Contents.Segments.All.Length
+                && !TryRoll(log, flusher, services.Entropy, nowMs))
             {
                 // Deleting the sealed segments makes room for the next attempt.
                 result = result with { Segments = result.Segments - 1 };
@@ -140,6 +164,25 @@ internal static class LogTruncation
         return result;
     }
 
+    /// <summary>
+    /// How many of the segments that are due are not needed here. Below the recovery point their epochs are durable. An
+    /// active segment that is due is rolled, so that it gets copied.
+    /// </summary>
+    private static int CountCopied(LogState log, LogFlusher flusher, LogServices services, int due, long nowMs)
+    {
+        Segment[] segments = log.Contents.Segments.All;
+        Offset end = Offset.Max(log.LocalStart, Offset.Min(log.CopiedEnd, flusher.RecoveryPoint));
+        int copied = SegmentStore.Floor(segments, end);
+        if (due == segments.Length && copied == due - 1)
+        {
+            TryRoll(log, flusher, services.Entropy, nowMs);
+        }
+
+        // Remote storage has what is missing here.
+        int beforeGapEnd = log.Health.GapEnd <= end ? SegmentStore.Floor(segments, log.Health.GapEnd) : 0;
+        return Math.Max(beforeGapEnd, Math.Min(due, copied));
+    }
+
     /// <summary>False if the disk has no room for a new segment.</summary>
     private static bool TryRoll(LogState log, LogFlusher flusher, IEntropy entropy, long nowMs)
     {
@@ -161,11 +204,13 @@ internal static class LogTruncation
     private static long[] Take(LogState log, int count)
     {
         // The log start offset comes first: a reader that misses a file checks it to find out why.
-        Offset start = Offset.Max(log.Marks.LogStart, log.Contents.Segments.All[count].BaseOffset);
+        Offset first = log.Contents.Segments.All[count].BaseOffset;
+        bool areRemote = log.Config.Tiering is { IsCopyDisabled: false };
+        Offset start = areRemote ? log.Marks.LogStart : Offset.Max(log.Marks.LogStart, first);
         log.SetBounds(start, log.Marks.LogEnd);
         log.Contents.Segments.TakeOldest(count);
         log.Contents.Epochs.TruncateFromStart(start);
-        return log.Contents.Snapshots.TakeOutside(start, log.Marks.LogEnd);
+        return log.Contents.Snapshots.TakeOutside(Offset.Max(start, first + -1), log.Marks.LogEnd);
     }
 
     /// <summary>
@@ -202,10 +247,25 @@ internal static class LogTruncation
                 segments[i].Size);
         }
 
+        LogConfig config = log.Config;
+        if (config.Tiering is { IsCopyDisabled: false } tiering)
+        {
+            config = config with
+            {
+                CleanupDelete = true,
+                RetentionMs = tiering.LocalRetentionMs,
+                RetentionBytes = tiering.LocalRetentionBytes,
+            };
+            // A timestamp in the future keeps the records, but need not keep them on this disk.
+            Func<Segment, long> ofRecords = largestTimestamp;
+            largestTimestamp = segment =>
+                ofRecords(segment) is var time && time <= nowMs ? time : segment.Files.LastModifiedMs();
+        }
+
         return Retention.Decide(
             summaries,
             index => largestTimestamp(FirstWithRecords(segments.AsSpan(index))),
-            services.IsRetentionPaused ? log.Config with { CleanupDelete = false } : log.Config,
+            services.IsRetentionPaused ? config with { CleanupDelete = false } : config,
             log.Marks.LogStart,
             log.Marks.HighWatermark,
             nowMs);

@@ -34,7 +34,8 @@ public sealed class PartitionLog
         Recovery = opened.Report;
         IsNew = opened.IsNew;
         _services = services;
-        LogMarks marks = new(opened.LogStartOffset, opened.EndOffset, highWatermark);
+        Offset firstLocal = opened.Contents.Segments.All[0].BaseOffset;
+        LogMarks marks = new(opened.LogStartOffset, opened.EndOffset, Offset.Max(highWatermark, firstLocal));
         _state = new LogState(this, identity, config, opened.Contents, marks, host)
         {
             // The directory adds the log to the changed ones when it has listed it.
@@ -93,6 +94,8 @@ public sealed class PartitionLog
 
     /// <summary>The first offset of the log. Increases with retention and DeleteRecords.</summary>
     public Offset LogStartOffset => _state.Marks.LogStart;
+
+    public LocalTier Local => new(this, _state);
 
     /// <summary>The offset of the next record.</summary>
     public Offset LogEndOffset => _state.Marks.LogEnd;
@@ -184,7 +187,7 @@ public sealed class PartitionLog
     public bool HasLostRecords => _state.Health.HasLostRecords;
 
     /// <summary>Records above the start offset are known to be missing, because files were deleted (I-56).</summary>
-    public bool HasGap => GapEnd > LogStartOffset;
+    public bool HasGap => GapEnd > _state.LocalStart;
 
     /// <inheritdoc cref="LogHealth.GapEnd"/>
     public Offset GapEnd => _state.Health.GapEnd;
@@ -602,7 +605,7 @@ public sealed class PartitionLog
 
     private ErrorCode Change(Action<PartitionLog> work) => Locked(log => log.Guarded(work));
 
-    private ErrorCode Guarded(Action<PartitionLog> work)
+    internal ErrorCode Guarded(Action<PartitionLog> work)
     {
         if (OfflineReason is not null)
         {

@@ -10,4 +10,8 @@ namespace Barnabas.Storage;
 /// end later begin at or after it.
 /// </param>
 public readonly record struct AbortedTransaction(
-    long ProducerId, Offset FirstOffset, Offset LastOffset, Offset LastStableOffset);
+    long ProducerId, Offset FirstOffset, Offset LastOffset, Offset LastStableOffset)
+{
+    /// <summary>Reads an entry of a <c>.txnindex</c> file, without checking it.</summary>
+    public static AbortedTransaction Parse(ReadOnlySpan<byte> entry) => TransactionIndex.ReadEntry(entry, out _);
+}

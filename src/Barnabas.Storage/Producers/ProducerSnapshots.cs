@@ -186,6 +186,14 @@ internal sealed class ProducerSnapshots(IDisk disk, string directory, List<Offse
         return Take(offset => !bases.Contains(offset) && offset != _offsets[^1]);
     }
 
+    /// <summary>Writes the snapshot of another replica durably.</summary>
+    public void Import(Offset offset, byte[] content)
+    {
+        Note(offset.Value);
+        Write(offset.Value, content, sync: true);
+        disk.SyncDirectory(directory);
+    }
+
     private long[] Take(Predicate<long> isTaken)
     {
         long[] taken = Array.FindAll(_offsets, isTaken);

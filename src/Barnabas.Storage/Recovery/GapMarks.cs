@@ -89,7 +89,7 @@ internal sealed class GapMarks(IDisk disk, SegmentGaps gaps)
     {
         Segment[] segments = log.Contents.Segments.All;
         int next = SegmentStore.Floor(segments, end);
-        return end > log.LogStartOffset
+        return end > log.Local.Start
             && end <= log.LogEndOffset
             && !(next > 0 && segments[next].BaseOffset == end && gaps.EndOf(log, segments[next - 1]) == end);
     }

@@ -542,7 +542,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             disk.SyncDirectory(opening.Directory);
         }
 
-        return Offset.Max(opening.LogStartOffset, _segments[0].BaseOffset);
+        return Offset.Max(opening.LogStartOffset, opening.Config.Tiering is null ? _segments[0].BaseOffset : default);
     }
 
     private void StartEmpty(Offset offset)

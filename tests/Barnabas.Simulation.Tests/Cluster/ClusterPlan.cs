@@ -69,6 +69,9 @@ internal sealed record ClusterPlan
     /// <summary>Members of a share group; see <see cref="ShareUsers.Plan"/>.</summary>
     public int ShareMembers { get; init; }
 
+    /// <summary>See <see cref="SimulatedTiers"/>.</summary>
+    public bool IsTiered { get; init; }
+
     /// <summary>The size of the ensemble in ZooKeeper mode; 0 in KRaft mode.</summary>
     public int ZooKeepers { get; init; }
 
@@ -91,6 +94,7 @@ internal sealed record ClusterPlan
         ZooKeepers = ZooKeepers,
         VerifiesPartitions = VerifiesPartitions,
         Properties = $"log.flush.interval.messages={(FlushesFirst ? 1 : long.MaxValue)}"
+            + (IsTiered ? $"\n{SimulatedTiers.Properties}" : "")
             + (ShareMembers > 0 ? $"\n{ShareUsers.Properties}" : "")
             + (ZooKeepers > 0 ? $"\ninter.broker.protocol.version={Protocol}" : ""),
     };
@@ -190,6 +194,7 @@ internal sealed record ClusterPlan
         + $"{(TableRetentionMs is { } kept ? $"a table that keeps deletions for {kept} ms" : "no table")}"
         + $"{(TableExpires ? " and expires" : "")}, {(Release is null ? "" : $"release {Release}, ")}"
         + $"{(ShareMembers > 0 ? $"{ShareMembers} share members, " : "")}"
+        + $"{(IsTiered ? "tiered, " : "")}"
         + $"{(HasZombies ? "zombies, " : "")}{(BeginsWithOutage ? "an outage first, " : "")}"
         + $"{BatchesInFlight} in flight, {Faults} times {Kinds}";
 }

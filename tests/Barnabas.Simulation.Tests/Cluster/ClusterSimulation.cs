@@ -15,6 +15,7 @@ internal sealed class ClusterSimulation
     private readonly SimulatedCluster _cluster;
     private readonly ClusterUsers _users;
     private readonly ShareUsers? _shares;
+    private readonly SimulatedTiers? _tiers;
     private readonly ClusterFaults _faults;
     private readonly ClusterOperator _operator;
 
@@ -27,6 +28,7 @@ internal sealed class ClusterSimulation
         Plan = ClusterPlan.Draw(_world.Random.Split());
         Plan = change?.Invoke(Plan) ?? Plan;
         _cluster = new SimulatedCluster(_world, Plan, Findings);
+        _tiers = Plan.IsTiered ? new SimulatedTiers(_world, _cluster, Findings) : null;
         _users = new ClusterUsers(_world, _cluster, Plan, Findings);
         _operator = _users.NewOperator();
         _shares = Plan.ShareMembers > 0 ? new ShareUsers(_world, _cluster, Plan, Findings) : null;
@@ -90,9 +92,11 @@ internal sealed class ClusterSimulation
         {
             _faults.RunFor(_world.Random.Between(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(4)));
             _shares?.Faults.Strike(_operator, _faults.RunFor);
+            _tiers?.Strike();
             _faults.Strike();
         }
 
+        _tiers?.Heal();
         _faults.Heal();
         if (Recover() && _users.Finish(_operator) && _shares?.Finish(_users) != false)
         {
@@ -159,9 +163,15 @@ internal sealed class ClusterSimulation
             return;
         }
 
+        if (_tiers?.ReadAgain(_users) == false)
+        {
+            return;
+        }
+
         // The followers' next fetch, for the last markers.
         _world.RunFor(TimeSpan.FromSeconds(2));
+        Func<string, int, long> from = _tiers is null ? _users.DeletedUpTo : _tiers.LocalEverywhereFrom;
         _cluster.Nodes.ForEach(static node => node.Stop(SimulatedEnd.Kill));
-        ReplicaComparison.Run(_cluster, _cluster.Nodes[0].Image, _users.DeletedUpTo, Findings);
+        ReplicaComparison.Run(_cluster, _cluster.Nodes[0].Image, from, Findings);
     }
 }

@@ -134,7 +134,7 @@ internal sealed class ClusterUsers
                 // Only segments that are complete are compacted.
                 ("segment.ms", "500"),
                 ("min.cleanable.dirty.ratio", "0.01"));
-        }));
+        }, _plan.IsTiered ? SimulatedTiers.TopicConfigs : []));
         return _cluster.Settle(() => done && _cluster.IsWhole(), "make topics");
     }
 
@@ -203,7 +203,7 @@ internal sealed class ClusterUsers
         return _cluster.Settle(_cluster.IsWhole, "complete its reassignments");
     }
 
-    private bool ReadReplicas()
+    public bool ReadReplicas()
     {
         List<PartitionReader> readers = [.. _partitions.SelectMany(static partition => partition.AddReaders())];
         InTurn(() => readers.ForEach(static reader => reader.Read()));
@@ -273,6 +273,18 @@ internal sealed class ClusterUsers
                     $"{copies.Name} of {reader.Name}: {Values.FirstDifference(written, copied)} (I-33, I-35, I-37)");
             }
         }
+    }
+
+    /// <summary>New readers must see the same transactions as those that have read them at once.</summary>
+    public bool ReadCopiesAgain()
+    {
+        for (int i = 0; i < _copies.Count; i++)
+        {
+            _copies[i] = new PartitionReader(NewClient($"late-copies-{i}"), TransactionalCopier.Target, i, _findings);
+            InTurn(_copies[i].Read);
+        }
+
+        return ReadCopies();
     }
 
     private bool ReadCopies()

@@ -7,6 +7,7 @@ using Barnabas.Metadata;
 using Barnabas.Platform;
 using Barnabas.Raft;
 using Barnabas.Storage;
+using Barnabas.Tiering;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -93,6 +94,11 @@ internal sealed class SimulatedBroker
 
     public TrafficCounters Traffic => _broker!.Traffic;
 
+    /// <summary>The bucket of tiered storage, for the next start.</summary>
+    public IObjectStore? Bucket { get; set; }
+
+    public RemoteLogManager? Tiering => _broker!.Tiering;
+
     public BrokerGauges Gauges => _broker!.Gauges!;
 
     /// <summary>
@@ -156,6 +162,7 @@ internal sealed class SimulatedBroker
             // A third of the processes append nearly all replicated records on other threads.
             PeerBufferBytes = (Id + Starts) % 3 == 0 ? 128 : null,
             ReportsUnwritable = ReportsUnwritable,
+            OpenObjectStore = _ => Bucket!,
         };
         _broker.Open(() => IsReady = true, reason => Failure = reason);
     }

@@ -85,7 +85,7 @@ internal sealed class LogChecker(
     private static DescribeClusterResponse.MeasuredLog Measure(LogDirectory directory, PartitionLog log, LogRange range)
     {
         Offset compactedTo = LogAudit.CompactedTo(directory, log);
-        Offset from = Offset.Max(new(range.From), Offset.Max(log.LogStartOffset, compactedTo));
+        Offset from = Offset.Max(new(range.From), Offset.Max(log.Local.Start, compactedTo));
         Offset to = Offset.Min(new(range.To), log.HighWatermark);
         return new()
         {

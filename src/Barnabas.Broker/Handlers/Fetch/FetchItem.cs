@@ -42,6 +42,8 @@ internal struct FetchItem : INamesPartition
     /// </summary>
     public bool IsCold;
 
+    public RemoteFetchState Remote;
+
     /// <summary>The offset up to which the last read could see.</summary>
     public Offset SeenLimit;
 

@@ -74,6 +74,9 @@ internal sealed class FetchJob : WorkItem, IColdReader
         /// <summary>To <see cref="HighWatermarkDelay"/>.</summary>
         Shortened,
 
+        /// <summary>Remote storage is being read, for at most <c>remote.fetch.max.wait.ms</c>.</summary>
+        Remote,
+
         /// <summary>It responds with whatever the next read finds.</summary>
         Expired,
     }
@@ -218,7 +221,12 @@ internal sealed class FetchJob : WorkItem, IColdReader
 
         AddWoken();
         Authorize();
-        bool isResponse = Read(mayWait, out bool isCold) || _waitLimit == WaitLimit.Expired;
+        bool isResponse = Read(mayWait, out bool isCold, out IRemoteReads? loading) || _waitLimit >= WaitLimit.Remote;
+        if (loading is not null && WaitsFor(loading))
+        {
+            return;
+        }
+
         if (isCold || (isResponse && !mayWait && ColdFetchItems.HasColdRegion(Items)))
         {
             _request.Parked = this;
@@ -245,6 +253,25 @@ internal sealed class FetchJob : WorkItem, IColdReader
                 ShortenWait();
             }
         }
+    }
+
+    /// <summary>As in Apache Kafka, this replaces the request's own wait, even if that is zero.</summary>
+    private bool WaitsFor(IRemoteReads loading)
+    {
+        if (_waitLimit == WaitLimit.MaxWait || _stage == Stage.Reading)
+        {
+            if (_stage == Stage.Reading)
+            {
+                Park();
+                // The read may have ended before that.
+                _mailbox.Post(this);
+            }
+
+            _waitLimit = WaitLimit.Remote;
+            _mailbox.Arm(_deadline, loading.FetchWaitMax);
+        }
+
+        return _waitLimit == WaitLimit.Remote;
     }
 
     private void AddWoken()
@@ -298,14 +325,14 @@ internal sealed class FetchJob : WorkItem, IColdReader
     }
 
     /// <summary>Reads every partition; true if the result can be sent.</summary>
-    private bool Read(bool mayWait, out bool isCold)
+    private bool Read(bool mayWait, out bool isCold, out IRemoteReads? loading)
     {
         bool urgent = false;
         bool hasPartition = HasSleeping;
         int left = MaxBytes;
         // Replicas that are in sync wait for the whole response, and so do their producers.
         int leftForThrottled = Math.Max(MinBytes, Reader.Follower?.Quota.PortionBytes(_mailbox.Now) ?? int.MaxValue);
-        isCold = false;
+        (isCold, loading) = (false, null);
         _found = 0;
         for (int i = 0; i < _count; i++)
         {
@@ -315,7 +342,14 @@ internal sealed class FetchJob : WorkItem, IColdReader
             int maxBytes = Math.Min(Math.Min(item.MaxBytes, left), isThrottled ? leftForThrottled : int.MaxValue);
             // The first partition with records returns at least one batch, even if that is larger than the limits
             // (KIP-74).
-            Reader.Read(ref item, maxBytes, atLeastOneBatch: _found == 0, mayWait, _mailbox.Now);
+            Reader.Read(ref item, maxBytes, atLeastOneBatch: _found == 0 && loading is null, mayWait, _mailbox.Now);
+            if (item is { Remote: >= RemoteFetchState.Loading, Region.Count: 0, Error: ErrorCode.None })
+            {
+                // No more is loaded than fits into the response.
+                left -= Math.Max(0, maxBytes);
+                loading = item.Remote == RemoteFetchState.Loading ? item.Partition!.Remote : loading;
+            }
+
             leftForThrottled = Math.Max(0, leftForThrottled - (isThrottled ? item.Region.Count : 0));
             _found += item.Region.Count;
             left = Math.Max(0, left - item.Region.Count);

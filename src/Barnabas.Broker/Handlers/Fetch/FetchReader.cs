@@ -36,6 +36,7 @@ internal readonly record struct FetchReader
         item.NearerReplica = null;
         item.HasMoreSegments = false;
         item.IsCold = false;
+        item.Remote = RemoteFetchState.None;
         if (item.Partition is not { } partition)
         {
             Refuse(ref item, item.Error);
@@ -97,6 +98,12 @@ internal readonly record struct FetchReader
         LogRead read = Follower is null
             ? log.Read(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait)
             : log.ReadForFollower(item.FetchOffset, maxBytes, limit, atLeastOneBatch, mayWait);
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage && Follower is null)
+        {
+            (item.Remote, read, item.Aborted) =
+                partition.Remote.Read(partition, item.FetchOffset, maxBytes, Isolation, atLeastOneBatch);
+        }
+
         ErrorCode error = read.Error switch
         {
             ErrorCode.None => Note(ref item, partition, now),
@@ -112,6 +119,12 @@ internal readonly record struct FetchReader
             }
 
             Refuse(ref item, error);
+            if (error == ErrorCode.OffsetMovedToTieredStorage)
+            {
+                // A follower of Apache Kafka takes its log start offset from this response.
+                TakeMarks(ref item, log);
+            }
+
             return;
         }
 
@@ -136,6 +149,7 @@ internal readonly record struct FetchReader
         }
 
         if (partition.CheckServing(item.CurrentLeaderEpoch, MayReadFromFollower) != ErrorCode.None
+            || item.Remote != RemoteFetchState.None
             || partition.Log.OfflineReason is not null)
         {
             return true;
@@ -166,10 +180,15 @@ internal readonly record struct FetchReader
 
         foreach (ref FetchItem item in items)
         {
-            if (item.Region.Count > 0)
+            if (item.Region.Count > 0 && item.Remote == RemoteFetchState.None)
             {
                 ErrorCode error = item.Partition!.Log.FindAborted(item.FetchOffset, item.RegionLimit, out item.Aborted);
-                if (error != ErrorCode.None)
+                if (error == ErrorCode.OffsetMovedToTieredStorage)
+                {
+                    // The segment was just deleted here, so the next fetch reads it remotely.
+                    item.ReleaseRegion();
+                }
+                else if (error != ErrorCode.None)
                 {
                     item.ReleaseRegion();
                     Refuse(ref item, error);

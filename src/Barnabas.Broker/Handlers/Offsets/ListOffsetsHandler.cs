@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Replication;
@@ -27,17 +28,17 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
             static topic => topic.Partitions.Exists(static requested => Searches(requested.Timestamp))))
         {
             // A search by time reads segments: that may wait for the device, which a reactor must not.
-            coldReads.Post(new Search(this, request, message));
+            coldReads.Post(new Search(this, request, message, coldReads));
         }
         else
         {
-            request.Reply(BuildResponse(request.Version, message));
+            request.Reply(BuildResponse(request.Version, message, search: null));
         }
     }
 
     private static bool Searches(long timestamp) => timestamp is >= 0 or SearchedTimestamp.Max;
 
-    private ListOffsetsResponse BuildResponse(short version, ListOffsetsRequest message)
+    private ListOffsetsResponse BuildResponse(short version, ListOffsetsRequest message, Search? search)
     {
         ListOffsetsResponse response = new();
         HashSet<TopicPartition> seen = [];
@@ -69,7 +70,7 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
                 TopicPartition id = new(topic.Name, partition.PartitionIndex);
                 if (!repeated.Contains(id))
                 {
-                    result.Partitions.Add(Find(version, message, topic.Name, partition));
+                    result.Partitions.Add(Find(version, message, topic.Name, partition, search));
                 }
                 else if (seen.Remove(id))
                 {
@@ -85,7 +86,8 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
         short version,
         ListOffsetsRequest message,
         string topic,
-        ListOffsetsRequest.ListOffsetsPartition requested)
+        ListOffsetsRequest.ListOffsetsPartition requested,
+        Search? search)
     {
         if (requested.Timestamp < 0 && !IsKnown(requested.Timestamp, version))
         {
@@ -131,6 +133,12 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
         // Read before the limit. In the other order, a limit that was still too low could count as known.
         bool isLimitKnown = partition.Leader.IsHighWatermarkKnown;
         TimestampOffset found = partition.Log.FindOffsetByTimestamp(requested.Timestamp);
+        // Checked after the search, because local segments may have been deleted during it.
+        if (Searches(requested.Timestamp) && partition.Log.Local.HasRemotePrefix)
+        {
+            found = search!.RemoteResultOf(partition, requested.Timestamp);
+        }
+
         if (found.Error != ErrorCode.None)
         {
             return Refuse(requested.PartitionIndex, found.Error);
@@ -182,8 +190,64 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
         ErrorCode = (short)error,
     };
 
-    private sealed class Search(ListOffsetsHandler handler, Request request, ListOffsetsRequest message) : WorkItem
+    private sealed class Search(
+        ListOffsetsHandler handler, Request request, ListOffsetsRequest message, IMailbox mailbox) : WorkItem
     {
-        public override void Run() => request.Reply(handler.BuildResponse(request.Version, message));
+        /// <summary>One request must not fill the queue of remote reads.</summary>
+        private const int ConcurrentMax = 8;
+
+        private readonly ConcurrentDictionary<Partition, TimestampOffset> _found = new();
+        private readonly ConcurrentQueue<(Partition Partition, long Timestamp)> _wanted = new();
+        private int _missing;
+
+        /// <summary>If remote storage must be searched, it runs again when all results are there.</summary>
+        public override void Run()
+        {
+            ListOffsetsResponse response = handler.BuildResponse(request.Version, message, this);
+            if (_wanted.IsEmpty || !_found.IsEmpty)
+            {
+                request.Reply(response);
+                return;
+            }
+
+            _missing = _wanted.Count;
+            for (int i = 0; i < ConcurrentMax; i++)
+            {
+                SearchNext();
+            }
+        }
+
+        public TimestampOffset RemoteResultOf(Partition partition, long timestamp)
+        {
+            if (_found.IsEmpty)
+            {
+                _wanted.Enqueue((partition, timestamp));
+            }
+
+            return _found.GetValueOrDefault(
+                partition, TimestampOffset.None with { Error = ErrorCode.ReplicaNotAvailable });
+        }
+
+        private void SearchNext()
+        {
+            if (_wanted.TryDequeue(out (Partition Partition, long Timestamp) next))
+            {
+                next.Partition.Remote.FindOffset(
+                    next.Partition, next.Timestamp, message.TimeoutMs, found => OnFound(next.Partition, found));
+            }
+        }
+
+        private void OnFound(Partition partition, TimestampOffset found)
+        {
+            _found[partition] = found;
+            int ended = 1;
+            // The request's time is over.
+            for (; found.Error == ErrorCode.RequestTimedOut && _wanted.TryDequeue(out var other); ended++)
+            {
+                _found[other.Partition] = found;
+            }
+
+            mailbox.Post(new ActionItem(Interlocked.Add(ref _missing, -ended) == 0 ? Run : SearchNext));
+        }
     }
 }

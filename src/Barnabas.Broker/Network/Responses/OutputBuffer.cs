@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Tiering;
 
 namespace Barnabas.Broker;
 
@@ -160,10 +161,9 @@ internal sealed class OutputBuffer
     {
         while (_sentOfFile < region.Count)
         {
-            IoResult result = connection.SendFile(
-                region.File.File,
-                region.Position + _sentOfFile,
-                region.Count - _sentOfFile);
+            IoResult result = region.File.File is RemoteBatches remote
+                ? connection.Send(remote.Bytes.Slice((int)region.Position, region.Count)[_sentOfFile..], more: false)
+                : connection.SendFile(region.File.File, region.Position + _sentOfFile, region.Count - _sentOfFile);
             if (result.Status != IoStatus.Done)
             {
                 return result.Status;

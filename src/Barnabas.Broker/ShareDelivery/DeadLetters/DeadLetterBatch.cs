@@ -3,6 +3,7 @@ using System.Text;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Records;
+using Barnabas.Replication;
 using Barnabas.Storage;
 
 namespace Barnabas.Broker;
@@ -47,6 +48,12 @@ internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs cod
             {
                 if (letters.Config.CopiesDeadLetters && offset >= _readTo && !TryReadOriginals(offset))
                 {
+                    // Remote records are loaded piece by piece, so what is there must be written.
+                    if (RecordCount > 0 && letters.Source.Log.Local.HasRemotePrefix)
+                    {
+                        break;
+                    }
+
                     return null;
                 }
 
@@ -113,6 +120,16 @@ internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs cod
     {
         PartitionLog log = letters.Source.Log;
         LogRead read = log.Read(new Offset(from), maxBytes: 1, log.LogEndOffset, atLeastOneBatch: true);
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
+        {
+            (RemoteFetchState state, read, _) = letters.Source.Remote.Read(
+                letters.Source, new Offset(from), PreferredBytes, letters.Config.Isolation, atLeastOneBatch: true);
+            if (state != RemoteFetchState.Complete)
+            {
+                return false;
+            }
+        }
+
         _originals.Clear();
         _readTo = from + 1;
         if (!read.HasRegion)

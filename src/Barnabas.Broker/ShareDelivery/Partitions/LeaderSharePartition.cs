@@ -176,16 +176,21 @@ internal sealed class LeaderSharePartition : PartitionWaiter
                 && limit.Value > core.NextFetchOffset
                 && _proof.TryAdmit(requestedAt, now))
             {
-                long from = core.NextFetchOffset;
+                (long from, long progress) = (core.NextFetchOffset, _position.Progress);
                 ShareAcquisition taking = core.BeginAcquisition(in terms, now, acquired);
-                read = ShareLogReader.Read(Partition.Log, config.Isolation, limit, limits, ref taking);
+                read = ShareLogReader.Read(Partition, config.Isolation, limit, limits, ref taking);
                 taking.End();
                 _context.Log.Stalls.OnRead(Key.GroupId, Partition, read.Error, read.IsCold, core.NextFetchOffset);
                 if (read.Count > 0)
                 {
                     _timer.RunAt(taking.LockExpiry);
                 }
-                else if (core.NextFetchOffset == from && read == default && limits.AtLeastOneBatch
+                else if (read.Remote is RemoteFetchState.Loading or RemoteFetchState.Deferred)
+                {
+                    _position.AwaitProgress(progress);
+                }
+                else if (core.NextFetchOffset == from && limits.AtLeastOneBatch
+                    && read with { Remote = default } == default
                     && from >= Partition.Log.LogStartOffset.Value)
                 {
                     _position.OnEmptyRead(from, limit);
@@ -243,6 +248,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
 
     public override void OnProgress()
     {
+        _position.OnProgress();
         if (!ReferenceEquals(Partition.Leadership, _leadership) || Partition.HasFailed)
         {
             _timer.RunNow();

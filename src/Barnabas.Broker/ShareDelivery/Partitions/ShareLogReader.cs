@@ -23,24 +23,33 @@ internal static class ShareLogReader
 
     /// <param name="limit">The end of what the group may see.</param>
     public static ShareRead Read(
-        PartitionLog log, FetchIsolation isolation, Offset limit, ShareReadLimits limits, ref ShareAcquisition taking)
+        Partition source, FetchIsolation isolation, Offset limit, ShareReadLimits limits, ref ShareAcquisition taking)
     {
+        PartitionLog log = source.Log;
         taking.SkipDeleted(log.LogStartOffset.Value);
         Offset from = new(taking.Next);
         LogRead read = log.Read(from, limits.BytesMax, limit, limits.AtLeastOneBatch, limits.MayWait);
-        if (!read.HasRegion)
+        List<AbortedTransaction>? aborted = null;
+        RemoteFetchState remote = RemoteFetchState.None;
+        if (read.Error == ErrorCode.OffsetMovedToTieredStorage)
         {
-            return new ShareRead(UnlessDeleted(read.Error), IsCold: read.IsCold);
+            (remote, read, aborted) =
+                source.Remote.Read(source, from, limits.BytesMax, isolation, limits.AtLeastOneBatch);
         }
 
-        List<AbortedTransaction>? aborted = null;
-        ErrorCode error = isolation == FetchIsolation.Committed
+        if (!read.HasRegion)
+        {
+            return new ShareRead(UnlessDeleted(read.Error), IsCold: read.IsCold) { Remote = remote };
+        }
+
+        ErrorCode error = isolation == FetchIsolation.Committed && remote == RemoteFetchState.None
             ? log.FindAborted(from, read.Limit, out aborted)
             : ErrorCode.None;
         // In a compacted log, missing records cannot be distinguished from replaced ones.
         Offset gapEnd = log.Config.Append.IsCompacted ? Offset.Zero : log.GapEnd;
         ShareRead result = error == ErrorCode.None
             ? Scan(in read, aborted, gapEnd, limits.MayWait, ref taking)
+            : error == ErrorCode.OffsetMovedToTieredStorage ? new ShareRead(IsCold: true)
             : new ShareRead(UnlessDeleted(error));
         if (result.Count == 0)
         {

@@ -112,7 +112,11 @@ internal sealed class SharePartitionLoad(
     private void Reset(ShareStateResult state)
     {
         ShareDeliveryConfig config = context.Configs.Of(key.GroupId);
-        ErrorCode error = FindStart(config.OffsetReset, out Offset start);
+        FindStart(config.OffsetReset, (error, start) => Begin(state, config, error, start));
+    }
+
+    private void Begin(ShareStateResult state, ShareDeliveryConfig config, ErrorCode error, Offset start)
+    {
         if (error == ErrorCode.None)
         {
             long skipped = start.Value - partition.Log.LogStartOffset.Value;
@@ -125,29 +129,34 @@ internal sealed class SharePartitionLoad(
         }
     }
 
-    private ErrorCode FindStart(string reset, out Offset start)
+    private void FindStart(string reset, Action<ErrorCode, Offset> whenFound)
     {
         PartitionLog log = partition.Log;
-        start = log.LogStartOffset;
-        if (reset == "earliest")
+        if (reset == "earliest" || !partition.Leader.IsHighWatermarkKnown)
         {
-            return ErrorCode.None;
+            whenFound(reset == "earliest" ? ErrorCode.None : ErrorCode.OffsetNotAvailable, log.LogStartOffset);
+            return;
         }
 
-        if (!partition.Leader.IsHighWatermarkKnown)
-        {
-            return ErrorCode.OffsetNotAvailable;
-        }
-
-        start = log.HighWatermark;
+        Offset end = log.HighWatermark;
         if (OffsetResetDuration.MillisecondsOf(reset) is not { } age)
         {
-            return ErrorCode.None;
+            whenFound(ErrorCode.None, end);
+            return;
         }
 
-        long nowMs = context.Time.UnixMilliseconds;
-        TimestampOffset found = log.FindOffsetByTimestamp(Math.Max(0, nowMs - age));
-        start = found.Offset == Offset.None ? start : Offset.Min(found.Offset, start);
-        return found.Error;
+        long timestamp = Math.Max(0, context.Time.UnixMilliseconds - age);
+        TimestampOffset local = log.FindOffsetByTimestamp(timestamp);
+        if (log.Local.HasRemotePrefix)
+        {
+            partition.Remote.FindOffset(partition, timestamp, timeoutMs: 0, OnFound);
+        }
+        else
+        {
+            OnFound(local);
+        }
+
+        void OnFound(TimestampOffset found) =>
+            whenFound(found.Error, found.Offset == Offset.None ? end : Offset.Min(found.Offset, end));
     }
 }

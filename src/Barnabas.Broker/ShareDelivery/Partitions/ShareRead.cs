@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Replication;
 
 namespace Barnabas.Broker;
 
@@ -7,4 +8,8 @@ namespace Barnabas.Broker;
 /// <param name="Count">The number of acquired offsets.</param>
 /// <param name="IsCold">Nothing was acquired, because the log is not in memory.</param>
 internal readonly record struct ShareRead(
-    ErrorCode Error = ErrorCode.None, FileRegion Region = default, long Count = 0, bool IsCold = false);
+    ErrorCode Error = ErrorCode.None, FileRegion Region = default, long Count = 0, bool IsCold = false)
+{
+    /// <summary>Set if nothing was acquired because the records are in remote storage.</summary>
+    public RemoteFetchState Remote { get; init; }
+}

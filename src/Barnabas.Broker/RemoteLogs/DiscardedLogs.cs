@@ -1,0 +1,74 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+using Barnabas.Tiering;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Deletes the remote segments of topics that were deleted, or whose remote storage was turned off. A topic counts as
+/// deleted only if this process has known it: an unknown one may be newer than its metadata. On the tiering mailbox.
+/// </summary>
+internal sealed class DiscardedLogs(
+    TieringContext context, RemoteMetadataTopic metadata, RemoteWorkers workers, LocalTopics topics)
+{
+    /// <summary>After this time the leader of the metadata helps the last leader, which may be down.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private Dictionary<TopicIdPartition, Watch> _watched = [];
+
+    public void Run()
+    {
+        MetadataImage image = context.Cluster.Image;
+        Dictionary<TopicIdPartition, Watch> watched = [];
+        foreach (RemoteSegments log in metadata.Logs.OrderBy(static log => log.Partition))
+        {
+            Watch watch = watched[log.Partition] =
+                _watched.GetValueOrDefault(log.Partition) ?? new() { SeenAt = context.Now };
+            log.Trim();
+            if (FindDiscarded(image, log, watch) is { } discarded)
+            {
+                watch.Deleter ??= new(context, metadata, workers, new(log.Topic, log.Partition.Partition));
+                watch.Deleter.Run(log, discarded);
+            }
+        }
+
+        _watched = watched;
+    }
+
+    private IEnumerable<RemoteSegment>? FindDiscarded(MetadataImage image, RemoteSegments log, Watch watch)
+    {
+        if (image.FindPartition(log.Partition) is { } state)
+        {
+            (watch.Leader, watch.SeenAt) = (state.Leader, context.Now);
+            return state.Leader == context.Cluster.Self && IsTurnedOff(image, log)
+                ? log.Finished.Concat(log.Unfinished).Where(segment => segment.LastEpoch <= state.LeaderEpoch)
+                : null;
+        }
+
+        bool isMine = watch.Leader == context.Cluster.Self
+            || (context.Now - watch.SeenAt > Patience && metadata.IsLedHere(log.Partition));
+        return !isMine ? null
+            : watch.Leader is null ? log.Unfinished.Where(static one => one.State == RemoteSegmentState.DeleteStarted)
+            : log.Finished.Concat(log.Unfinished);
+    }
+
+    private bool IsTurnedOff(MetadataImage image, RemoteSegments log) =>
+        !TieredTopics.Contains(image, log.Topic)
+        && TieredTopics.IsOn(
+            image.ConfigsOf(ConfigResource.Topic(log.Topic)).GetValueOrDefault(TopicKeys.RemoteDeleteOnDisable.Name))
+        && topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true, Log.Config.Tiering: null } local
+        && local.TopicId == log.Partition.TopicId
+        && local.IsConfirmed(context.Now);
+
+    private sealed class Watch
+    {
+        /// <summary>Null if the topic was never known.</summary>
+        public BrokerId? Leader { get; set; }
+
+        public MonotonicTime SeenAt { get; set; }
+
+        public SegmentDeleter? Deleter { get; set; }
+    }
+}

@@ -1,0 +1,151 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Replication;
+using Barnabas.Storage;
+using Barnabas.Tiering;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Tiered storage of a broker (KIP-405). In each round it tells every tiered log how far it is in remote storage, and
+/// lets the leaders upload and expire.
+/// </summary>
+public sealed class RemoteLogManager
+{
+    private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RoundMin = TimeSpan.FromMilliseconds(50);
+
+    private readonly TieringContext _context;
+    private readonly LocalTopics _topics;
+    private readonly TieringChannels _channels;
+    private readonly RemoteMetadataTopic _metadata;
+    private readonly RemoteWorkers _copiers;
+    private readonly RemoteWorkers _deleters;
+    private readonly RemoteWorkers _followers;
+    private readonly DiscardedLogs _discarded;
+    private readonly ActionTimer _timer;
+    private readonly Dictionary<Partition, Leader> _leaders = [];
+    private volatile RemoteLogFigures[] _figures = [];
+    private volatile bool _isStopped;
+
+    internal RemoteLogManager(
+        TieringContext context, LocalTopics topics, PeerNetwork peers, IControllerChannel controller)
+    {
+        (_context, _topics) = (context, topics);
+        _channels = new(context.Cluster, peers, context.Configs.Node.InterBrokerListenerName);
+        _metadata = new(context, _channels, controller);
+        _copiers = context.CreateWorkers("remote-copy", TieringKeys.CopierThreads);
+        _deleters = context.CreateWorkers("remote-delete", TieringKeys.ExpirationThreads);
+        _followers = context.CreateWorkers("remote-follow", TieringKeys.FollowerThreads);
+        _discarded = new(context, _metadata, _deleters, topics);
+        _timer = new(Run);
+        Reads = new(context, _metadata);
+    }
+
+    public ISegmentStore Store => _context.Store;
+
+    public RemoteCounters Counters => _context.Counters;
+
+    public int WaitingReads => Reads.Workers.Waiting;
+
+    /// <summary>The shares of the threads that are idle, from 0 to 1.</summary>
+    public (double Readers, double Copiers) IdleShares => (Reads.Workers.IdleShare, _copiers.IdleShare);
+
+    internal RemoteReads Reads { get; }
+
+    /// <summary>The tiered partitions that this broker leads, as of the last round. From any thread.</summary>
+    public IReadOnlyList<RemoteLogFigures> Figures() => _figures;
+
+    internal void Start() => _context.Mailbox.Post(new ActionItem(Run));
+
+    /// <summary>Cancels the calls to the store.</summary>
+    internal void Stop()
+    {
+        _isStopped = true;
+        Array.ForEach([_copiers, _deleters, _followers, Reads.Workers], static workers => workers.Stop());
+        Store.Dispose();
+    }
+
+    /// <summary>See <see cref="FollowerBootstrap"/>. From any thread.</summary>
+    internal void Bootstrap(LogRepair repair, Action<ErrorCode> done) => _context.Mailbox.Post(new ActionItem(() =>
+    {
+        PeerChannel leader = _channels.To(repair.Followed.Partition.Leadership.Leader, "follower");
+        new FollowerBootstrap(_context, _metadata, _followers, leader, repair, done).Start();
+    }));
+
+    private void Run()
+    {
+        if (_isStopped)
+        {
+            return;
+        }
+
+        _context.CopyQuota.BytesPerSecond = _context.Value(TieringKeys.CopyBytesPerSecond);
+        _context.FetchQuota.BytesPerSecond = _context.Value(TieringKeys.FetchBytesPerSecond);
+        Partition[] tiered =
+        [
+            .. _topics.Partitions()
+                .Where(static one => one is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
+        ];
+        _metadata.Poll(isNeeded: tiered.Length > 0);
+        Array.ForEach(tiered, Update);
+        // In changing order, so that all get a share of the quota.
+        foreach (Leader leader in _leaders.Values.OrderBy(_ => _context.Seams.Entropy.NextUInt64()).ToList())
+        {
+            leader.Copier.Run();
+            leader.Expiry.Run();
+            if (!leader.Leadership.IsCurrent)
+            {
+                _leaders.Remove(leader.Leadership.Partition);
+            }
+        }
+
+        _discarded.Run();
+        _figures = [.. _leaders.Values.Select(FiguresOf)];
+        Counters.Keep(topic => _topics.TryFind(topic, out _));
+        _context.Mailbox.Arm(_timer, new(Math.Clamp(_context.TaskInterval.Ticks, RoundMin.Ticks, RoundMax.Ticks)));
+    }
+
+    private void Update(Partition partition)
+    {
+        TieredLeadership leadership = new(partition, partition.Leadership.Epoch, _metadata);
+        PartitionLog log = partition.Log;
+        RemoteLineage? lineage = leadership.Segments is { } segments ? RemoteLineage.Of(segments, log) : null;
+        log.Local.SetCopied(lineage?.CopiedFrom(log.Local.Start));
+        if (log.Local.HasRemotePrefix && lineage?.FindEarlierEpochs(log.LogStartOffset) is [_, ..] earlier)
+        {
+            log.Local.PrependEpochs(earlier, lineage.Epochs);
+        }
+
+        if (log.HasGap && log.GapEnd <= log.Local.CopiedEnd)
+        {
+            // At once, so that consumers get the missing records from remote storage.
+            log.DeleteOldSegments(_context.NowMs);
+        }
+
+        if (leadership.IsCurrent && !_leaders.ContainsKey(partition))
+        {
+            _leaders[partition] = new(
+                leadership,
+                new SegmentCopier(_context, _metadata, _copiers, leadership),
+                new RemoteExpiry(_context, new(_context, _metadata, _deleters, partition.Id), leadership));
+        }
+    }
+
+    private RemoteLogFigures FiguresOf(Leader leader)
+    {
+        (Partition partition, RemoteSegments? segments) = (leader.Leadership.Partition, leader.Leadership.Segments);
+        (int count, long bytes) = leader.Leadership.MayCopy ? partition.Log.Local.CopyLag : default;
+        return new(
+            partition.Id,
+            segments?.Count ?? 0,
+            segments?.Bytes ?? 0,
+            count,
+            bytes,
+            leader.Expiry.Lag.Segments,
+            leader.Expiry.Lag.Bytes,
+            _metadata.ProblemOf(leader.Leadership.Id) ?? leader.Copier.Problem ?? leader.Expiry.Problem);
+    }
+
+    private sealed record Leader(TieredLeadership Leadership, SegmentCopier Copier, RemoteExpiry Expiry);
+}

@@ -1,0 +1,114 @@
+using Barnabas.Kernel;
+using Barnabas.Storage;
+
+namespace Barnabas.Tiering;
+
+/// <summary>
+/// The remote segments that belong to one replica's log. A segment and a log that have the same leader epoch at an
+/// offset are equal up to it (I-01). Pure.
+/// </summary>
+public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, Offset logEnd)
+{
+    private static readonly Comparer<EpochEntry> ByEpoch =
+        Comparer<EpochEntry>.Create(static (one, other) => one.Epoch.CompareTo(other.Epoch));
+
+    public RemoteSegments Segments => segments;
+
+    public ReadOnlySpan<EpochEntry> Epochs => epochs;
+
+    public static RemoteLineage Of(RemoteSegments segments, PartitionLog log)
+    {
+        // The end first: an epoch that begins later must not extend the one before it.
+        Offset end = log.LogEndOffset;
+        return new(segments, log.LeaderEpochs.Entries.ToArray(), end);
+    }
+
+    /// <summary>The piece that contains an offset, or else the next one; null if there is none.</summary>
+    public RemotePiece? Find(Offset offset)
+    {
+        RemotePiece? best = null;
+        foreach (RemoteSegment segment in segments.After(offset))
+        {
+            if (best is not null && (best.From == offset || segment.End - best.From > segments.OffsetsMax))
+            {
+                break;
+            }
+
+            (Offset from, Offset end) = (Offset.Max(offset, segment.Start), SharedEnd(segment));
+            if (from < end && (best is null || from < best.From))
+            {
+                best = new(segment, from, end);
+            }
+        }
+
+        return best;
+    }
+
+    /// <summary>The pieces from an offset on, without overlaps. There may be holes between them.</summary>
+    public IEnumerable<RemotePiece> From(Offset offset)
+    {
+        for (RemotePiece? piece = Find(offset); piece is not null; piece = Find(piece.End))
+        {
+            yield return piece;
+        }
+    }
+
+    /// <summary>
+    /// How far the log is in remote storage from an offset on, without a hole. Only whole segments count, because a new
+    /// follower needs the producer state at the end of one.
+    /// </summary>
+    public CopiedRange CopiedFrom(Offset offset)
+    {
+        CopiedRange range = new(offset, offset, LeaderEpoch.None);
+        while (segments.At(range.End).FirstOrDefault(segment => SharedEnd(segment) == segment.End) is { } next)
+        {
+            range = new(offset, next.End, next.LastEpoch);
+        }
+
+        return range;
+    }
+
+    /// <summary>The epochs of remote records that precede those of the log, whose epoch file was rebuilt.</summary>
+    public EpochEntry[] FindEarlierEpochs(Offset logStart)
+    {
+        Stack<EpochEntry> found = [];
+        EpochEntry first = epochs is [var known, ..] ? known : new(new(int.MaxValue), logEnd);
+        while (first.StartOffset > logStart)
+        {
+            Offset last = first.StartOffset + -1;
+            // Of two histories, that of the later leader has replaced the other.
+            if (segments.At(last).Where(one => one.Epochs[0].StartOffset <= last && one.EpochAt(last) <= first.Epoch)
+                .MaxBy(one => one.EpochAt(last)) is not { } segment)
+            {
+                break;
+            }
+
+            first = segment.Epochs.Last(entry => entry.StartOffset <= last);
+            found.Push(first);
+        }
+
+        return [.. found];
+    }
+
+    private Offset SharedEnd(RemoteSegment segment)
+    {
+        Offset end = segment.End;
+        for (int i = segment.Epochs.Length - 1; i >= 0; i--)
+        {
+            EpochEntry entry = segment.Epochs[i];
+            int at = Array.BinarySearch(epochs, entry, ByEpoch);
+            if (at >= 0)
+            {
+                Offset shared = Offset.Min(end, at + 1 < epochs.Length ? epochs[at + 1].StartOffset : logEnd);
+                if (shared > Offset.Max(entry.StartOffset, epochs[at].StartOffset))
+                {
+                    return shared;
+                }
+            }
+
+            end = entry.StartOffset;
+        }
+
+        return segment.Start;
+    }
+}

@@ -1,0 +1,71 @@
+using Barnabas.Kernel;
+using Barnabas.Storage;
+
+namespace Barnabas.Tiering;
+
+/// <summary>Decides which remote records expire, and which segments are no longer needed. Pure.</summary>
+/// <param name="LocalStart">The base offset of the first local segment.</param>
+public readonly record struct RemoteRetention(
+    RemoteLineage Lineage, Offset LogStart, Offset LocalStart, long LocalBytes)
+{
+    /// <summary>The log start offset that <c>retention.ms</c> and <c>retention.bytes</c> allow.</summary>
+    public Offset Expire(LogConfig config, long nowMs)
+    {
+        Offset start = LogStart;
+        if (config is { CleanupDelete: true, RetentionBytes: >= 0 }
+            && Lineage.Segments.Bytes + LocalBytes > config.RetentionBytes)
+        {
+            start = ExpireBySize(config.RetentionBytes);
+        }
+
+        return config is { CleanupDelete: true, RetentionMs: >= 0 }
+            ? Lineage.From(start).TakeWhile(piece => piece.Segment.MaxTimestamp < nowMs - config.RetentionMs)
+                .LastOrDefault()?.End ?? start
+            : start;
+    }
+
+    /// <summary>
+    /// Where the records really begin. The log start offset is lower if its last increase was lost in a crash. Needs
+    /// current metadata.
+    /// </summary>
+    public Offset FindFirstStored()
+    {
+        // Without the epochs it is unknown which segments belong to the log, so all count.
+        Offset? remote = Lineage.Epochs is [var first, ..] && first.StartOffset <= LogStart
+            ? Lineage.Find(LogStart)?.From
+            : Lineage.Segments.After(LogStart).Min(static segment => (Offset?)segment.Start);
+        return Offset.Max(LogStart, Offset.Min(remote ?? LocalStart, LocalStart));
+    }
+
+    /// <summary>
+    /// Unfinished deletions, segments below the log start offset, and orphaned uploads. An orphan may still be finished
+    /// before its deletion is recorded, and replicas would rely on it. So it stays until others have its records.
+    /// </summary>
+    /// <param name="epoch">That of this leader. What a later one has written is not touched.</param>
+    /// <param name="orphanedBeforeMs">Later uploads may still be running.</param>
+    public IEnumerable<RemoteSegment> FindUnneeded(LeaderEpoch epoch, long orphanedBeforeMs)
+    {
+        (RemoteLineage lineage, Offset start) = (Lineage, LogStart);
+        return lineage.Segments.Finished.TakeWhile(segment => segment.End <= start)
+            .Concat(lineage.Segments.Unfinished.Where(segment => segment.State == RemoteSegmentState.DeleteStarted
+                || (segment.EventTimestamp < orphanedBeforeMs
+                    && lineage.CopiedFrom(Offset.Max(start, segment.Start)).End >= segment.End)))
+            .Where(segment => segment.LastEpoch <= epoch);
+    }
+
+    /// <summary>No record is counted twice: what overlaps a counted segment or the local log is left out.</summary>
+    private Offset ExpireBySize(long retentionBytes)
+    {
+        List<RemoteSegment> counted = [];
+        foreach ((RemoteSegment segment, _, Offset end) in Lineage.From(LogStart))
+        {
+            if (end == segment.End && end <= LocalStart && (counted.Count == 0 || counted[^1].End <= segment.Start))
+            {
+                counted.Add(segment);
+            }
+        }
+
+        long left = LocalBytes + counted.Sum(static segment => (long)segment.Size);
+        return counted.TakeWhile(segment => (left -= segment.Size) >= retentionBytes).LastOrDefault()?.End ?? LogStart;
+    }
+}

@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+
+namespace Barnabas.Tiering;
+
+/// <summary>
+/// The remote segments of a partition, from all its leaders. They may overlap, and after an unclean election contradict
+/// each other: see <see cref="RemoteLineage"/>. One thread applies events; any may read the finished segments.
+/// </summary>
+public sealed class RemoteSegments(string topic, TopicIdPartition partition)
+{
+    /// <summary>Retention deletes the oldest segments, so they are found without an index.</summary>
+    private const int ScannedMax = 16;
+
+    private static readonly ImmutableSortedSet<RemoteSegment> None = ImmutableSortedSet.Create<RemoteSegment>(
+        Comparer<RemoteSegment>.Create(static (one, other) => (one.End, one.Id).CompareTo((other.End, other.Id))));
+
+    private readonly SortedDictionary<Uuid, RemoteSegment> _unfinished = [];
+    private volatile ImmutableSortedSet<RemoteSegment> _finished = None;
+    private Dictionary<Uuid, RemoteSegment>? _finishedById;
+    private long _offsetsMax;
+
+    public string Topic => topic;
+
+    public TopicIdPartition Partition => partition;
+
+    /// <summary>The readable segments, ordered by their ends.</summary>
+    public IReadOnlyList<RemoteSegment> Finished => _finished;
+
+    /// <summary>Those that are being copied or deleted.</summary>
+    public IEnumerable<RemoteSegment> Unfinished => _unfinished.Values;
+
+    public int Count => _finished.Count + _unfinished.Count;
+
+    /// <summary>The size of the finished segments.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>No finished segment spans more offsets.</summary>
+    public long OffsetsMax => Volatile.Read(ref _offsetsMax);
+
+    /// <summary>Ignores repeated events and those that would skip or undo a state, as Apache Kafka does.</summary>
+    public void Apply(RemoteSegment change)
+    {
+        RemoteSegment? known = _unfinished.GetValueOrDefault(change.Id);
+        switch (change.State, known?.State)
+        {
+            case (RemoteSegmentState.CopyStarted, null) when !_finished.Contains(change):
+                _unfinished.Add(change.Id, change);
+                break;
+            case (RemoteSegmentState.CopyFinished, RemoteSegmentState.CopyStarted):
+                Finish(Updated(known!));
+                break;
+            case (RemoteSegmentState.DeleteStarted, _) when (known ?? TakeFinished(change.Id)) is { } deleted:
+                _unfinished[change.Id] = Updated(deleted);
+                break;
+            case (RemoteSegmentState.DeleteFinished, RemoteSegmentState.DeleteStarted):
+                _unfinished.Remove(change.Id);
+                break;
+            default:
+                break;
+        }
+
+        RemoteSegment Updated(RemoteSegment segment) => segment with
+        {
+            State = change.State,
+            EventTimestamp = change.EventTimestamp,
+            CustomMetadata = change.CustomMetadata,
+        };
+    }
+
+    /// <summary>Frees the index that deletions in another order have needed.</summary>
+    public void Trim() => _finishedById = null;
+
+    /// <summary>The finished segments that end after an offset, in order.</summary>
+    public IEnumerable<RemoteSegment> After(Offset offset)
+    {
+        ImmutableSortedSet<RemoteSegment> all = _finished;
+        int found = all.IndexOf(new(new Uuid(long.MinValue, long.MinValue), offset, offset + 1, 0, 0, []));
+        for (int i = found < 0 ? ~found : found; i < all.Count; i++)
+        {
+            yield return all[i];
+        }
+    }
+
+    /// <summary>The finished segments that contain an offset.</summary>
+    public IEnumerable<RemoteSegment> At(Offset offset) => After(offset)
+        .TakeWhile(segment => segment.End - offset <= OffsetsMax).Where(segment => segment.Start <= offset);
+
+    public StoredSegment Locate(RemoteSegment segment) =>
+        new(topic, partition, segment.Id, segment.Start.Value, segment.Size)
+        {
+            CustomMetadata = segment.CustomMetadata.AsMemory(),
+        };
+
+    private void Finish(RemoteSegment segment)
+    {
+        _unfinished.Remove(segment.Id);
+        Volatile.Write(ref _offsetsMax, Math.Max(_offsetsMax, segment.End - segment.Start));
+        _finished = _finished.Add(segment);
+        _finishedById?.TryAdd(segment.Id, segment);
+        Bytes += segment.Size;
+    }
+
+    private RemoteSegment? TakeFinished(Uuid id)
+    {
+        RemoteSegment? found = _finished.Take(ScannedMax).FirstOrDefault(segment => segment.Id == id);
+        if (found is null)
+        {
+            _finishedById ??= _finished.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id);
+            found = _finishedById.GetValueOrDefault(id);
+        }
+
+        if (found is not null)
+        {
+            _finished = _finished.Remove(found);
+            _finishedById?.Remove(id);
+            Bytes -= found.Size;
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,143 @@
+using Barnabas.Broker;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Fetches and searches in remote storage.</summary>
+public sealed class RemoteReadTests
+{
+    [Fact]
+    public void Offsets_are_found_in_both_tiers()
+    {
+        TieredRig rig = new();
+        long now = rig.Nodes.Time.UnixMilliseconds;
+        Assert.Equal(-1, rig.List(-5));
+        rig.Produce(4, timestamp: now - 900);
+        rig.Produce(1, timestamp: now - 100);
+        rig.Produce(4, timestamp: now - 500);
+        rig.AwaitTiered();
+        rig.Alter("local.retention.ms=-2");
+        rig.Produce(5, timestamp: now - 300);
+        rig.Pass(1);
+
+        long[] searched = [-2, -3, -4, -5, -6, 0, now - 800, now];
+        Assert.Equal([0, 4, 9, 11, 12, 0, 4, -1], searched.Select(timestamp => rig.List(timestamp)));
+        Assert.Equal(TieredRig.Range(0, 14), rig.ReadAll());
+    }
+
+    /// <summary>apache/kafka#20045, #20088</summary>
+    [Fact]
+    public void One_fetch_reads_many_partitions_within_its_limit()
+    {
+        TieredRig rig = new(partitions: 3);
+        Array.ForEach([0, 1, 2], partition => rig.Produce(3, partition));
+        rig.AwaitTiered();
+
+        Assert.Equal([231, 0, 0], rig.Fetch(0, 3, maxBytes: 250).Select(static one => one.Records!.Value.Length));
+        Assert.Equal(2, rig.Nodes[2].Tiering!.Counters.Total(RemoteCount.RemoteFetchRequests));
+        rig.Pass(4);
+        Assert.Equal([231, 231, 231], rig.Fetch(0, 3).Select(static one => one.Records!.Value.Length));
+        Assert.Equal([77, 0, 0], rig.Fetch(0, 3, maxBytes: 1).Select(static one => one.Records!.Value.Length));
+    }
+
+    /// <summary>apache/kafka#17676, #17659</summary>
+    [Fact]
+    public void An_abort_is_found_in_a_later_segment_of_either_tier()
+    {
+        TieredRig rig = new("transaction.partition.verification.enable=false", 1, ("local.retention.ms", "-2"));
+        rig.Produce(1, template: new() { Producer = new(7, 0), BaseSequence = 0, IsTransactional = true });
+        rig.Produce(8);
+        rig.Pass(2);
+        Assert.Equal(0, rig.RemoteSegments);
+        WriteTxnMarkersRequest abort = new() { Markers = [new() { ProducerId = 7 }] };
+        abort.Markers[0].Topics.Add(new() { Name = "t", PartitionIndexes = [0] });
+        rig.Nodes.Ask<WriteTxnMarkersResponse>(2, abort, 1);
+
+        rig.Alter("local.retention.bytes=1");
+        rig.Await(() => rig.Log(2).Local.Start.Value == 9);
+        // Segments without aborts are not asked for them.
+        var between = rig.Bucket.Contents.Where(static one => one.Key.Contains("0003-")).ToList();
+        between.ForEach(one => rig.Bucket.Contents.Remove(one.Key));
+        Assert.Equal(7, Assert.Single(rig.Fetch(0)[0].AbortedTransactions!).ProducerId);
+        between.ForEach(one => rig.Bucket.Contents.Add(one.Key, one.Value));
+
+        rig.Alter("local.retention.ms=1");
+        rig.AwaitTiered();
+        rig.FailOver();
+        Assert.Equal(TieredRig.Range(1, 9), rig.ReadAll());
+    }
+
+    /// <summary>apache/kafka#15060</summary>
+    [Fact]
+    public void The_gaps_of_a_formerly_compacted_topic_are_passed()
+    {
+        TieredRig rig = new(
+            "log.cleaner.backoff.ms=100\nlog.cleaner.min.cleanable.ratio=0",
+            1,
+            ("remote.storage.enable", "false"),
+            ("cleanup.policy", "compact"));
+        rig.Produce(13);
+        rig.Pass(5);
+        long[] compacted = rig.ReadAll();
+        Assert.InRange(compacted.Length, 2, 4);
+
+        rig.Alter("cleanup.policy=delete remote.storage.enable=true");
+        rig.AwaitTiered();
+
+        Assert.Equal(compacted, rig.ReadAll());
+    }
+
+    [Fact]
+    public void A_slow_store_delays_no_request_beyond_its_limit()
+    {
+        TieredRig rig = new("remote.log.reader.threads=1");
+        rig.Produce(6);
+        rig.AwaitTiered();
+        rig.Fetch(0);
+        rig.Nodes[2].Node.BlockAll("remote-read", TimeSpan.FromSeconds(3));
+
+        Assert.True(rig.Fetch(3) is [{ ErrorCode: 0, Records.Length: 0 }]);
+        rig.List(0, ErrorCode.RequestTimedOut);
+        rig.Pass(2);
+
+        Assert.True(rig.Fetch(3) is [{ Records.Length: > 0 }]);
+        Assert.Equal(2, rig.Nodes[2].Tiering!.Counters.Total(RemoteCount.RemoteFetchRequests));
+    }
+
+    [Fact]
+    public void A_damaged_object_is_an_error_and_skips_no_record()
+    {
+        TieredRig rig = new();
+        rig.Produce(3);
+        rig.AwaitTiered();
+        byte[] stored = rig.Bucket.Contents.Single(static one => one.Key.Contains(".log")).Value;
+
+        // Every byte of the last batch, including those that its checksum does not cover.
+        for (int at = 154; at < stored.Length; at++)
+        {
+            stored[at] ^= 3;
+            Assert.True(rig.Fetch(2)[0].ErrorCode != 0, $"byte {at}");
+            stored[at] ^= 3;
+            rig.Pass(0.3);
+        }
+
+        Assert.Equal([0, 1, 2], rig.ReadAll());
+    }
+
+    [Fact]
+    public void Quotas_slow_down_copies_and_fetches()
+    {
+        TieredRig rig = new(
+            "remote.log.manager.copy.max.bytes.per.second=100\nremote.log.manager.fetch.max.bytes.per.second=100");
+        rig.Produce(15);
+        rig.Pass(3);
+        Assert.InRange(rig.RemoteSegments, 1, 2);
+        rig.AwaitTiered();
+
+        Assert.True(rig.Fetch(0) is [{ Records.Length: > 0 }]);
+        Assert.True(rig.Fetch(3) is [{ ErrorCode: 0, Records.Length: 0 }]);
+        rig.Pass(2);
+        Assert.True(rig.Fetch(3) is [{ Records.Length: > 0 }]);
+    }
+}

@@ -1,0 +1,155 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>What is deleted from the disks and from the bucket, and when.</summary>
+public sealed class RemoteRetentionTests
+{
+    [Fact]
+    public void Nothing_is_deleted_locally_before_its_upload_is_verified()
+    {
+        TieredRig rig = new();
+        rig.Bucket.IsDown = true;
+        rig.Produce(9);
+        rig.Pass(20);
+        Assert.True(rig.Nodes[2].Tiering!.Figures() is [{ RemoteSegments: 1, CopyLagSegments: 2, Problem: not null }]);
+        (rig.Bucket.IsDown, rig.Bucket.TruncatesOneIn) = (false, 1);
+        rig.Pass(3);
+        Assert.Equal((0, 0), (rig.Log(2).Local.Start.Value, rig.Log(3).Local.Start.Value));
+
+        rig.Bucket.TruncatesOneIn = 0;
+        rig.AwaitTiered();
+
+        Assert.Equal(TieredRig.Range(0, 9), rig.ReadAll());
+        rig.Await(() => rig.Bucket.Contents.Count == 3 * 3);
+    }
+
+    [Fact]
+    public void The_next_leader_removes_an_orphan()
+    {
+        TieredRig rig = new();
+        rig.Bucket.LosesReplyOneIn = 1;
+        rig.Produce(3);
+        rig.Await(() => rig.Bucket.Contents.Count == 1);
+        rig.Bucket.LosesReplyOneIn = 0;
+        rig.FailOver();
+        rig.AwaitTiered();
+        Assert.Equal(1 + 3, rig.Bucket.Contents.Count);
+
+        rig.Pass(40);
+
+        Assert.Equal(3, rig.Bucket.Contents.Count);
+        Assert.Equal([0, 1, 2], rig.ReadAll());
+    }
+
+    /// <summary>apache/kafka#22661, #16959</summary>
+    [Fact]
+    public void Size_counts_neither_failed_uploads_nor_a_segment_in_both_tiers()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"), ("local.retention.bytes", "600"));
+        rig.Alter($"retention.bytes={15 * 77}");
+        rig.Bucket.LosesReplyOneIn = 1;
+        rig.Produce(15);
+        rig.Pass(3);
+        rig.Bucket.LosesReplyOneIn = 0;
+        rig.Pass(3);
+        rig.FailOver();
+        Assert.Equal((0, 6), (rig.List(-2), rig.List(-4)));
+
+        rig.Produce(3);
+        rig.Pass(3);
+
+        Assert.Equal(TieredRig.Range(3, 18), rig.ReadAll());
+    }
+
+    /// <summary>apache/kafka#17794</summary>
+    [Fact]
+    public void Records_expire_by_time_but_not_with_a_huge_retention()
+    {
+        TieredRig rig = new("", 1, ("retention.ms", $"{long.MaxValue}"));
+        rig.Produce(3, timestamp: rig.Nodes.Time.UnixMilliseconds - 100_000);
+        rig.Produce(3);
+        rig.AwaitTiered();
+        Assert.Equal(0, rig.List(-2));
+
+        rig.Alter("retention.ms=90000");
+
+        rig.Await(() => rig.RemoteSegments == 1 && rig.Log(3).LogStartOffset.Value == 3);
+        Assert.Equal([3, 4, 5], rig.ReadAll());
+    }
+
+    /// <summary>apache/kafka#22873</summary>
+    [Fact]
+    public void A_future_timestamp_does_not_keep_a_segment_on_the_disk()
+    {
+        TieredRig rig = new();
+        rig.Produce(4, timestamp: rig.Nodes.Time.UnixMilliseconds + 3_000_000);
+        rig.AwaitTiered();
+
+        Assert.Equal([0, 1, 2, 3], rig.ReadAll());
+    }
+
+    [Fact]
+    public void Deleted_records_and_topics_leave_the_bucket()
+    {
+        TieredRig rig = new();
+        rig.Produce(9);
+        rig.AwaitTiered();
+        DeleteRecordsRequest request = new() { TimeoutMs = 5000 };
+        request.Topics.Add(new() { Name = "t", Partitions = [new() { Offset = 4 }] });
+
+        Assert.Equal(4, rig.Nodes.Ask<DeleteRecordsResponse>(2, request, 2).Topics[0].Partitions[0].LowWatermark);
+        rig.Await(() => rig.RemoteSegments == 2);
+        Assert.Equal((short)ErrorCode.OffsetOutOfRange, rig.Fetch(3)[0].ErrorCode);
+        Assert.Equal(TieredRig.Range(4, 9), rig.ReadAll());
+
+        // Also while no replica runs.
+        rig.Nodes.Kill(2, 3);
+        rig.Nodes.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 5000 }, 5);
+        rig.Pass(65);
+        Assert.Empty(rig.Bucket.Contents);
+    }
+
+    /// <summary>KIP-950</summary>
+    [Fact]
+    public void Copying_can_be_stopped_and_tiering_turned_off_and_on_again()
+    {
+        TieredRig rig = new();
+        rig.Produce(6);
+        rig.AwaitTiered();
+        string[] invalid =
+        [
+            "remote.storage.enable=false", "remote.log.copy.disable=true", "cleanup.policy=compact",
+            "retention.ms=99", "remote.copy.lag.ms=101", "retention.bytes=5 local.retention.bytes=-1",
+        ];
+        Array.ForEach(invalid, setting => rig.Alter(setting, ErrorCode.InvalidConfig));
+
+        rig.Alter("remote.log.copy.disable=true local.retention.ms=-2");
+        rig.Produce(6);
+        rig.Pass(3);
+        Assert.Equal(2, rig.RemoteSegments);
+        Assert.Equal(TieredRig.Range(0, 12), rig.ReadAll());
+
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Await(() => rig.Bucket.Contents.Count == 0);
+        Assert.Equal(TieredRig.Range(6, 12), rig.ReadAll());
+
+        rig.Alter("remote.storage.enable=true remote.log.copy.disable=false local.retention.ms=1");
+        rig.AwaitTiered();
+        Assert.Equal(TieredRig.Range(6, 12), rig.ReadAll());
+    }
+
+    [Fact]
+    public void A_copy_waits_for_its_lag()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"), ("remote.copy.lag.ms", "10000"));
+        rig.Produce(7);
+        rig.Pass(3);
+        Assert.Equal(0, rig.RemoteSegments);
+
+        rig.Alter("remote.copy.lag.bytes=300");
+        Assert.Equal(1, rig.RemoteSegments);
+        rig.Await(() => rig.RemoteSegments == 2);
+    }
+}

@@ -1,0 +1,100 @@
+using Barnabas.Kernel;
+using Barnabas.Storage;
+
+namespace Barnabas.Tiering.Tests;
+
+/// <summary>The records of the metadata topic, their cache, and the segments that belong to a log.</summary>
+[Collection(nameof(RemoteSegmentsTests))]
+[CollectionDefinition(nameof(RemoteSegmentsTests), DisableParallelization = true)]
+public sealed class RemoteSegmentsTests
+{
+    private readonly RemoteSegments _segments = new("t", new(new Uuid(1, 2), 0));
+
+    [Fact]
+    public void A_segment_takes_at_most_200_bytes()
+    {
+        const int Count = 50_000;
+        long before = GC.GetTotalMemory(forceFullCollection: true);
+        for (int i = 0; i < Count; i++)
+        {
+            Add(i, i + 1);
+        }
+
+        Assert.InRange((GC.GetTotalMemory(forceFullCollection: true) - before) / Count, 1, 200);
+        Assert.Equal(Count, _segments.Finished.Count);
+    }
+
+    [Fact]
+    public void Repeated_and_late_events_revive_nothing()
+    {
+        RemoteSegment[] all = [.. Enumerable.Range(0, 40).Select(i => Add(i, i + 1))];
+        _segments.Apply(all[0]);
+        foreach (int state in (int[])[3, 2, 1, 0, 2])
+        {
+            _segments.Apply(all[30] with { State = (RemoteSegmentState)state });
+        }
+
+        Assert.Equal(RemoteSegmentState.DeleteStarted, Assert.Single(_segments.Unfinished).State);
+        Assert.Equal(39, _segments.Bytes);
+        Assert.Equal(30, Lineage((0, 0)).CopiedFrom(Offset.Zero).End.Value);
+    }
+
+    [Fact]
+    public void A_segment_of_a_replaced_history_is_read_in_part_and_counts_as_no_copy()
+    {
+        Add(0, 10);
+        Add(10, 20);
+        RemoteLineage lineage = Lineage((0, 0), (1, 15));
+
+        Assert.Equal([10, 15], lineage.From(Offset.Zero).Select(static piece => piece.End.Value));
+        Assert.Equal(10, lineage.CopiedFrom(Offset.Zero).End.Value);
+    }
+
+    [Fact]
+    public void Overlaps_are_not_counted_twice()
+    {
+        Array.ForEach([0, 5, 10, 15, 20], start => Add(start, start + 10));
+        RemoteRetention retention = new(Lineage((0, 0)), Offset.Zero, LocalStart: new(30), LocalBytes: 0);
+
+        Assert.Equal(0, retention.Expire(new() { RetentionBytes = 21 }, nowMs: 0).Value);
+        Assert.Equal(10, retention.Expire(new() { RetentionBytes = 20 }, nowMs: 0).Value);
+    }
+
+    [Fact]
+    public void An_orphan_stays_until_others_have_its_records()
+    {
+        _segments.Apply(new(new Uuid(9, 9), Offset.Zero, new(15), 15, 0, [default]));
+        RemoteRetention retention = new(Lineage((0, 0)), Offset.Zero, Offset.Zero, 0);
+        Add(0, 10);
+        Assert.Empty(retention.FindUnneeded(new(0), long.MaxValue));
+
+        Add(10, 20);
+
+        Assert.Single(retention.FindUnneeded(new(0), long.MaxValue));
+    }
+
+    [Fact]
+    public void Truncated_records_and_names_with_paths_are_refused()
+    {
+        RemoteLogEvent change = new("t", _segments.Partition, Add(3, 9));
+        byte[] value = RemoteLogRecords.Encode(change, new(1));
+
+        Assert.True(RemoteLogRecords.TryDecode(value, out RemoteLogEvent? read));
+        Assert.Equal(value, RemoteLogRecords.Encode(read!.Value, new(1)));
+        Assert.DoesNotContain(
+            Enumerable.Range(0, value.Length), length => RemoteLogRecords.TryDecode(value.AsSpan(0, length), out _));
+        value = RemoteLogRecords.Encode(change with { Topic = "../t" }, new(1));
+        Assert.False(RemoteLogRecords.TryDecode(value, out _));
+    }
+
+    private RemoteLineage Lineage(params (int Epoch, int Start)[] epochs) =>
+        new(_segments, [.. epochs.Select(static one => new EpochEntry(new(one.Epoch), new(one.Start)))], new(100));
+
+    private RemoteSegment Add(int start, int end)
+    {
+        RemoteSegment segment = new(new(start, end), new(start), new(end), end - start, 0, [new(default, new(start))]);
+        _segments.Apply(segment);
+        _segments.Apply(segment with { State = RemoteSegmentState.CopyFinished });
+        return segment;
+    }
+}
