@@ -44,6 +44,9 @@ public static class ReasonCodes
     /// <summary>A round trip to the given broker on a new connection has failed.</summary>
     public const string PeerUnreachable = "peer-unreachable";
 
+    /// <summary>The text is a state, such as "unavailable". The count is the seconds until a disk is full.</summary>
+    public const string RemoteStoreFailing = "remote-store-failing";
+
     public const string ZooKeeperSilent = "zookeeper-silent";
 
     /// <summary>
