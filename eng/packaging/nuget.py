@@ -38,12 +38,13 @@ def readme(project: Path) -> str:
     description = facts.findtext(".//Description")
     if not description:
         raise PackagingError(f"{project} has no <Description>. Add one, or set <IsPackable> to false")
-    head = f"# {project.stem}\n\n{description}\n\n"
+    name = facts.findtext(".//PackageId", project.stem)
+    head = f"# {name}\n\n{description}\n\n"
     guide = GUIDE.search(own.read_text(encoding="utf-8"))
     if guide or facts.find(".//PackageTags") is not None:
         page = (project.parent / guide[1]).resolve() if guide else own
         body = without_local_links(page).partition("\n")[2].lstrip()
-        return f"{head}```\ndotnet add package {project.stem}\n```\n\n{body}"
+        return f"{head}```\ndotnet add package {name}\n```\n\n{body}"
     return (f"{head}This package is a part of Barnabas, an event streaming platform that is compatible with Apache "
             "Kafka. Other packages depend on it; applications do not reference it themselves. They use:\n\n"
             "- `Barnabas.Client` to produce, consume and administer,\n- `Barnabas.Streams` for stream processing,\n"

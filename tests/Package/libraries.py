@@ -57,6 +57,22 @@ def new_user(packages, folder):
     return f"the guides work in new projects: {output.splitlines()[-1]}"
 
 
+def broker(packages, folder):
+    """The node looks for ZooKeeper mode by this name."""
+    (folder / "program.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup>
+        <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit>
+        <RestoreAdditionalProjectSources>{packages.folder}</RestoreAdditionalProjectSources></PropertyGroup>
+        <ItemGroup><PackageReference Include="Barnabas.Broker" Version="{packages.number}" /></ItemGroup></Project>""")
+    (folder / "Program.cs").write_text("""using System;
+        Type mode = Type.GetType("Barnabas.Broker.ZooKeeperMode.ZooKeeperSupport, Barnabas.Broker.ZooKeeperMode", true);
+        Console.WriteLine(Activator.CreateInstance(mode));
+        Console.WriteLine($"{typeof(Barnabas.Broker.BrokerNode)} {typeof(Barnabas.ZooKeeper.ZnodeTree)}");""")
+    output = sh("dotnet", "run", "--project", folder, seconds=900,
+                env={**os.environ, "NUGET_PACKAGES": str(folder / ".cache")})
+    expect(output, "ZooKeeperSupport", "BrokerNode", "ZnodeTree")
+    return "a program that references only Barnabas.Broker gets ZooKeeper mode"
+
+
 def net8(packages, folder):
     """A self-contained program, so that it runs on .NET 8 where only .NET 10 is installed."""
     references = "".join(f'<PackageReference Include="{name}" Version="{packages.number}" />' for name in FOR_NET8)

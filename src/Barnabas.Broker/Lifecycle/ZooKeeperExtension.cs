@@ -5,14 +5,16 @@ namespace Barnabas.Broker;
 /// <summary>What a node needs of ZooKeeper mode and the migration, which are a project of their own.</summary>
 public abstract class ZooKeeperExtension
 {
-    private const string Package = "Barnabas.Broker.ZooKeeperMode";
+    private const string Assembly = "Barnabas.Broker.ZooKeeperMode";
 
-    internal const string Missing = $"ZooKeeper mode and the migration need the package {Package}.";
+    internal const string Missing =
+        $"ZooKeeper mode and the migration need {Assembly}.dll, from the package Barnabas.Broker.";
 
-    /// <summary>For programs that do not set <see cref="BrokerNode.ZooKeeper"/>; null without the package.</summary>
-    internal static ZooKeeperExtension? TryLoad() => Type.GetType($"{Package}.ZooKeeperSupport, {Package}") is { } type
-        ? (ZooKeeperExtension?)Activator.CreateInstance(type)
-        : null;
+    /// <summary>For programs that do not set <see cref="BrokerNode.ZooKeeper"/>; null without the assembly.</summary>
+    internal static ZooKeeperExtension? TryLoad() =>
+        Type.GetType($"{Assembly}.ZooKeeperSupport, {Assembly}") is { } type
+            ? (ZooKeeperExtension?)Activator.CreateInstance(type)
+            : null;
 
     /// <summary>Null if the settings are wrong; <paramref name="whenFailed"/> then has the reason.</summary>
     internal abstract IClusterNode? TryCreateNode(NodeServices node, Action whenReady, Action<string> whenFailed);
