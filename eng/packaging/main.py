@@ -57,9 +57,11 @@ def native_binary(given: Path | None) -> tuple[Path, str]:
 
 def other_binaries(arguments: argparse.Namespace, version: str, work: Path) -> dict[Architecture, Path]:
     if arguments.cross:
-        architecture = ARCHITECTURES[arguments.cross]
+        architecture, commit = ARCHITECTURES[arguments.cross], source_commit()
+        if version.partition("+")[2] not in ("", commit):
+            raise PackagingError(f"the binary is of version {version}, but these sources are not. Leave out --binary")
         print(f"building out/{architecture.runtime}/barnabas", flush=True)
-        binary = cross.build(architecture, source_commit(), work)
+        binary = cross.build(architecture, commit, work)
     else:
         binary = arguments.cross_binary
     return {cross.architecture_of(binary, version): binary.resolve()} if binary else {}
