@@ -6,6 +6,7 @@ namespace Barnabas.Client.Tests;
 public sealed class TcpStreamTests
 {
     [Fact]
+    [Trait("Needs", "Linux")]
     public async Task A_read_is_woken_only_when_all_that_is_expected_has_come()
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);

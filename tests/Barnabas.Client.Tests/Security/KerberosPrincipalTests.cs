@@ -45,7 +45,10 @@ public sealed class KerberosPrincipalTests : IKerberos, IDisposable
     {
         Environment.SetEnvironmentVariable(Variable, cache);
         ClientOptions options = ClientOptions.From(Properties("principal=alice ticketCache=\"/tickets\""));
-        Assert.Equal(ignored, string.Join(',', options.IgnoredProperties));
+        // Windows keeps tickets in no file, so the principal can never be checked there.
+        string[] always = OperatingSystem.IsWindows() ? [$"principal in {Jaas}"] : [];
+        Assert.Equal(
+            always.Union(ignored.Split(',', StringSplitOptions.RemoveEmptyEntries)), options.IgnoredProperties);
     }
 
     [Theory]
