@@ -104,7 +104,7 @@ public interface IBrokerEvents : IAuthorizerEvents, ICoordinatorEvents, IShareDe
     /// There is no active controller, for the given reason; null when there is one again. Clients are still served, but
     /// the cluster cannot be changed.
     /// </summary>
-    void QuorumReachChanged(string? problem)
+    void QuorumReachChanged(string? lack)
     {
     }
 

@@ -5,7 +5,7 @@ namespace Barnabas.Coordination;
 /// <summary>
 /// The options of the transaction coordinator, with the names of their keys in <c>server.properties</c>.
 /// </summary>
-public sealed record TransactionCoordinatorOptions
+public sealed partial record TransactionCoordinatorOptions
 {
     /// <summary>
     /// <c>transaction.state.log.num.partitions</c>, default 50. Determines the partition of each transactional id, so

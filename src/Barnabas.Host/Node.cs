@@ -38,6 +38,9 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
 
     public string? QuorumProblem => _broker?.QuorumProblem;
 
+    [Obsolete("Use QuorumProblem.")]
+    public string? QuorumLack => QuorumProblem;
+
     public IReadOnlyList<string> Problems => _broker?.Problems ?? [];
 
     public TlsParameters? MetricsTls => TlsOf(TlsLink.Metrics);
@@ -134,17 +137,17 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         return true;
     }
 
-    public void Close(TimeSpan timeout)
+    public void Close(TimeSpan patience)
     {
         Volatile.Write(ref _state, (int)NodeState.Closing);
-        if (_broker is not null && timeout > TimeSpan.Zero)
+        if (_broker is not null && patience > TimeSpan.Zero)
         {
             TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _broker.Close(() => closed.TrySetResult());
-            if (!closed.Task.Wait(timeout))
+            if (!closed.Task.Wait(patience))
             {
                 // Do not wait for threads that are stuck; they end with the process.
-                Log.CloseTookTooLong(_log, timeout.TotalSeconds);
+                Log.CloseTookTooLong(_log, patience.TotalSeconds);
                 Volatile.Write(ref _state, (int)NodeState.Closed);
                 return;
             }

@@ -288,7 +288,7 @@ internal sealed class SimulatedQuorum
         {
             _lastAdded = chosen.Key;
             leader.Change(new VoterChange.Add(
-                new Voter { Key = chosen.Key, Endpoints = [] }, RespondWhenCommitted: _entropy.OneIn(2)));
+                new Voter { Key = chosen.Key, Endpoints = [] }, AnswerWhenCommitted: _entropy.OneIn(2)));
         }
     }
 }

@@ -325,7 +325,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private void Release(ZnodeTree tree, TreeContents contents, Action then)
     {
         DropClaim();
-        Run(ControllerHandover.Release(tree, contents), then);
+        Run(ControllerHandover.ReleaseInSteps(tree, contents), then);
     }
 
     private void SetRollback(RollbackState state)

@@ -138,6 +138,9 @@ public sealed class BrokerNode
     /// </summary>
     public string? QuorumProblem => _opened?.Runtime?.Source.Controller.UnavailableReason;
 
+    [Obsolete("Use QuorumProblem.")]
+    public string? QuorumLack => QuorumProblem;
+
     /// <summary>What else keeps the node from working as it should, one sentence each. From any thread.</summary>
     public IReadOnlyList<string> Problems => _opened?.Problems ?? [];
 

@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Barnabas.Configuration;
 
 /// <summary>The metadata quorum, its log, and the sessions of brokers.</summary>
-public sealed record QuorumSettings
+public sealed partial record QuorumSettings
 {
     public required TimeSpan ElectionTimeout { get; init; }
 
     public required TimeSpan FetchTimeout { get; init; }
 
     /// <summary>A node whose process has ended is replaced without waiting for timeouts.</summary>
-    public required bool DeathDetectionEnabled { get; init; }
+    public bool DeathDetectionEnabled { get; init; }
 
     /// <summary>The shortest time after which a silent node is replaced; zero leaves it to Kafka's timeouts.</summary>
     public TimeSpan SilenceTimeout { get; init; }
@@ -61,7 +61,7 @@ public sealed record QuorumSettings
     public required bool HasControlledShutdown { get; init; }
 
     /// <summary>How long a broker that the controller turns away tries again.</summary>
-    public required TimeSpan RegistrationTimeout { get; init; }
+    public TimeSpan RegistrationTimeout { get; init; }
 
     /// <summary>Null means that leadership stays where it is.</summary>
     public required TimeSpan? LeaderImbalanceCheckInterval { get; init; }

@@ -1,7 +1,7 @@
 namespace Barnabas.Configuration;
 
 /// <summary>Transactions and the topic of their state.</summary>
-public sealed record TransactionSettings
+public sealed partial record TransactionSettings
 {
     /// <summary>The longest transaction timeout that a producer may request.</summary>
     public required TimeSpan TimeoutMax { get; init; }
@@ -14,7 +14,7 @@ public sealed record TransactionSettings
     public required TimeSpan IdExpirationCheckInterval { get; init; }
 
     /// <summary>How long a request waits for the producer's previous transaction to complete.</summary>
-    public required TimeSpan CompletionTimeout { get; init; }
+    public TimeSpan CompletionTimeout { get; init; }
 
     /// <summary>In bytes per read while state is loaded.</summary>
     public required int LoadBufferBytes { get; init; }

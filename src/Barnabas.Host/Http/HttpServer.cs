@@ -40,23 +40,23 @@ public sealed class HttpServer : IDisposable
     /// Listens; throws <see cref="IOException"/>, <see cref="System.Net.Sockets.SocketException"/> or
     /// <see cref="NetworkException"/> if it cannot.
     /// </summary>
-    /// <param name="respond">A request can have a body only if this raises its limit.</param>
+    /// <param name="answer">A request can have a body only if this raises its limit.</param>
     public static HttpServer Start(
         HostAndPort endpoint,
         ILoggerFactory loggers,
-        RequestDelegate respond,
+        RequestDelegate answer,
         bool servesBrowsers,
         TlsHandshakeCallbackOptions? tls = null) => servesBrowsers
-        ? Start(endpoint, loggers, respond, BrowserConnectionsMax, BrowserHeaderBytesMax, tls)
-        : Start(endpoint, loggers, respond, ConnectionsMax, RequestHeaderBytesMax, tls);
+        ? Start(endpoint, loggers, answer, BrowserConnectionsMax, BrowserHeaderBytesMax, tls)
+        : Start(endpoint, loggers, answer, ConnectionsMax, RequestHeaderBytesMax, tls);
 
     /// <summary>Like <c>Start</c>, for an API to which every application keeps a connection.</summary>
     /// <param name="tls">The present certificates, or null while there are none. Null for plain HTTP.</param>
     public static HttpServer StartForApplications(
-        HostAndPort endpoint, ILoggerFactory loggers, RequestDelegate respond, Func<TlsParameters?>? tls) => Start(
+        HostAndPort endpoint, ILoggerFactory loggers, RequestDelegate answer, Func<TlsParameters?>? tls) => Start(
         endpoint,
         loggers,
-        respond,
+        answer,
         ApplicationConnectionsMax,
         BrowserHeaderBytesMax,
         tls is null ? null : new HttpTls(tls).Options);
@@ -64,7 +64,7 @@ public sealed class HttpServer : IDisposable
     private static HttpServer Start(
         HostAndPort endpoint,
         ILoggerFactory loggers,
-        RequestDelegate respond,
+        RequestDelegate answer,
         int connectionsMax,
         int headerBytesMax,
         TlsHandshakeCallbackOptions? tls)
@@ -89,7 +89,7 @@ public sealed class HttpServer : IDisposable
             });
         });
         WebApplication web = builder.Build();
-        web.Run(respond);
+        web.Run(answer);
         // Blocking once at start is fine: the main thread has nothing else to do.
         web.StartAsync().GetAwaiter().GetResult();
         return new HttpServer(web);

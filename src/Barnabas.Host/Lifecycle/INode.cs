@@ -12,7 +12,10 @@ public interface INode
     /// Why nothing about the cluster can change: no controller is active. Null if one is. A node that is ready serves
     /// its clients all the same.
     /// </summary>
-    string? QuorumProblem { get; }
+    string? QuorumProblem => QuorumLack;
+
+    /// <summary>The former name of <see cref="QuorumProblem"/>, which earlier programs implement.</summary>
+    string? QuorumLack => null;
 
     /// <summary>What else the operator should know about, such as trouble with ZooKeeper; one sentence each.</summary>
     IReadOnlyList<string> Problems => [];
@@ -37,7 +40,7 @@ public interface INode
 
     /// <summary>
     /// Stops listening, completes pending requests, syncs the logs and writes the clean-shutdown markers, all within
-    /// <paramref name="timeout"/>. Must not throw: errors are logged, and the next start recovers.
+    /// <paramref name="patience"/>. Must not throw: errors are logged, and the next start recovers.
     /// </summary>
-    void Close(TimeSpan timeout);
+    void Close(TimeSpan patience);
 }

@@ -74,16 +74,16 @@ public sealed class StreamLoggerFactory : ILoggerFactory, IBrokerLoggers
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
     /// <summary>
-    /// Waits until everything logged so far is written; false if it takes longer than <paramref name="timeout"/>.
+    /// Waits until everything logged so far is written; false if it takes longer than <paramref name="patience"/>.
     /// </summary>
-    public bool Flush(TimeSpan timeout)
+    public bool Flush(TimeSpan patience)
     {
         long began = _time.GetTimestamp();
         lock (_gate)
         {
             while (_waiting.Count > 0 || _isWriting)
             {
-                TimeSpan left = timeout - _time.GetElapsedTime(began);
+                TimeSpan left = patience - _time.GetElapsedTime(began);
                 if (left <= TimeSpan.Zero || !Monitor.Wait(_gate, left))
                 {
                     return false;

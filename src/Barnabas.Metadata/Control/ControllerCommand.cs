@@ -7,7 +7,7 @@ namespace Barnabas.Metadata;
 /// A request to the controller and its response, which is set by <see cref="ControllerCore"/>, or taken from the
 /// controller of another node. The response may be sent only after the records of the step are committed.
 /// </summary>
-public abstract class ControllerCommand
+public abstract partial class ControllerCommand
 {
     /// <summary>The client's quota for created and deleted partitions; null for no limit.</summary>
     public IMutationQuota? MutationQuota { get; init; }
@@ -16,7 +16,7 @@ public abstract class ControllerCommand
     public abstract IApiMessage Message { get; }
 
     /// <summary>The response for the client.</summary>
-    public abstract IApiMessage ResponseMessage { get; }
+    public IApiMessage ResponseMessage => UntypedResponse;
 
     /// <summary>
     /// The error of the whole command. If the response has only errors of single items, that of the first one: a
@@ -24,13 +24,15 @@ public abstract class ControllerCommand
     /// </summary>
     public abstract ErrorCode Error { get; }
 
+    private protected abstract IApiMessage UntypedResponse { get; }
+
     /// <summary>Sets an error of the whole command.</summary>
     public abstract void Fail(ErrorCode error, string? message);
 
     /// <summary>
     /// Takes the response of another node's controller; false, with nothing changed, if it cannot be parsed.
     /// </summary>
-    public abstract bool TryTake(ReadOnlyMemory<byte> result, short version);
+    public abstract bool TryTake(ReadOnlyMemory<byte> answer, short version);
 
     /// <summary>Starts with an empty response, because the command may have failed before.</summary>
     internal abstract void Reset();

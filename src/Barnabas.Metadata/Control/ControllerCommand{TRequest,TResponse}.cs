@@ -13,13 +13,13 @@ public abstract class ControllerCommand<TRequest, TResponse>(TRequest request) :
 
     public sealed override IApiMessage Message => request;
 
-    public sealed override IApiMessage ResponseMessage => Response;
+    private protected sealed override IApiMessage UntypedResponse => Response;
 
     protected TRequest Request => request;
 
-    public sealed override bool TryTake(ReadOnlyMemory<byte> result, short version)
+    public sealed override bool TryTake(ReadOnlyMemory<byte> answer, short version)
     {
-        if (!MessageBytes.TryRead(result, version, out TResponse? response))
+        if (!MessageBytes.TryRead(answer, version, out TResponse? response))
         {
             return false;
         }

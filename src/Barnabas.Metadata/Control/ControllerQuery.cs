@@ -5,7 +5,7 @@ namespace Barnabas.Metadata;
 
 /// <summary>A read-only request to the active controller, forwarded from another node.</summary>
 /// <param name="fail">Sets an error of the whole response.</param>
-public sealed class ControllerQuery<TRequest, TResponse>(
+public class ControllerQuery<TRequest, TResponse>(
     TRequest request,
     Action<TResponse, ErrorCode, string?> fail) : ControllerCommand<TRequest, TResponse>(request)
     where TRequest : class, IApiMessage

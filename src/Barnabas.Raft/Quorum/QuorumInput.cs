@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Raft;
 
 /// <summary>An event that <see cref="QuorumCore.Step"/> processes.</summary>
-public abstract record QuorumInput
+public abstract partial record QuorumInput
 {
     /// <summary>The deadline has passed.</summary>
     public sealed record TimePassed : QuorumInput;
@@ -43,7 +43,7 @@ public abstract record QuorumInput
     public sealed record SnapshotRequested(ReplicaKey Replica, int Epoch) : QuorumInput;
 
     /// <summary>The response to a request of this replica.</summary>
-    public sealed record ResponseReceived(QuorumRequest Request, QuorumReply Reply) : QuorumInput;
+    public record ResponseReceived(QuorumRequest Request, QuorumReply Reply) : QuorumInput;
 
     /// <summary>A request of this replica has failed.</summary>
     public sealed record Failed(QuorumRequest Request, RequestFailure Failure) : QuorumInput;

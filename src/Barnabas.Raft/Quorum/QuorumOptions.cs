@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Raft;
 
 /// <summary>The options of the quorum. The defaults are Kafka's.</summary>
-public sealed record QuorumOptions
+public sealed partial record QuorumOptions
 {
     /// <summary>This replica.</summary>
     public required ReplicaKey Self { get; init; }

@@ -4,10 +4,10 @@ namespace Barnabas.Raft;
 public abstract record VoterChange
 {
     /// <summary>An observer becomes a voter.</summary>
-    /// <param name="RespondWhenCommitted">
+    /// <param name="AnswerWhenCommitted">
     /// If false, the request is answered when the change is in the leader's log.
     /// </param>
-    public sealed record Add(Voter Voter, bool RespondWhenCommitted) : VoterChange;
+    public sealed record Add(Voter Voter, bool AnswerWhenCommitted) : VoterChange;
 
     /// <summary>A voter becomes an observer.</summary>
     public sealed record Remove(ReplicaKey Voter) : VoterChange;

@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Raft;
 
 /// <summary>What must be done after a step of <see cref="VoterChanges"/>. Nothing is set if it is waiting.</summary>
-public readonly record struct VoterChangeStep
+public readonly partial record struct VoterChangeStep
 {
     /// <summary>The result for the request; null if it is not known yet.</summary>
     public ErrorCode? Result { get; init; }

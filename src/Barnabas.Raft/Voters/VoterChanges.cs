@@ -91,7 +91,7 @@ public sealed class VoterChanges
     public VoterChangeStep OnAppended(long offset)
     {
         _offset = offset;
-        if (_pending is VoterChange.Remove or VoterChange.Add { RespondWhenCommitted: true })
+        if (_pending is VoterChange.Remove or VoterChange.Add { AnswerWhenCommitted: true })
         {
             return default;
         }
@@ -123,11 +123,11 @@ public sealed class VoterChanges
     /// For the upgrade of kraft.version from 0 to 1: the voters with their directories and endpoints, which must be
     /// written with the new level. Null if the data of a voter are missing or it does not support the level.
     /// </summary>
-    public VoterSet? TryUpgrade(short kraftVersion, out string? problem)
+    public VoterSet? TryUpgrade(short kraftVersion, out string? lack)
     {
         Voter? missing = _described.Voters.FirstOrDefault(voter =>
             voter.Key.Directory.IsZero || kraftVersion < voter.KRaftVersionMin || kraftVersion > voter.KRaftVersionMax);
-        problem = missing is null
+        lack = missing is null
             ? null
             : $"Voter {missing.Key.Id} has not confirmed that it supports kraft.version {kraftVersion}.";
         return missing is null ? _described : null;

@@ -6,7 +6,7 @@ namespace Barnabas.Replication;
 /// A partition of a fetch session: what the client requested, and what the last response contained. Guarded by the
 /// session, except for <see cref="Wake"/> and <see cref="LastIdleFetch"/>.
 /// </summary>
-public sealed class FetchSessionPartition
+public sealed partial class FetchSessionPartition
 {
     /// <summary>So that a busy partition does not go to sleep between its batches.</summary>
     private const int IdleResponsesBeforeSleep = 3;

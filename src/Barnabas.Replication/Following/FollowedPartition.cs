@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Replication;
 
 /// <summary>The state of a partition in its fetcher. Belongs to the fetcher's mailbox.</summary>
-public sealed class FollowedPartition
+public sealed partial class FollowedPartition
 {
     internal FollowedPartition(Partition partition, LeaderEpoch epoch)
     {

@@ -4,7 +4,7 @@ namespace Barnabas.ZooKeeper;
 /// The multis that pass the role of the controller from the brokers to a quorum and back. Both write
 /// <c>/controller_epoch</c> on condition of its version, which fences the controller before. They change the tree.
 /// </summary>
-public static class ControllerHandover
+public static partial class ControllerHandover
 {
     /// <summary>Replaces <c>/controller</c> with a persistent znode, which no broker can win.</summary>
     public static List<ZnodeOperation> Claim(
@@ -28,7 +28,7 @@ public static class ControllerHandover
     /// Removes what a quorum has left, so that the brokers elect a controller. The last multi does that; those before
     /// remove <see cref="StaleRequests"/>.
     /// </summary>
-    public static List<List<ZnodeOperation>> Release(ZnodeTree tree, TreeContents contents)
+    public static List<List<ZnodeOperation>> ReleaseInSteps(ZnodeTree tree, TreeContents contents)
     {
         List<List<ZnodeOperation>> removals =
             Remove(tree, StaleRequests(tree, contents), tree.Find(ZnodePaths.ControllerEpoch));
@@ -41,16 +41,16 @@ public static class ControllerHandover
         return [.. removals, plan.ToMultis([]).Single()];
     }
 
-    /// <summary>Like <see cref="Release"/>, for a tree that may lack the last changes of a lost quorum.</summary>
+    /// <summary>Like <see cref="ReleaseInSteps"/>, for a tree that may lack a lost quorum's last changes.</summary>
     public static List<List<ZnodeOperation>> ReleaseWithoutQuorum(ZnodeTree tree, TreeContents contents) =>
         contents.Controller is { IsKRaft: true }
-            ? [.. AbandonedStates.Reset(tree, contents), .. Release(tree, contents)]
-            : Release(tree, contents);
+            ? [.. AbandonedStates.Reset(tree, contents), .. ReleaseInSteps(tree, contents)]
+            : ReleaseInSteps(tree, contents);
 
-    /// <summary>Like <see cref="Release"/>, for a tree that has all the metadata of the quorum.</summary>
+    /// <summary>Like <see cref="ReleaseInSteps"/>, for a tree that has all the metadata of the quorum.</summary>
     public static List<List<ZnodeOperation>> HandBack(ZnodeTree tree, TreeContents contents)
     {
-        List<List<ZnodeOperation>> multis = Release(tree, contents);
+        List<List<ZnodeOperation>> multis = ReleaseInSteps(tree, contents);
         var plan = new WritePlan(tree);
         plan.Put(ZnodePaths.RolledBack, null);
         multis[^1].AddRange(plan.ToMultis([]).Single());

@@ -303,7 +303,7 @@ public sealed class ControllerClusterTests(ITestOutputHelper output)
         foreach (ControllerMachine joining in cluster.Machines.Skip(1))
         {
             Assert.Equal(ErrorCode.None, Change(cluster, new VoterChange.Add(
-                new Voter { Key = KeyOf(joining), Endpoints = [joining.Endpoint] }, RespondWhenCommitted: true)));
+                new Voter { Key = KeyOf(joining), Endpoints = [joining.Endpoint] }, AnswerWhenCommitted: true)));
         }
 
         ControllerMachine first = cluster.Machines[0];
@@ -396,7 +396,7 @@ public sealed class ControllerClusterTests(ITestOutputHelper output)
 
         ControllerMachine joining = cluster.Machines[3];
         Assert.Equal(ErrorCode.None, Change(cluster, new VoterChange.Add(
-            new Voter { Key = KeyOf(joining), Endpoints = [joining.Endpoint] }, RespondWhenCommitted: true)));
+            new Voter { Key = KeyOf(joining), Endpoints = [joining.Endpoint] }, AnswerWhenCommitted: true)));
 
         // The configuration still names three voters; the log has the last word.
         foreach (ControllerMachine machine in cluster.Machines)

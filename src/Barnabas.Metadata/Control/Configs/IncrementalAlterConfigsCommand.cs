@@ -23,7 +23,7 @@ public sealed class IncrementalAlterConfigsCommand(IncrementalAlterConfigsReques
     /// <see cref="Decide"/> explains.
     /// </summary>
     public static IReadOnlyDictionary<string, string>? Preview(
-        IncrementalAlterConfigsRequest.AlterConfigsResource requested,
+        IncrementalAlterConfigsRequest.AlterConfigsResource asked,
         IReadOnlyDictionary<string, string> current,
         IConfigValidation configs)
     {
@@ -35,7 +35,7 @@ public sealed class IncrementalAlterConfigsCommand(IncrementalAlterConfigsReques
 
         try
         {
-            AlterAll(configs, requested, proposed);
+            AlterAll(configs, asked, proposed);
             return proposed;
         }
         catch (ControllerException)

@@ -6,7 +6,7 @@ namespace Barnabas.ZooKeeper;
 
 /// <summary>The controller that sends control requests.</summary>
 /// <param name="Version"><c>inter.broker.protocol.version</c>.</param>
-public sealed record ControlSender(BrokerId Id, int Epoch, MetadataVersion Version)
+public sealed partial record ControlSender(BrokerId Id, int Epoch, MetadataVersion Version)
 {
     /// <summary>3.4-IV0 added the flag for KRaft controllers to all three requests.</summary>
     private const short FirstLevelWithKRaftFlag = 8;

@@ -9,7 +9,7 @@ namespace Barnabas.ZooKeeper;
 /// change decided on what was read, and writes it with its notices on condition of the versions that were read.
 /// After a conflict it is read and decided again.
 /// </summary>
-public sealed class EntityWriter
+public sealed partial class EntityWriter
 {
     /// <summary>The number of conflicts and lost connections after which a write is given up.</summary>
     public const int AttemptsMax = 20;
