@@ -318,6 +318,32 @@ public abstract class TlsContract(Func<TransportOptions, PlatformSeams> create) 
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>The bytes that a server's reactor allocates for a hundred echoes, at best.</summary>
+    protected long AllocatedForEchoes(int bytes)
+    {
+        byte[] buffer = new byte[bytes];
+        TestAcceptor server = new(begin: peer => peer.WhenReadable = () =>
+            peer.Connection.Send(buffer.AsSpan(0, peer.Connection.Receive(buffer).Count)));
+        using Socket socket = Open(Listen(Server, server));
+        socket.NoDelay = true;
+        using SslStream stream = new(new NetworkStream(socket));
+        stream.AuthenticateAsClient(new SslStreamOptions(Client).ForClient("server", static _ => { }));
+        byte[] message = new byte[bytes];
+        long[] totals = new long[5];
+        foreach (int window in Enumerable.Range(0, totals.Length))
+        {
+            for (int i = 0; i < 100; i++)
+            {
+                stream.Write(message);
+                stream.ReadExactly(message);
+            }
+
+            On(server.Only, () => totals[window] = GC.GetAllocatedBytesForCurrentThread());
+        }
+
+        return totals.Zip(totals.Skip(1), static (before, after) => after - before).Min();
+    }
+
     private static TlsParameters With(CertifiedKey? key, bool isServer) => new()
     {
         IsServer = isServer,
