@@ -3,11 +3,11 @@
 
 One node runs as on a machine with eight processors, with eight reactors. Its clients are in another network namespace,
 behind a link that carries packets of at most 1,500 bytes, so that requests arrive in parts. Each load has eight
-connections and partitions. Pauses and threads are shares of the node's CPU time.
+connections and partitions. Pauses and threads are shares of the node's CPU time; pauses need a quiet machine.
 
 The last column is computed: how many of 32 cores that load could keep busy, if collections stop them all and the
-busiest thread that exists only once gets one. It ignores locks, the kernel, and the work that a reactor does in place
-of such a thread, as for share state. Needs root and the benchmark kit.
+busiest thread that exists only once gets one. It ignores locks and the kernel. Reactors take turns at writing share
+state, so that share shows only in a profile, under ShareStateRouter.RouteSubmitted. Needs root and the benchmark kit.
 """
 
 import argparse
@@ -179,7 +179,8 @@ def main() -> None:
             "transaction": partial(loads.coordinate, "transactions")}
         print(f"| {' | '.join(COLUMNS)} |\n{'|---' * len(COLUMNS)}|")
         for name, load in rows.items():
-            print(f"| {name} | {' | '.join(measure(node, load))} |", flush=True)
+            *cells, cores = measure(node, load)
+            print(f"| {name} | {' | '.join(cells)} | {'unknown' if load == loads.share else cores} |", flush=True)
 
 
 if __name__ == "__main__":
