@@ -28,7 +28,7 @@ public sealed class SteadyAllocationTests : IDisposable
                 new LogAppender(new FlushBeforeAcknowledge(blocking, blocking), TimeProvider.System),
                 transactions: null!,
                 schemas: null!,
-                topicIds: null!,
+                new TopicIdSyncs(scheduler: null!),
                 counters),
             new FetchHandler(
                 cluster,

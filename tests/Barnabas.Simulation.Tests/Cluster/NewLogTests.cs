@@ -1,4 +1,6 @@
 using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Records;
 using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
@@ -43,6 +45,27 @@ public sealed class NewLogTests
 
         Assert.False(LogOf(_leader, "new")!.IsTopicIdDurable);
         Assert.Equal(ErrorCode.None, _client.Produce(_leader, "new").Error);
+    }
+
+    [Fact]
+    public void A_batch_that_waits_for_the_sync_is_not_overtaken()
+    {
+        Create("other-disk");
+        _client.Produce(_leader, "other-disk");
+        _leader.Node.BlockAll("topic-ids-", TimeSpan.FromSeconds(10));
+        Create("new");
+        NodeSeams seams = _world.AddNode("impatient").Start();
+        SimulatedClient impatient = new(seams.Network.Reactors[0], _leader.Address, "impatient", new Findings(_world));
+        byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], seams.Time);
+        ProduceRequest request = new() { Acks = 1, TimeoutMs = 5000 };
+        request.TopicData.Add(new() { Name = "new", PartitionData = [new() { Records = batch }] });
+        impatient.Reactor.Post(new Turn(() => impatient.Send<ProduceResponse>(request, 9, static _ => { })));
+        _world.RunFor(TimeSpan.FromSeconds(1));
+        impatient.Reactor.Post(new Turn(impatient.Disconnect));
+        _world.RunFor(TimeSpan.FromSeconds(6));
+
+        Assert.True(LogOf(_leader, "new") is { IsTopicIdDurable: true, LogEndOffset.Value: 0 });
+        Assert.Equal((ErrorCode.None, 1L), _client.Produce(_leader, "new"));
     }
 
     private static PartitionLog? LogOf(SimulatedBroker node, string topic) =>

@@ -221,7 +221,8 @@ internal sealed class ProduceHandler(
     {
         item.AwaitsTopicId = budget is not null
             && refusal == ErrorCode.None
-            && item.Partition is { IsOnline: true, Leadership.IsLocal: true, Log.IsTopicIdDurable: false };
+            && item.Partition is { IsOnline: true, Leadership.IsLocal: true }
+            && topicIds.MustWait(item.Partition.Log);
         if (item.AwaitsTopicId)
         {
             item.IsPostponed = true;
