@@ -14,6 +14,7 @@ internal sealed class BrokerServer
     private const int ColdReadThreadsMin = 2;
 
     private readonly NodeConfiguration _configuration;
+    private readonly ClusterView _cluster;
     private readonly IMetadataSource _source;
     private readonly ReplicaServices _replicas;
     private readonly IsrChanges _isrChanges;
@@ -23,6 +24,8 @@ internal sealed class BrokerServer
     public BrokerServer(NodeServices node, SharedState shared, IMetadataSource source, ReplicaServices replicas)
     {
         _configuration = node.Configuration;
+        _cluster = shared.Cluster;
+        _cluster.IsStarting = !_configuration.IsZooKeeperMode;
         _source = source;
         _replicas = replicas;
         Handlers = new RequestDispatcher(shared.Authorizer);
@@ -116,6 +119,7 @@ internal sealed class BrokerServer
     /// <summary>The broker was unfenced for the first time.</summary>
     public void OnReady()
     {
+        _cluster.IsStarting = false;
         if (_configuration.Voters.Count < 2 && !_configuration.IsZooKeeperMode)
         {
             // If the cluster is just starting, the other brokers may be about to register.

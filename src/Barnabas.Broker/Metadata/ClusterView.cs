@@ -15,6 +15,7 @@ internal sealed class ClusterView(
     private const int EveryBroker = int.MinValue;
 
     private MetadataImage _image = MetadataImage.Empty;
+    private volatile bool _isStarting;
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
     private volatile bool _isCutOff;
@@ -52,6 +53,13 @@ internal sealed class ClusterView(
     public IReadOnlyList<KeyValuePair<string, VersionRange>> SupportedFeatures { get; } = supportedFeatures;
 
     public MetadataImage Image => Volatile.Read(ref _image);
+
+    /// <summary>In KRaft mode, this process has not been unfenced yet.</summary>
+    public bool IsStarting
+    {
+        get => _isStarting;
+        set => _isStarting = value;
+    }
 
     /// <summary>
     /// A disk keeps this broker from following the metadata. A request for leaders, coordinators or brokers then closes

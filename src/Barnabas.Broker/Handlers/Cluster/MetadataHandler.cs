@@ -53,7 +53,21 @@ internal sealed class MetadataHandler(ClusterView cluster, TopicAutoCreation aut
             return;
         }
 
-        MetadataImage image = cluster.Image;
+        if (DelayedMetadata.IsNeeded(cluster, out MetadataImage image))
+        {
+            Delay(request, message);
+        }
+        else
+        {
+            Respond(request, message, image);
+        }
+    }
+
+    private void Delay(Request request, MetadataRequest message) =>
+        new DelayedMetadata(cluster, request, image => Respond(request, message, image)).Start();
+
+    private void Respond(Request request, MetadataRequest message, MetadataImage image)
+    {
         MetadataResponse response = new()
         {
             ClusterId = cluster.ClusterId,
