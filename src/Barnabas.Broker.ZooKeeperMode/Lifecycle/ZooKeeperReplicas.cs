@@ -67,7 +67,7 @@ internal sealed class ZooKeeperReplicas
             FoundOlderTree = source.OlderTree.Report,
         };
         _reports = new QuorumReports(node.Self, Orders, Supervision, Services.Reports);
-        source.Entities.ConfigsChanged = Stamp.Renew;
+        source.Entities.Changed = Stamp.Renew;
         source.StoredTopicId = topic => Logs.IdOfOpen(topic) is { IsZero: false } id ? id : null;
     }
 

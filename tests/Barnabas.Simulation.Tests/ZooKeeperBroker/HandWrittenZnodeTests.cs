@@ -38,6 +38,40 @@ public sealed class HandWrittenZnodeTests
 
         rig.Quorum.AssertSameMetadata();
         Assert.Single(rig.Cluster[1].Image.ScramCredentials);
+        Assert.Null(rig.Cluster.Tree.Get(User));
+    }
+
+    [Theory]
+    [InlineData(User, "/config/users/eve%40corp")]
+    [InlineData("/config/users/eve%40corp", User)]
+    public void A_password_that_was_removed_under_another_spelling_stays_removed(string first, string second)
+    {
+        BrokerRig rig = new(1);
+        rig.Tree.Put(first, Credential);
+        rig.Tree.Put(second, """{"version":1,"config":{}}""");
+
+        Assert.Empty(rig.Start()[1].Image.ScramCredentials);
+    }
+
+    [Theory]
+    [InlineData("Consume")]
+    [InlineData("ALTER_CONFIGS")]
+    public void An_unknown_operation_grants_nothing_and_hides_no_revocation(string operation)
+    {
+        const string Resource = "/kafka-acl/Topic/t";
+        static string Allow(string name) => $$"""
+            {"version":1,"acls":[{"principal":"User:x","permissionType":"Allow","operation":"{{name}}","host":"*"}]}
+            """;
+
+        BrokerRig rig = new(1);
+        rig.Tree.Put(Resource, Allow("Read"));
+        rig.Start().Tree.Put(Resource, Allow(operation));
+        (string path, byte[] notice) = ChangeNotices.For(Resource);
+        rig.Tree.Put(path, notice, ZnodeMode.PersistentSequential);
+
+        rig.AwaitLine(1, "Only its valid entries apply");
+        rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal("Malformed:entry", Assert.Single(rig[1].Image.Acls.Values).Principal);
     }
 
     [Theory]

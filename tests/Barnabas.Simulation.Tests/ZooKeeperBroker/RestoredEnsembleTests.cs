@@ -77,6 +77,20 @@ public sealed class RestoredEnsembleTests
         _rig.Await(() => _rig.LogBytes(1) == _rig.LogBytes(2));
     }
 
+    [Theory]
+    [InlineData("/kafka-acl/Topic/t")]
+    [InlineData("/config/users/eve")]
+    public void A_restore_that_loses_only_a_notice_is_detected(string entity)
+    {
+        (string path, byte[] notice) = ChangeNotices.For(entity);
+        _rig.Tree.Put(path, notice, ZnodeMode.PersistentSequential);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+
+        _rig.Tree.Restore(_backup);
+
+        Array.ForEach(_rig.Brokers, broker => _rig.AwaitLine(broker.Id, "restored from a backup"));
+    }
+
     [Fact]
     public void A_full_disk_does_not_erase_the_distrust()
     {

@@ -60,8 +60,8 @@ internal sealed class TreeEntities
     /// <summary>Called after such a notice, and before the broker follows notices that may be old.</summary>
     public Action? PauseRetention { get; set; }
 
-    /// <summary>Called when the image has got other configurations.</summary>
-    public Action? ConfigsChanged { get; set; }
+    /// <summary>Called when the image has got other configurations, and after each notice.</summary>
+    public Action? Changed { get; set; }
 
     /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
     public string? MalformedAcls => _warnings.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
@@ -166,6 +166,12 @@ internal sealed class TreeEntities
             HashSet<string> failed = [.. results.Where(ZnodeCalls.HasFailed).Select(static read => read.Path)];
             round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
             round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
+            if (!failed.IsSupersetOf(_notices.Announced))
+            {
+                // A tree from before this notice would reuse its number, so such a restore must be detected.
+                Changed?.Invoke();
+            }
+
             _notices.Announced.IntersectWith(failed);
             Apply(tree, [.. paths.Except(failed)]);
             if (round.NeedsAll || _notices.Incomplete.Count > 0)
@@ -252,7 +258,7 @@ internal sealed class TreeEntities
         if (records.Count > 0)
         {
             _images.Update(delta => records.ForEach(record => delta.Replay(record, offset: -1)));
-            ConfigsChanged?.Invoke();
+            Changed?.Invoke();
         }
     }
 
@@ -296,7 +302,10 @@ internal sealed class TreeEntities
         NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
         foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
         {
-            string effect = "What it said before stays in force";
+            string effect = EntityPaths.IsAcl(problem.Path)
+                && AclZnode.DecodeKnown(problem.Path, tree.Find(problem.Path)?.Data).Problem is null
+                    ? "Only its valid entries apply"
+                    : "What it said before stays in force";
             if (UnknownConfig(tree, problem.Path) is { } resource)
             {
                 // With the defaults, retention could delete what this configuration keeps (I-76).
@@ -320,7 +329,7 @@ internal sealed class TreeEntities
 
         if (records.Exists(static record => record is ConfigRecord))
         {
-            ConfigsChanged?.Invoke();
+            Changed?.Invoke();
         }
     }
 

@@ -18,7 +18,8 @@ public static class EntityChanges
         IEnumerable<string>? paths,
         ICollection<ZnodeProblem> problems) =>
     [
-        .. Compare(tree, image, passwords, paths, problems, EntityPaths.Canonical)
+        .. Compare(tree, image, paths, problems, EntityPaths.Canonical, path =>
+                new EntityContent(path, tree, passwords).WithKnownAcls(tree))
             .Where(static difference => !difference.IsUnknownInTree)
             .Select(static difference => difference.InTree?.Record ?? difference.InImage!.Removal),
     ];
@@ -33,16 +34,17 @@ public static class EntityChanges
         MetadataImage image,
         PasswordEncoder passwords,
         IEnumerable<string>? paths,
-        ICollection<ZnodeProblem> problems) => Compare(tree, image, passwords, paths, problems, static path => path);
+        ICollection<ZnodeProblem> problems) =>
+        Compare(tree, image, paths, problems, static path => path, path => new EntityContent(path, tree, passwords));
 
-    /// <param name="entityOf">The entity that a znode stands for, unless that entity's own znode has data.</param>
+    /// <param name="entityOf">The entity that a znode stands for. Of several znodes, the latest counts.</param>
     private static List<EntityDifference> Compare(
         ZnodeTree tree,
         MetadataImage image,
-        PasswordEncoder passwords,
         IEnumerable<string>? paths,
         ICollection<ZnodeProblem> problems,
-        Func<string, string> entityOf)
+        Func<string, string> entityOf,
+        Func<string, EntityContent> read)
     {
         bool HasData(string path) => tree.Find(path)?.Data is { Length: > 0 };
 
@@ -55,7 +57,8 @@ public static class EntityChanges
         List<EntityDifference> differences = [];
         foreach (string path in wanted)
         {
-            var content = new EntityContent(znodes[path].Prepend(path).FirstOrDefault(HasData, path), tree, passwords);
+            EntityContent content =
+                read(znodes[path].Prepend(path).Where(HasData).MaxBy(znode => tree.Find(znode)!.Mzxid) ?? path);
             content.Problems.ForEach(problems.Add);
             foreach (EntityItem item in inImage[path])
             {

@@ -47,6 +47,21 @@ internal sealed class EntityContent
     /// <summary>True if the znode may contain the key, but cannot be understood there.</summary>
     public bool IsUnknown(string key) => _isMalformed || _malformedKeys.Contains(key);
 
+    /// <summary>Takes the valid entries of a malformed ACL znode. It still counts as a problem.</summary>
+    public EntityContent WithKnownAcls(ZnodeTree tree)
+    {
+        if (_isMalformed
+            && EntityPaths.IsAcl(_path)
+            && EntityPaths.ParseAcls(_path).ResourceType >= 0
+            && AclZnode.DecodeKnown(_path, tree.Find(_path)?.Data).TryGet(out AclZnode? known))
+        {
+            _isMalformed = false;
+            ReadAcls(known.Encode());
+        }
+
+        return this;
+    }
+
     private T? Take<T>(Decoded<T> decoded)
         where T : class
     {

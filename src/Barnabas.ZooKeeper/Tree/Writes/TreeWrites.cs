@@ -144,16 +144,19 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
                 && tree.Contains(ZnodePaths.Topics)
                 && !tree.Contains(ZnodePaths.Topic(resource.Name))
                 && after.Topics.TryGet(resource.Name, out _);
-            // A notice for another spelling, which is emptied, would make the brokers drop the entity's values.
-            string canonical = EntityPaths.Canonical(path);
-            entities.Add(path, entity, notifies: !isOfNewTopic && path == canonical);
-            if (path != canonical)
+            if (path == EntityPaths.Canonical(path))
             {
-                renamed.Add(canonical);
+                entities.Add(path, entity, notifies: !isOfNewTopic);
+            }
+            else
+            {
+                renamed.Add(path);
             }
         }
 
-        renamed.ForEach(_plan.Announce);
+        // Apache Kafka reads both spellings at its start, so an empty znode could replace the entity's values.
+        renamed.ForEach(Delete);
+        renamed.ConvertAll(EntityPaths.Canonical).ForEach(_plan.Announce);
     }
 
     private void AddProducerIds(BrokerId broker, long next)

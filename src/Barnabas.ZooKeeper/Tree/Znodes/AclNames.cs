@@ -7,6 +7,7 @@ internal static class AclNames
 {
     public const sbyte Literal = 3;
     public const sbyte Prefixed = 4;
+    public const sbyte Deny = 2;
 
     public static ImmutableArray<string?> ResourceTypes { get; } =
         [null, null, "Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"];

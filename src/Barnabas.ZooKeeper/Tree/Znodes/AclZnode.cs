@@ -6,14 +6,20 @@ namespace Barnabas.ZooKeeper;
 /// <summary>The ACLs of one resource pattern, which the path names.</summary>
 public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
 {
-    public static Decoded<AclZnode> Decode(string path, byte[]? data) => data is null or []
-        ? new(new AclZnode([]), null)
-        : ZnodeJson.Decode(path, data, static json =>
-        {
-            var acls = new AclZnode([.. json.Items("acls").Select(Read).Distinct()]);
-            ZnodeJson.Require(json.Int("version") == 1, "'version' is not 1");
-            return acls;
-        });
+    /// <summary>Matches nobody, but keeps <c>allow.everyone.if.no.acl.found</c> from opening the resource.</summary>
+    private static readonly AclZnodeEntry Placeholder =
+        new("Malformed:entry", "*", AclNames.Operations.NumberOf("All"), AclNames.Deny);
+
+    public static Decoded<AclZnode> Decode(string path, byte[]? data) => Decode(path, data, static entry =>
+    {
+        ZnodeJson.Require(entry.Operation >= 0, "an 'operation' is unknown");
+        ZnodeJson.Require(entry.PermissionType >= 0, "a 'permissionType' is neither Allow nor Deny");
+        return entry;
+    });
+
+    /// <summary>As in Apache Kafka, an unknown operation or permission leaves the other entries in force.</summary>
+    public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data) =>
+        Decode(path, data, static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
     {
@@ -32,6 +38,16 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
         json.WriteNumber("version", 1);
     });
 
+    private static Decoded<AclZnode> Decode(string path, byte[]? data, Func<AclZnodeEntry, AclZnodeEntry> check) =>
+        data is null or []
+            ? new(new AclZnode([]), null)
+            : ZnodeJson.Decode(path, data, json =>
+            {
+                var acls = new AclZnode([.. json.Items("acls").Select(Read).Select(check).Distinct()]);
+                ZnodeJson.Require(json.Int("version") == 1, "'version' is not 1");
+                return acls;
+            });
+
     private static AclZnodeEntry Read(JsonElement json)
     {
         var entry = new AclZnodeEntry(
@@ -40,8 +56,9 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
             AclNames.Operations.NumberOf(json.Text("operation")),
             AclNames.Permissions.NumberOf(json.Text("permissionType")));
         ZnodeJson.Require(entry.Principal.Contains(':', StringComparison.Ordinal), "a 'principal' is not TYPE:NAME");
-        ZnodeJson.Require(entry.Operation >= 0, "an 'operation' is unknown");
-        ZnodeJson.Require(entry.PermissionType >= 0, "a 'permissionType' is neither Allow nor Deny");
-        return entry;
+
+        // Apache Kafka grants nothing for a spelling such as ALTER_CONFIGS.
+        bool isMisspelled = json.Text("operation").Contains('_', StringComparison.Ordinal);
+        return isMisspelled && entry.PermissionType != AclNames.Deny ? entry with { Operation = -1 } : entry;
     }
 }
