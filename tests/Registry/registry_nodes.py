@@ -6,9 +6,7 @@ import json
 import subprocess
 from pathlib import Path
 
-from harness import ports, systems
-from harness.nodes import CLUSTER_ID, write_properties
-from harness.processes import Server
+from harness import nodes, ports, systems
 from harness.waiting import Failed, wait_for
 
 BINARY = str(Path(systems.barnabas().server[0]).resolve())
@@ -40,36 +38,30 @@ def numbered(number):
     return {"schema": json.dumps({"type": "int", "n": number})}
 
 
-class Node(Server):
-    def __init__(self, folder, cleanup):
-        super().__init__(folder, (BINARY, "server-start", str(folder / "server.properties")))
-        self.broker, self.controller, self.registry = (f"127.0.0.1:{ports.take()}" for _ in range(3))
+class Node(nodes.Node):
+    def __init__(self, folder, cleanup, places=None, number=1):
+        self.registry = f"127.0.0.1:{ports.take()}"
+        super().__init__(folder, places=places, number=number, settings={
+            "offsets.topic.replication.factor": len(places) if places else 1,
+            "barnabas.schema.registry.listener": self.registry})
         self.url, self.tls = f"http://{self.registry}", None
         self.client_host = "127.0.0.1"
         cleanup.callback(self.kill)
+        self.format(systems.barnabas(BINARY))
 
-    def launch(self, cluster=None, settings=None):
+    def serve(self, settings=None):
         """Starts or restarts it, without waiting."""
-        cluster = cluster or [self]
-        write_properties(Path(self.command[-1]), {
-            "node.id": cluster.index(self) + 1, "process.roles": "broker,controller", "log.dirs": self.folder / "data",
-            "listeners": f"PLAINTEXT://{self.broker},CONTROLLER://{self.controller}",
-            "controller.listener.names": "CONTROLLER", "offsets.topic.replication.factor": len(cluster),
-            "controller.quorum.voters": ",".join(f"{i}@{node.controller}" for i, node in enumerate(cluster, 1)),
-            "barnabas.schema.registry.listener": self.registry, **(settings or {})})
-        if not (self.folder / "data").exists():
-            run(BINARY, "storage", "format", "--cluster-id", CLUSTER_ID, "--config", self.command[-1])
-        self.stop()
-        self.log.write_text("")
-        self.start()
+        self.server.stop()
+        self.configure(settings or {})
+        self.launch()
         return self
 
     def wait(self, line="is ready after"):
-        wait_for(line, lambda: self.check_not_exited() or line in self.log.read_text(), 300)
+        wait_for(line, lambda: self.check_running() or line in self.server.log.read_text(), 300)
         return self
 
     def tool(self, *arguments):
-        return run(BINARY, *arguments, "--bootstrap-server", self.broker)
+        return run(BINARY, *arguments, "--bootstrap-server", self.address)
 
     def call(self, line, body=None, headers=None):
         """The status and the JSON of the response."""
