@@ -78,8 +78,14 @@ internal sealed class ProtoMessages
     private ProtoMessage.Field Describe(ProtoField field, ProtoType scope, ProtoFile file)
     {
         const string JsonName = "json_name = ";
-        ProtoMessage? target = ProtoField.EncodingOf(field.Type) is null
-            && _names.FindType(field.Type, scope.FullName) is { } found ? _messages[found] : null;
+        ProtoType? found =
+            ProtoField.EncodingOf(field.Type) is null ? _names.FindType(field.Type, scope.FullName) : null;
+        if (field.Label == "repeated" && found is { IsMapEntry: true, Fields: [var key, var value] })
+        {
+            return Describe(field with { Label = "", KeyType = key.Type, Type = value.Type }, scope, file);
+        }
+
+        ProtoMessage? target = found is null ? null : _messages[found];
         ProtoMessage.Field plain = new(field.Name, field.Number, field.Type, target)
         {
             RequiresUtf8 = file.Syntax != "proto2" && field.Features.Utf8Validation != "NONE",

@@ -17,6 +17,7 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
         BinaryInput.CheckLimits(json, style);
         BinaryInput.CheckDepth(++_depth);
         List<Value> values = Split(data);
+        RemoveReplacedMembers(message, values);
         if (!IsStandard || !TryCopyWellKnown(message, values, data))
         {
             json.WriteStartObject();
@@ -25,7 +26,7 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
                 ProtoMessage.Field field = message.ByNumber.GetValueOrDefault(same.Key)
                     ?? new($"{same.Key}", same.Key, "") { IsRepeated = same.Count() > 1 };
                 json.WritePropertyName(IsStandard ? field.JsonName : field.Name);
-                CopyField(field, same, data);
+                CopyField(field, [.. same], data);
             }
 
             json.WriteEndObject();
@@ -55,6 +56,24 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
         }
 
         return values;
+    }
+
+    /// <summary>A member of a oneof clears the member that was set before it.</summary>
+    private static void RemoveReplacedMembers(ProtoMessage message, List<Value> values)
+    {
+        Dictionary<string, Value> current = [];
+        foreach (Value value in values)
+        {
+            if (OneofOf(value) is { } oneof && current.GetValueOrDefault(oneof)?.Number != value.Number)
+            {
+                current[oneof] = value;
+            }
+        }
+
+        values.RemoveAll(value =>
+            OneofOf(value) is { } name && value.Range.Start.Value < current[name].Range.Start.Value);
+
+        string? OneofOf(Value value) => message.ByNumber.GetValueOrDefault(value.Number)?.Oneof;
     }
 
     private static long VarintOf(int number, List<Value> values, ReadOnlySpan<byte> data) =>
@@ -95,11 +114,11 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
             return false;
         }
 
-        CopyField(field, values.Where(value => value.Number == number), data);
+        CopyField(field, values.FindAll(value => value.Number == number), data);
         return true;
     }
 
-    private void CopyField(ProtoMessage.Field field, IEnumerable<Value> values, ReadOnlySpan<byte> data)
+    private void CopyField(ProtoMessage.Field field, List<Value> values, ReadOnlySpan<byte> data)
     {
         if (field.Entry is { } entry)
         {
@@ -109,13 +128,25 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
         {
             CopyRepeated(field, values, data);
         }
+        else if (field.Target is { IsEnum: false } target && values.Count > 1
+            && values.TrueForAll(static value => value.WireType == WireMessage.Delimited))
+        {
+            // The occurrences of a message are merged.
+            ArrayBufferWriter<byte> merged = new();
+            foreach (Value value in values)
+            {
+                merged.Write(data[value.Range]);
+            }
+
+            CopyMessage(target, merged.WrittenSpan);
+        }
         else
         {
             CopyValue(field, values.LastOrDefault(), data);
         }
     }
 
-    private void CopyRepeated(ProtoMessage.Field field, IEnumerable<Value> values, ReadOnlySpan<byte> data)
+    private void CopyRepeated(ProtoMessage.Field field, List<Value> values, ReadOnlySpan<byte> data)
     {
         json.WriteStartArray();
         foreach (Value value in values)
@@ -136,15 +167,22 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
         json.WriteEndArray();
     }
 
-    private void CopyMap(ProtoMessage entry, IEnumerable<Value> values, ReadOnlySpan<byte> data)
+    private void CopyMap(ProtoMessage entry, List<Value> values, ReadOnlySpan<byte> data)
     {
-        json.WriteStartObject();
+        // The last entry of a key wins.
+        OrderedDictionary<string, Value> entries = [];
         foreach (Value value in values)
         {
             ReadOnlySpan<byte> bytes = data[value.Range];
-            List<Value> parts = Split(bytes);
-            json.WritePropertyName(KeyOf(entry.ByNumber[1], parts.FindLast(static part => part.Number == 1), bytes));
-            CopyValue(entry.ByNumber[2], parts.FindLast(static part => part.Number == 2), bytes);
+            entries[KeyOf(entry.ByNumber[1], Split(bytes).FindLast(static part => part.Number == 1), bytes)] = value;
+        }
+
+        json.WriteStartObject();
+        foreach ((string key, Value value) in entries)
+        {
+            ReadOnlySpan<byte> bytes = data[value.Range];
+            json.WritePropertyName(key);
+            CopyValue(entry.ByNumber[2], Split(bytes).FindLast(static part => part.Number == 2), bytes);
         }
 
         json.WriteEndObject();
