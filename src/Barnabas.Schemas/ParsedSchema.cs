@@ -25,6 +25,12 @@ public abstract class ParsedSchema
     /// <summary>For Protobuf a <c>FileDescriptorProto</c> in base64, otherwise <see cref="Text"/>.</summary>
     public virtual string SerializedText => Text;
 
+    /// <summary>
+    /// Equal Protobuf schemas give their messages the same indexes only if this is equal too. Empty for the indexes of
+    /// the normal form. Null for a descriptor, whose sender may or may not count the entry types of maps.
+    /// </summary>
+    public string? Numbering { get; private protected set; } = "";
+
     /// <exception cref="InvalidSchemaException">The text is no valid schema, or exceeds a limit.</exception>
     public static ParsedSchema Parse(
         SchemaFormat format, string text, IReadOnlyList<SchemaImport>? imports = null, WorkBudget? budget = null)

@@ -47,6 +47,23 @@ public class ApiTests
         Assert.Equal("['new']", _registry.Ok("GET /subjects"));
     }
 
+    [Theory]
+    [InlineData("@ message A {}", "2")]
+    [InlineData("message A {} @", "1")]
+    public void A_text_keeps_the_indexes_of_its_messages(string nested, string id)
+    {
+        const string Entry = "message MEntry { option map_entry = true; string key = 1; string value = 2; }";
+        const string Map = "syntax='proto3'; message O { map<string, string> m = 1; message A {} }";
+        string spelled = $"syntax='proto3'; message O {{ repeated MEntry m = 1; {nested.Replace("@", Entry)} }}";
+        Assert.Equal("1", _registry.Register("a", Map, Proto));
+        Assert.Equal(id, _registry.Register("a", spelled, Proto));
+        Assert.Equal(id, _registry.Register("b", spelled, Proto));
+        Assert.Equal("1", _registry.Register("b", Map, Proto));
+        Assert.Equal("1", _registry.Call("POST /subjects/a/versions?normalize=true", Body(spelled, Proto)).Field("id"));
+        Assert.Equal("1", _registry.Call("POST /subjects/a?normalize=true", Body(spelled, Proto)).Field("id"));
+        Assert.Matches(id == "2" ? "message MEntry.*message A" : "map<", _registry.Ok($"GET /schemas/ids/{id}"));
+    }
+
     [Fact]
     public void A_schema_has_one_id_in_every_spelling_and_subject()
     {

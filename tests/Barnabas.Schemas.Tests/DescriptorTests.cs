@@ -43,6 +43,18 @@ public class DescriptorTests
     }
 
     [Fact]
+    public void An_entry_that_a_text_spells_out_keeps_its_position()
+    {
+        ParsedSchema schema = Samples.Parse(SchemaFormat.Protobuf, """
+            message O { repeated MEntry m = 1;
+              message MEntry { option map_entry = true; string key = 1; A value = 2; } message A {} }
+            """);
+        DescriptorProto outer = Comparable(schema.SerializedText).MessageType[0];
+        Assert.Equal(["MEntry", "A"], outer.NestedType.Select(static type => type.Name));
+        Assert.True(outer.NestedType[0].Options.MapEntry);
+    }
+
+    [Fact]
     public void A_damaged_descriptor_is_refused_or_stays_the_same_when_printed()
     {
         Random random = new(1);

@@ -39,6 +39,15 @@ public class ParsingTests
         A_malformed_schema_is_refused_with_the_cause(format, string.Concat(Enumerable.Repeat(part, count)), cause);
 
     [Fact]
+    public void The_order_of_extensions_makes_no_difference()
+    {
+        const string Head = "syntax = 'proto2'; message A { extensions 5 to 9; } extend A ";
+        Assert.Equal(
+            Parse(SchemaFormat.Protobuf, Head + "{ optional A a = 5; optional A b = 6; }").NormalizedText,
+            Parse(SchemaFormat.Protobuf, Head + "{ optional A b = 6; optional A a = 5; }").NormalizedText);
+    }
+
+    [Fact]
     public void A_long_choice_of_constants_can_grow()
     {
         Assert.Empty(Choice(1001).ProblemsReading(Choice(1000)));

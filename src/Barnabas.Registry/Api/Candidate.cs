@@ -10,6 +10,7 @@ internal sealed class Candidate
     private readonly SchemaLoader _loader;
     private readonly ParsedSchema? _parsed;
     private readonly InvalidSchemaException? _failure;
+    private readonly string? _numbering;
 
     public Candidate(ApiCall call, Subject subject)
     {
@@ -38,6 +39,7 @@ internal sealed class Candidate
         }
 
         bool normalizes = call.Request.Flag("normalize") || Config.Flag("normalize") == true;
+        _numbering = normalizes && _parsed?.Numbering is not null ? "" : _parsed?.Numbering;
         Content = DataContract.Complete(Sent, latest, Config) with
         {
             Text = (normalizes ? _parsed?.NormalizedText : _parsed?.Text) ?? Sent.Text,
@@ -76,12 +78,27 @@ internal sealed class Candidate
             && Matches(stored.RuleSet, Sent.RuleSet, Content.RuleSet));
         // Another registry may have given each spelling an id of its own.
         return equal.OrderBy(static version => !version.IsDeleted)
+            .ThenBy(version => equal.Count > 1 && !IsRenumberedBy(version))
             .ThenBy(version => DataContract.AreEqual(Read(version), Content))
             .ThenBy(version => version.ReadContent().Text is var text && (text == Content.Text || text == Sent.Text))
             .LastOrDefault();
 
         static bool Matches(JsonObject? stored, JsonObject? sent, JsonObject? completed) =>
             sent is null || DataContract.AreEqual(stored, sent) || DataContract.AreEqual(stored, completed);
+    }
+
+    /// <summary>The version has this schema, but its readers would take the sender's messages for others.</summary>
+    public bool IsRenumberedBy(SchemaVersion version)
+    {
+        if (_numbering is null || Sent.Format != SchemaFormat.Protobuf || !HasFingerprint(version))
+        {
+            return false;
+        }
+
+        SchemaContent stored = Read(version);
+        return stored.Text != Content.Text && _numbering != (stored.Text.Contains("map_entry", StringComparison.Ordinal)
+            ? _loader.Parse(stored, _subject.Context).Numbering
+            : "");
     }
 
     /// <summary>Why it cannot follow these versions, which are in ascending order; empty if it can.</summary>

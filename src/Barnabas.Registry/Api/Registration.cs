@@ -16,7 +16,8 @@ internal sealed class Registration(ApiCall call, Subject subject)
         List<SchemaVersion> live = _state.VersionsOf(subject, withDeleted: false);
         // In every mode, so that producers which register their schema at each start keep working.
         if (_candidate.FindIn(live.FindAll(stored =>
-            (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version)) is { } existing)
+            (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version
+            && (imports || !_candidate.IsRenumberedBy(stored)))) is { } existing)
         {
             return Decision.Respond(call.Describe(existing));
         }
@@ -71,7 +72,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
 
         SchemaVersion? same = _state.Index.Find(_candidate.Fingerprint, call.CheckDeadline)
             .DistinctBy(static other => other.Id)
-            .FirstOrDefault(other => IsFreeOrSame(other.Id, _candidate.Content));
+            .FirstOrDefault(other => IsFreeOrSame(other.Id, _candidate.Content) && !_candidate.IsRenumberedBy(other));
         return same is null
             ? Store(version, Next(_state.MaxId(subject.Context), "id"), _candidate.Content, guid: null)
             : Store(version, same.Id, same.ReadContent(), same.ReadGuid());

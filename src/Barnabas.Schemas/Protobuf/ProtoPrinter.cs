@@ -49,7 +49,8 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoNames? names)
             Block($"{nested.ToLowerInvariant()} {type.Name}", () => WriteBody(type, nested));
         }
 
-        foreach (var fields in scope.Extensions.GroupBy(field => Qualify(field.Extendee!, scope)))
+        foreach (var fields in scope.Extensions.OrderBy(field => names is null ? 0 : field.Number)
+            .GroupBy(field => Qualify(field.Extendee!, scope)))
         {
             Block($"extend {fields.Key}", () => fields.ToList().ForEach(field => Line(Field(field, scope))));
         }

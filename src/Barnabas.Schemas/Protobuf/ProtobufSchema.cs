@@ -8,7 +8,11 @@ internal sealed class ProtobufSchema : ParsedSchema
     private readonly ProtoFile _file;
     private readonly ProtoNames _visible;
 
-    public ProtobufSchema(string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget)
+    /// <summary>With the entry types of maps in place, if removing them would change the index of a message.</summary>
+    private readonly (string Text, string Serialized)? _unfolded;
+
+    public ProtobufSchema(
+        string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget, bool isFromDescriptor = false)
         : base(imports)
     {
         _file = ProtoFile.Parse(text, budget);
@@ -23,6 +27,12 @@ internal sealed class ProtobufSchema : ParsedSchema
         _file.Imports.ForEach(Include);
         own.Add(_file.Root);
         own.ForEach(Check);
+        Numbering = isFromDescriptor ? null : NumberingOf(own);
+        if (Numbering is not (null or ""))
+        {
+            _unfolded = (Print(normalize: false), SerializedText);
+        }
+
         own.ForEach(FoldMapEntries);
         if (own.SelectMany(static type => type.Fields).FirstOrDefault(static field => field.Target?.IsMapEntry == true)
             is { } misused)
@@ -40,7 +50,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     public override SchemaFormat Format => SchemaFormat.Protobuf;
 
     public override string SerializedText =>
-        Convert.ToBase64String(new DescriptorWriter(_file, _visible).Write().ToBytes());
+        _unfolded?.Serialized ?? Convert.ToBase64String(new DescriptorWriter(_file, _visible).Write().ToBytes());
 
     /// <summary>The own names and those of public imports.</summary>
     public ProtoNames Exported { get; }
@@ -58,11 +68,14 @@ internal sealed class ProtobufSchema : ParsedSchema
         return With(With(new ProtoNames(budget))._visible);
 
         ProtobufSchema With(ProtoNames names) => new(
-            new ProtoPrinter(new DescriptorReader(descriptor, names).Read(), names: null).Print(), imports, budget);
+            new ProtoPrinter(new DescriptorReader(descriptor, names).Read(), names: null).Print(),
+            imports,
+            budget,
+            isFromDescriptor: true);
     }
 
     private protected override string Print(bool normalize) =>
-        new ProtoPrinter(_file, normalize ? _visible : null).Print();
+        (normalize ? null : _unfolded?.Text) ?? new ProtoPrinter(_file, normalize ? _visible : null).Print();
 
     private protected override void Compare(ParsedSchema writer, Comparison comparison) =>
         new ProtobufCompatibility(comparison, _visible, ((ProtobufSchema)writer)._visible)
@@ -71,7 +84,20 @@ internal sealed class ProtobufSchema : ParsedSchema
     private static bool IsMapKey(string type) =>
         type is not ("float" or "double" or "bytes") && ProtoField.EncodingOf(type) is not null;
 
-    /// <summary>Turns repeated entries into maps. Entries do not count in the positions of messages.</summary>
+    /// <summary>For each message, how many entry types precede it in its scope. Empty if none does.</summary>
+    private static string NumberingOf(List<ProtoType> scopes)
+    {
+        List<int> shifts = [];
+        foreach (ProtoType scope in scopes)
+        {
+            shifts.AddRange(scope.Types.Where(static type => !type.IsEnum).Index()
+                .Where(static nested => !nested.Item.IsMapEntry).Select(static (nested, rank) => nested.Index - rank));
+        }
+
+        return shifts.Exists(static shift => shift > 0) ? string.Join(',', shifts) : "";
+    }
+
+    /// <summary>Turns repeated entries into maps.</summary>
     private static void FoldMapEntries(ProtoType type)
     {
         HashSet<ProtoType> folded = [];
