@@ -8,6 +8,7 @@ using Barnabas.Registry;
 using Barnabas.Replication;
 using Barnabas.Security;
 using Barnabas.Storage;
+using Barnabas.Tiering.S3;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Host;
@@ -93,6 +94,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         {
             Java = ReadJavaSettings(),
             ZooKeeper = new ZooKeeperSupport(),
+            OpenObjectStore = static settings => new S3Store(settings),
             Telemetry = _telemetry,
             SchemaValidator = _registry,
             Loggers = loggers as IBrokerLoggers,

@@ -119,6 +119,11 @@ internal static class HandlerTable
             new StrayReasons(replicas.Topics, replicas.Directories, replicas.Unwritable, node.Seams).Report);
         node.Reasons.AddAsync(
             new PeerReasons(cluster, node.Peers, node.Configuration.InterBrokerListenerName, node.Control).Report);
+        if (replicas.Tiering is { } tiering)
+        {
+            node.Reasons.Add(tiering.Watch.Find);
+        }
+
         NodeReport report = new(
             runtime.Source.Controller,
             replicas.Directories,
@@ -137,6 +142,7 @@ internal static class HandlerTable
         table.Add(new DescribeClusterHandler(cluster, runtime.Source, report, load, node.Reasons, logs)
         {
             Former = former,
+            RemoteLogs = () => replicas.Tiering?.Figures() ?? [],
             Witness = witness,
             SilenceReported = silenceReported,
             IsMigrating = controller is null ? null : controller.IsMigrating,

@@ -31,8 +31,9 @@ internal static class TieringSetup
             return null;
         }
 
+        MonitoredStore monitored = new(store, node.Seams.Time);
         TieringContext context =
-            new(store, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events);
+            new(monitored, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events);
         return new RemoteLogManager(context, topics, node.Peers, controller);
     }
 

@@ -39,6 +39,7 @@ public sealed class RemoteLogManager
         _followers = context.CreateWorkers("remote-follow", TieringKeys.FollowerThreads);
         _discarded = new(context, _metadata, _deleters, topics);
         _timer = new(Run);
+        Watch = new(context, Figures);
         Reads = new(context, _metadata);
     }
 
@@ -53,15 +54,22 @@ public sealed class RemoteLogManager
 
     internal RemoteReads Reads { get; }
 
+    internal StoreWatch Watch { get; }
+
     /// <summary>The tiered partitions that this broker leads, as of the last round. From any thread.</summary>
     public IReadOnlyList<RemoteLogFigures> Figures() => _figures;
 
-    internal void Start() => _context.Mailbox.Post(new ActionItem(Run));
+    internal void Start()
+    {
+        _context.Mailbox.Post(new ActionItem(Run));
+        Watch.Start();
+    }
 
     /// <summary>Cancels the calls to the store.</summary>
     internal void Stop()
     {
         _isStopped = true;
+        Watch.Stop();
         Array.ForEach([_copiers, _deleters, _followers, Reads.Workers], static workers => workers.Stop());
         Store.Dispose();
     }

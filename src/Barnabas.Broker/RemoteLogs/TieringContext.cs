@@ -8,7 +8,7 @@ namespace Barnabas.Broker;
 
 /// <summary>What the parts of tiered storage share.</summary>
 internal sealed record TieringContext(
-    ISegmentStore Store,
+    MonitoredStore Store,
     TieringSettings Settings,
     ClusterView Cluster,
     LiveConfigs Configs,

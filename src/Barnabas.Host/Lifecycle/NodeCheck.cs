@@ -5,6 +5,7 @@ using Barnabas.Broker.ZooKeeperMode;
 using Barnabas.Configuration;
 using Barnabas.Platform;
 using Barnabas.Security;
+using Barnabas.Tiering.S3;
 using Microsoft.Extensions.Logging;
 
 namespace Barnabas.Host;
@@ -35,6 +36,7 @@ public static class NodeCheck
         {
             Java = JavaSettings.OfProcess(configuration.Written),
             ZooKeeper = new ZooKeeperSupport(),
+            OpenObjectStore = static settings => new S3Store(settings),
         };
         return
         [

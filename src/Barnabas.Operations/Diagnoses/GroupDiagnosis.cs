@@ -72,6 +72,7 @@ internal static class GroupDiagnosis
             .. PartitionChecks.Replication(last.Cluster, [.. last.Partitions()])
                 .Where(static finding => finding.Severity == Severity.Critical),
             .. SilentLeaders(last),
+            .. StoreChecks.OfTopics(last.Cluster),
             .. LinkChecks.Followers(last.Partitions()),
             .. NodeChecks.CutOffLeaders(last.Cluster, last.Partitions()),
             .. (transactions with { Open = lag.Blocking }).Findings(last.Cluster),

@@ -22,7 +22,8 @@ internal static class PartitionDiagnosis
             [
                 $"{Count(topic.Partitions.Count, "partition")}, "
                 + (topic.Partitions.Any(static partition => partition.FullBytes is null) ? "at least " : "")
-                + $"{Bytes(topic.Partitions.Sum(static partition => partition.Bytes ?? 0))} without replication",
+                + $"{Bytes(topic.Partitions.Sum(static partition => partition.Bytes ?? 0))} without replication"
+                + (topic.RemoteBytes is { } remote ? $", and {Bytes(remote)} in remote storage" : ""),
                 $"Leaders: {string.Join(", ", leaders.DefaultIfEmpty("none"))}",
             ],
             [
@@ -78,6 +79,7 @@ internal static class PartitionDiagnosis
             .. QuorumChecks.Of(cluster).Where(static finding => finding.Severity == Severity.Critical),
             .. findings,
             .. FullDisks(cluster),
+            .. StoreChecks.OfTopics(cluster),
             .. LogChecks.Unchecked(
                 cluster, cluster.Brokers.Where(broker => broker.ReportsReasons && holders.Contains(broker.Id))),
             .. evidence.Transactions.Findings(cluster),

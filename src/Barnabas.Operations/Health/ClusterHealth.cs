@@ -16,6 +16,7 @@ public static class ClusterHealth
             .. QuorumChecks.Of(cluster),
             .. NodeChecks.Brokers(cluster, brokers),
             .. cluster.Brokers.SelectMany(NodeChecks.Disks),
+            .. StoreChecks.Of(cluster),
             .. NodeChecks.MissingTopics(cluster),
             .. NodeChecks.FailedCoordinators(cluster),
             .. PartitionChecks.Replication(cluster, partitions),

@@ -97,4 +97,6 @@ public enum RemedyKind
     CopyReplica,
 
     MoveLeader,
+
+    CheckRemoteStore,
 }

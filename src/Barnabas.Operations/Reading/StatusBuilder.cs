@@ -22,6 +22,7 @@ internal sealed class StatusBuilder(ClusterResponses cluster, IReadOnlyList<Brok
     private readonly Dictionary<TopicPartition, int> _minimums = [];
     private readonly Dictionary<TopicPartition, ErrorCode> _leaderErrors = [];
     private readonly List<string> _denied = [];
+    private readonly Dictionary<string, long?> _remoteBytes = [];
     private readonly Dictionary<(int Broker, TopicPartition Partition), ReportedReason> _fetchProblems = [];
     private Dictionary<int, BrokerStatus> _listed = [];
 
@@ -111,6 +112,11 @@ internal sealed class StatusBuilder(ClusterResponses cluster, IReadOnlyList<Brok
             {
                 _reasons.TryAdd((broker, new(topic, number)), reason);
             }
+        }
+
+        foreach (DescribeClusterResponse.RemoteTopic remote in responses.Reasons?.RemoteTopics ?? [])
+        {
+            _remoteBytes[remote.Topic] = (_remoteBytes.GetValueOrDefault(remote.Topic) ?? 0) + remote.Bytes;
         }
 
         foreach (ListOffsetsResponse.ListOffsetsTopicResponse topic in responses.HighWatermarks?.Topics ?? [])
@@ -318,6 +324,7 @@ internal sealed class StatusBuilder(ClusterResponses cluster, IReadOnlyList<Brok
             ])
             {
                 Id = topic.TopicId,
+                RemoteBytes = _remoteBytes.GetValueOrDefault(name),
                 ThrottledLeaders = Entries(Value(ThrottleKeys.LeaderReplicas)),
                 ThrottledFollowers = Entries(Value(ThrottleKeys.FollowerReplicas)),
             });

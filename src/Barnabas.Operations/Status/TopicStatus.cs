@@ -11,5 +11,8 @@ public sealed record TopicStatus(string Name, bool IsInternal, IReadOnlyList<Par
     /// <summary>The entries of <c>follower.replication.throttled.replicas</c>.</summary>
     public IReadOnlyList<string> ThrottledFollowers { get; init; } = [];
 
+    /// <summary>Its size in remote storage, from the leaders that report it; null if none does.</summary>
+    public long? RemoteBytes { get; init; }
+
     internal Uuid Id { get; init; }
 }

@@ -173,6 +173,8 @@ internal static class TopicsApi
         string Name, bool Internal, int Partitions, int ReplicationFactor, int UnderReplicated, int Offline,
         long? Bytes)
     {
+        public long? RemoteBytes { get; init; }
+
         public long? Records { get; init; }
 
         public IReadOnlyList<string>? Groups { get; init; }
@@ -197,7 +199,10 @@ internal static class TopicsApi
                 topic.Partitions[0].Replicas.Count(static replica => !replica.IsAdding),
                 topic.Partitions.Count(static partition => partition.IsUnderReplicated),
                 topic.Partitions.Count(static partition => partition.Leader is null),
-                bytes);
+                bytes)
+            {
+                RemoteBytes = topic.RemoteBytes,
+            };
         }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class DescribeClusterHandler(
     /// <summary>In ZooKeeper mode: replies to the report of a witness.</summary>
     public Action<Request, DescribeClusterRequest>? SilenceReported { get; init; }
 
+    /// <summary>The tiered partitions that this broker leads.</summary>
+    public Func<IEnumerable<RemoteLogFigures>> RemoteLogs { get; init; } = static () => [];
+
     protected override AccessRule<DescribeClusterRequest> Requires =>
         InHandler(Permission.Cluster(AccessOperation.Describe), Permission.Cluster(AccessOperation.ClusterAction));
 
@@ -89,6 +92,7 @@ internal sealed class DescribeClusterHandler(
 
         if (message.IncludeReasons)
         {
+            response.RemoteTopics.AddRange(RemoteTopics(request, message.EventsOfTopic));
             new ReasonReport(request).Reply(reasons, message, response);
         }
         else if (message.LogTimeoutMs > 0)
@@ -186,4 +190,13 @@ internal sealed class DescribeClusterHandler(
             }
         }
     }
+
+    // Sizes need Describe on the cluster, as in DescribeLogDirs.
+    private IEnumerable<DescribeClusterResponse.RemoteTopic> RemoteTopics(Request request, string? only) =>
+        from log in RemoteLogs()
+        group log.RemoteBytes by log.Partition.Topic into topic
+        where (only ?? topic.Key) == topic.Key
+            && request.Sees(Permission.Cluster(AccessOperation.Describe), Permission.ClusterName)
+            && request.Sees(Permission.Topic(AccessOperation.Describe), topic.Key)
+        select new DescribeClusterResponse.RemoteTopic { Topic = topic.Key, Bytes = topic.Sum() };
 }

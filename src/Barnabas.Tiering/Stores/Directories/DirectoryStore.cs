@@ -20,8 +20,15 @@ public sealed class DirectoryStore(IDisk disk, IEntropy entropy, string root, st
     private const int DirtyBytesMax = 16 << 20;
 
     private readonly Lock _firstUse = new();
-    private bool _hasExisted;
+    private RootState _root;
     private volatile bool _isDisposed;
+
+    private enum RootState
+    {
+        Unknown,
+        Seen,
+        Marked,
+    }
 
     public string Location => root;
 
@@ -150,17 +157,35 @@ public sealed class DirectoryStore(IDisk disk, IEntropy entropy, string root, st
     {
         lock (_firstUse)
         {
-            if (!_hasExisted && (Marker is null || !disk.FileExists(Marker)))
+            if (_root == RootState.Unknown)
             {
-                CreateFolder(root);
-                if (Marker is { } marker)
+                if (Marker is null || !disk.FileExists(Marker))
                 {
-                    disk.Open(marker, FileOpening.CreateOrKeep).Dispose();
-                    disk.SyncDirectory(logDirectory!);
+                    CreateFolder(root);
                 }
+
+                _root = RootState.Seen;
             }
 
-            _hasExisted = true;
+            if (_root == RootState.Seen && Marker is { } marker && TryMark(marker))
+            {
+                _root = RootState.Marked;
+            }
+        }
+    }
+
+    private bool TryMark(string marker)
+    {
+        try
+        {
+            disk.Open(marker, FileOpening.CreateOrKeep).Dispose();
+            disk.SyncDirectory(logDirectory!);
+            return true;
+        }
+        catch (DiskException)
+        {
+            // A full local disk needs uploads most of all. The next call tries again.
+            return false;
         }
     }
 

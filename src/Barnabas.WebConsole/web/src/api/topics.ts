@@ -9,6 +9,7 @@ export interface TopicRow {
   underReplicated: number;
   offline: number;
   bytes: number | null;
+  remoteBytes: number | null;
   records: number | null;
   groups: string[] | null;
   groupCount: number | null;

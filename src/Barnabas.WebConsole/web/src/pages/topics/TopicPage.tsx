@@ -1,6 +1,6 @@
 import type { Topic, TopicRow } from "../../api/topics";
 import { useQuery } from "../../api/useQuery";
-import { bytes, plural } from "../../text/format";
+import { plural } from "../../text/format";
 import { Badge } from "../../ui/Badge";
 import { Button } from "../../ui/Button";
 import { Card } from "../../ui/Card";
@@ -18,6 +18,7 @@ import { Produce } from "../records/Produce";
 import { Records } from "../records/Records";
 import { AddPartitions, DeleteTopic, EmptyTopic } from "./dialogs";
 import { TopicState } from "./TopicState";
+import { topicSize } from "./topicSize";
 
 export function TopicPage({ id: name }: { id: string }) {
   const query = useQuery<Topic>("topic", { name });
@@ -59,8 +60,9 @@ export function TopicPage({ id: name }: { id: string }) {
   );
 }
 
-function facts({ partitions, replicationFactor, records, bytes: size }: TopicRow): string {
-  const known = [records !== null && plural(records, "record"), size !== null && bytes(size)].filter(Boolean);
+function facts(topic: TopicRow): string {
+  const { partitions, replicationFactor, records, bytes } = topic;
+  const known = [records !== null && plural(records, "record"), bytes !== null && topicSize(topic)].filter(Boolean);
   return [plural(partitions, "partition"), plural(replicationFactor, "replica"), ...known].join(" · ");
 }
 

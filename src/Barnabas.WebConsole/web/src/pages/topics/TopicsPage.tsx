@@ -1,6 +1,6 @@
 import type { TopicRow } from "../../api/topics";
 import { route } from "../../routing/route";
-import { bytes, count, unknown } from "../../text/format";
+import { count, unknown } from "../../text/format";
 import { Button } from "../../ui/Button";
 import { openDialog } from "../../ui/Dialog";
 import { Empty } from "../../ui/Empty";
@@ -11,6 +11,7 @@ import { PageHeader } from "../../ui/PageHeader";
 import type { Column } from "../../ui/Table";
 import { CreateTopic } from "./dialogs";
 import { TopicState } from "./TopicState";
+import { topicSize } from "./topicSize";
 
 const columns: Column<TopicRow>[] = [
   { title: "Name", sort: "name", cell: (row) => <TopicLink name={row.name} /> },
@@ -18,7 +19,7 @@ const columns: Column<TopicRow>[] = [
   { title: "Partitions", sort: "partitions", kind: "number", minor: true, cell: (row) => count(row.partitions) },
   { title: "Replicas", sort: "replicationFactor", kind: "number", minor: true, cell: (row) => row.replicationFactor },
   { title: "Records", kind: "number", minor: true, cell: (row) => count(row.records) },
-  { title: "Size", sort: "bytes", kind: "number", cell: (row) => bytes(row.bytes) },
+  { title: "Size", sort: "bytes", kind: "number", cell: topicSize },
   {
     title: "Groups",
     minor: true,

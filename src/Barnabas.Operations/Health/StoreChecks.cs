@@ -1,0 +1,44 @@
+using Barnabas.Protocol;
+
+namespace Barnabas.Operations;
+
+/// <summary>Findings about the remote store of tiered storage. Pure.</summary>
+internal static class StoreChecks
+{
+    private static readonly TimeSpan Urgent = TimeSpan.FromHours(1);
+
+    public static IEnumerable<HealthFinding> Of(ClusterStatus cluster) => Describe(Reasons(cluster));
+
+    /// <summary>Only if one of the topics that were read is tiered.</summary>
+    public static IEnumerable<HealthFinding> OfTopics(ClusterStatus cluster) =>
+        cluster.Topics.Any(static topic => topic.RemoteBytes is not null) ? Of(cluster) : [];
+
+    private static IEnumerable<ReportedReason> Reasons(ClusterStatus cluster) => cluster.Brokers
+        .SelectMany(static broker => broker.Reasons)
+        .Where(static reason => reason.Code == ReasonCodes.RemoteStoreFailing);
+
+    private static IEnumerable<HealthFinding> Describe(IEnumerable<ReportedReason> reasons) =>
+        from reason in reasons
+        group reason by reason.Text into same
+        let nodes = same.Select(static reason => reason.Reporter).ToArray()
+        let worst = same.MinBy(static reason => reason.Count ?? long.MaxValue)!
+        let age = TimeSpan.FromMilliseconds(same.Max(static reason => reason.AgeMs ?? 0))
+        select HealthFinding.Of(
+            worst.Count < Urgent.TotalSeconds ? Severity.Critical : Severity.Warning,
+            "remote-store-failing",
+            $"The remote store has been {same.Key} on {Wording.Nodes("broker", nodes)} for {Wording.Duration(age)}"
+            + (worst.Count is { } seconds
+                ? $"; at this rate a disk of broker {worst.Reporter} is full in "
+                    + Wording.Duration(TimeSpan.FromSeconds(seconds))
+                : ""),
+            worst.Detail?.TrimEnd('.') ?? "the error is in the broker's log",
+            new Remedy(
+                RemedyKind.CheckRemoteStore,
+                "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded")
+            {
+                Nodes = nodes,
+            }) with
+        {
+            Nodes = nodes,
+        };
+}
