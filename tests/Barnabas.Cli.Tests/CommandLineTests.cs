@@ -133,9 +133,6 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("'--print-data' is not an option of 'barnabas dump-log'.", "--print-data")]
-    [InlineData(
-        "--remote-log-metadata-decoder: records of __remote_log_metadata cannot be decoded yet",
-        "--remote-log-metadata-decoder")]
     public void A_dump_does_not_take_an_option_for_a_file(string error, string option)
     {
         ToolResult result = OwnTool.Run("", "dump-log", "--files", "00000000000000000000.log", option);

@@ -41,13 +41,14 @@ internal sealed class LocalCluster
     public static int PortMax(int nodes) => ushort.MaxValue + 1 - (nodes * PortsPerNode);
 
     /// <param name="zooKeeper">The value of <c>zookeeper.connect</c>; null for KRaft mode.</param>
+    /// <param name="extraProperties">By node id.</param>
     public static int Run(
         string folder,
         int port,
         int count,
         string? zooKeeper,
         SecureStart security,
-        RegistryPorts registries,
+        Func<int, string> extraProperties,
         InvocationConfiguration invocation)
     {
         string root = Path.GetFullPath(folder);
@@ -74,7 +75,7 @@ internal sealed class LocalCluster
             {
                 ZooKeeper = zooKeeper,
             })];
-            WriteConfigurations(nodes, security, registries);
+            WriteConfigurations(nodes, security, extraProperties);
             if (zooKeeper is null)
             {
                 Format(nodes);
@@ -142,14 +143,14 @@ internal sealed class LocalCluster
         .Where(id => Directory.Exists(BrokerFolderOf(root, id))).Max(static id => (int?)id);
 
     private static void WriteConfigurations(
-        List<LocalClusterNode> nodes, SecureStart security, RegistryPorts registries)
+        List<LocalClusterNode> nodes, SecureStart security, Func<int, string> extraProperties)
     {
         foreach (LocalClusterNode node in nodes)
         {
             Directory.CreateDirectory(node.Data);
             File.WriteAllText(
                 node.PropertiesFile,
-                node.Properties(nodes, security.Protocol) + security.Properties + registries.PropertiesOf(node.Id));
+                node.Properties(nodes, security.Protocol) + security.Properties + extraProperties(node.Id));
         }
     }
 

@@ -43,20 +43,16 @@ internal static class StartCommand
                 + "in a network that you do not trust.",
             DefaultValueFactory = _ => "localhost",
         };
-        Option<int> nodes = new("--nodes")
-        {
-            Description = $"How many nodes, 1 to {LocalCluster.NodesMax}. Several nodes are a cluster on this machine: "
-                + "each is a process of its own and uses two ports, the first node --port and the next one.",
-            DefaultValueFactory = _ => 1,
-        };
+        Option<int> nodes = NodesOption();
         Option<string> zooKeeper = ZooKeeperOption();
         Option<bool> secure = SecureOption();
+        Option<bool> tiered = TieredStart.CreateOption();
         Option<bool> print = new("--print-config") { Description = "Print the configuration and do not start." };
         Option<int?> registry = RegistryPorts.CreateOption();
         NodeOptions options = new();
         Command command = new("start", "Run a node, or a cluster on this machine, without a configuration file.")
         {
-            data, port, host, nodes, zooKeeper, secure, registry, print,
+            data, port, host, nodes, zooKeeper, secure, tiered, registry, print,
         };
         Limit(port, LocalCluster.PortMax(nodes: 1));
         Limit(nodes, LocalCluster.NodesMax);
@@ -66,8 +62,9 @@ internal static class StartCommand
             int count = NumberOf(result.GetResult(nodes)) ?? 1;
             if (count is > 1 and <= LocalCluster.NodesMax || (count == 1 && result.GetResult(zooKeeper) is not null))
             {
-                Option mode = result.GetResult(zooKeeper) is null ? secure : zooKeeper;
-                RequireClusterOptions(result, count, port, command.Options.Except([data, port, nodes, mode, registry]));
+                Option[] modes = result.GetResult(zooKeeper) is null ? [secure, tiered] : [zooKeeper];
+                RequireClusterOptions(
+                    result, count, port, command.Options.Except([data, port, nodes, registry, .. modes]));
             }
         });
         command.SetAction(parsed =>
@@ -81,14 +78,16 @@ internal static class StartCommand
                 return ExitCodes.Failure;
             }
 
+            string tiering = parsed.GetValue(tiered) ? TieredStart.Properties(folder) : "";
+            string Extras(int node) => registries.PropertiesOf(node) + tiering;
             if (count > 1 || connect is not null)
             {
                 InvocationConfiguration streams = parsed.InvocationConfiguration;
-                return LocalCluster.Run(folder, parsed.GetValue(port), count, connect, security, registries, streams);
+                return LocalCluster.Run(folder, parsed.GetValue(port), count, connect, security, Extras, streams);
             }
 
             string text = Properties(folder, parsed.GetRequiredValue(host), parsed.GetValue(port), security.Protocol)
-                + security.Properties + registries.PropertiesOf(node: 1);
+                + security.Properties + Extras(node: 1);
             return parsed.GetValue(print)
                 ? Print(parsed, text, options.OverridesOf(parsed))
                 : RunNode(parsed, options, text, security);
@@ -114,6 +113,13 @@ internal static class StartCommand
         parsed.InvocationConfiguration.Output.WriteLine(string.Join('\n', lines));
         return ExitCodes.Success;
     }
+
+    private static Option<int> NodesOption() => new("--nodes")
+    {
+        Description = $"How many nodes, 1 to {LocalCluster.NodesMax}. Several nodes are a cluster on this machine: "
+            + "each is a process of its own and uses two ports, the first node --port and the next one.",
+        DefaultValueFactory = _ => 1,
+    };
 
     private static Option<bool> SecureOption() => new("--secure")
     {
@@ -189,7 +195,8 @@ internal static class StartCommand
     {
         foreach (Option option in singleNodeOptions.Where(option => result.GetResult(option) is { Implicit: false }))
         {
-            result.AddError(result.GetResult("--zookeeper") is not null && (nodes == 1 || option.Name == "--secure")
+            result.AddError(result.GetResult("--zookeeper") is not null
+                && (nodes == 1 || option.Name is "--secure" or "--tiered")
                 ? $"{option.Name} cannot be used with --zookeeper; use server-start with a properties file."
                 : $"{option.Name} cannot be used with --nodes {nodes}, only with a single node.");
         }

@@ -46,7 +46,7 @@ internal sealed class DumpLogCommand
     private readonly Option<bool> _share =
         SharedOptions.Flag("--share-group-state-decoder", "Read records as those of __share_group_state");
     private readonly Option<bool> _remote = SharedOptions.Flag(
-        "--remote-log-metadata-decoder", "Refused: there is no tiered storage, so nothing writes such records");
+        "--remote-log-metadata-decoder", "Read records as those of __remote_log_metadata");
     private readonly Option<string?> _keyDecoder = Decoder("--key-decoder-class");
     private readonly Option<string?> _valueDecoder = Decoder("--value-decoder-class");
     private readonly Option<bool> _skipMetadata =
@@ -81,15 +81,9 @@ internal sealed class DumpLogCommand
 
     private Task<int> RunAsync(ParseResult parsed, Messages messages, CancellationToken cancellation)
     {
-        if (parsed.GetValue(_remote))
-        {
-            throw new CommandFailure(
-                "--remote-log-metadata-decoder: records of __remote_log_metadata cannot be decoded yet");
-        }
-
         string[] files = FilesOf(parsed);
         bool decodes = parsed.GetValue(_offsets) || parsed.GetValue(_transactions) || parsed.GetValue(_metadata)
-            || parsed.GetValue(_share) || parsed.GetResult(_keyDecoder) is not null
+            || parsed.GetValue(_share) || parsed.GetValue(_remote) || parsed.GetResult(_keyDecoder) is not null
             || parsed.GetResult(_valueDecoder) is not null;
         bool prints = parsed.GetValue(_printData) || decodes;
         DumpSettings settings = new(
@@ -150,6 +144,11 @@ internal sealed class DumpLogCommand
         if (parsed.GetValue(_metadata))
         {
             return new MetadataRecordParser();
+        }
+
+        if (parsed.GetValue(_remote))
+        {
+            return new RemoteLogRecordParser();
         }
 
         return parsed.GetValue(_share)
