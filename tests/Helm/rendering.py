@@ -6,7 +6,9 @@ from tools import sh
 
 MONITORING = ("monitoring.prometheusOperator=true,monitoring.dashboard=true,monitoring.labels.release=p,"
               "monitoring.docsUrl=http://localhost/manual/,tls.secretName=t")
+S3 = "tiering.s3.bucket=b,tiering.s3.region=r,tiering.s3.endpoint=http://localhost:1"
 VALID = (
+    "tiering=null",
     MONITORING, "replicas=1", "replicas=5,rackLabel=", "controllers.dedicated=true,external.type=NodePort",
     "tls.secretName=t,tls.issuerRef.name=i,auth.secretName=a,users.u.secretName=s,topics.t.partitions=3",
     r"schemaRegistry.enabled=true,auth.secretName=a,config.barnabas\.schema\.registry\.allow\.plain\.http=true",
@@ -19,6 +21,8 @@ INVALID = {
     "config.listeners=x": "set by the chart", "tls.issuerRef.name=i": "tls.secretName",
     "external.type=LoadBalancer,external.host=h": "{id}",
     "schemaRegistry.enabled=true,auth.secretName=a": "tls.secretName",
+    "tiering.s3.bucket=b": "tiering.s3.region", f"{S3},tiering.claimName=c": "either",
+    r"config.rsm\.config\.storage\.aws\.secret\.access\.key=k": "configSecret",
 }
 
 
@@ -35,6 +39,11 @@ def check(chart: Path) -> None:
     registry = sh("helm", "template", "a", chart, "--set", "schemaRegistry.enabled=true")
     for part in ("name: schema-registry, port: 8081", "0.0.0.0:8081", "a-barnabas.default,a-barnabas.default.svc."):
         assert part in registry, part
+    bucket = sh("helm", "template", chart, "--set", f"{S3},tiering.serviceAccountAnnotations.role=x")
+    for part in (r'bucket.name\":\"b', r'endpoint.url\":\"http://localhost:1', 'annotations: {"role":"x"}'):
+        assert bucket.count(part) == 1, part
+    claim = sh("helm", "template", chart, "--set", "tiering.claimName=c,controllers.dedicated=true")
+    assert (claim.count('claimName: "c"'), claim.count("remote.log.storage.system.enable")) == (1, 2)
     for values, nodes in (("replicas=4", 4), ("replicas=4,controllers.dedicated=true", 7)):
         assert f"or vector(0)) < {nodes}'" in sh("helm", "template", chart, "--set", f"{MONITORING},{values}")
     for values, cause in INVALID.items():

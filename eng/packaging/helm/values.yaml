@@ -63,6 +63,14 @@ schemaRegistry:
   # Every broker serves it on port 8081, with the certificate, users and ACLs of the cluster.
   enabled: false
 
+tiering:
+  # A bucket turns tiered storage on. Access keys belong in configSecret. An endpoint is for stores other than Amazon's.
+  s3: {bucket: "", region: "", prefix: "", endpoint: ""}
+  # Instead of a bucket: an existing ReadWriteMany claim.
+  claimName: ""
+  # Of the nodes' service account, such as eks.amazonaws.com/role-arn for a web identity.
+  serviceAccountAnnotations: {}
+
 monitoring:
   # A PodMonitor, and a PrometheusRule with the alerts. It needs the Prometheus Operator.
   prometheusOperator: false

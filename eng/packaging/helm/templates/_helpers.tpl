@@ -97,6 +97,18 @@ barnabas.console.listener.name: CLIENTS
 barnabas.console.allowed.hosts: {{ concat (list $short $long (printf "%s.%s" $long $values.clusterDomain)) $values.console.hosts | join "," | quote }}
 {{- end }}
 {{- end }}
+{{- if or (($values.tiering).s3).bucket ($values.tiering).claimName }}
+remote.log.storage.system.enable: true
+{{- with $values.tiering.claimName }}
+remote.log.storage.manager.class.name: directory
+rsm.config.dir: /var/lib/kafka/remote
+{{- else }}
+remote.log.storage.manager.class.name: s3
+rsm.config.storage.s3.bucket.name: {{ quote $values.tiering.s3.bucket }}
+rsm.config.storage.s3.region: {{ required "tiering.s3.bucket needs tiering.s3.region" $values.tiering.s3.region | quote }}
+rsm.config.key.prefix: {{ $values.tiering.s3.prefix | default "" | quote }}
+{{- end }}
+{{- end }}
 {{- if $values.tls.secretName }}
 ssl.keystore.type: PEM
 ssl.keystore.location: /run/barnabas/node.pem
@@ -131,6 +143,7 @@ share.coordinator.state.topic.min.isr: {{ $inSync }}
 {{- define "barnabas.replicationGoal" -}}
 {{- $keys := mergeOverwrite (include "barnabas.replication" .Values.replicas | fromYaml) .Values.config -}}
 {{- $offsets := get $keys "offsets.topic.replication.factor" | int -}}
+{{- $remote := get $keys "rlmm.config.remote.log.metadata.topic.replication.factor" | default (min 3 $offsets) | int -}}
 {{- $schemas := get $keys "barnabas.schema.registry.topic" | default "_schemas" | quote -}}
 factor: {{ get $keys "default.replication.factor" | int }}
 minInSync: {{ get $keys "min.insync.replicas" | int }}
@@ -138,15 +151,21 @@ topicFactors:
   __consumer_offsets: {{ $offsets }}
   __transaction_state: {{ get $keys "transaction.state.log.replication.factor" | int }}
   __share_group_state: {{ get $keys "share.coordinator.state.topic.replication.factor" | int }}
+  __remote_log_metadata: {{ $remote }}
   {{ $schemas }}: {{ $offsets }}
 topicMinInSync:
   __transaction_state: {{ get $keys "transaction.state.log.min.isr" | int }}
   __share_group_state: {{ get $keys "share.coordinator.state.topic.min.isr" | int }}
+  __remote_log_metadata: {{ get $keys "rlmm.config.remote.log.metadata.topic.min.isr" | default (div (add1 $remote) 2) | int }}
   {{ $schemas }}: {{ div (add1 $offsets) 2 }}
 {{- end -}}
 
 {{/* Further keys that the value config may override. */}}
 {{- define "barnabas.defaults" -}}
+{{- with ((.Values.tiering).s3).endpoint }}
+rsm.config.storage.s3.endpoint.url: {{ quote . }}
+rsm.config.storage.s3.path.style.access.enabled: true
+{{- end }}
 {{- if .Values.schemaRegistry.enabled }}
 {{- $short := printf "%s.%s" (include "barnabas.name" .) .Release.Namespace }}
 barnabas.schema.registry.allowed.hosts: {{ printf "%s,%s.svc.%s" $short $short .Values.clusterDomain | quote }}

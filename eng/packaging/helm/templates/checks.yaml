@@ -11,6 +11,9 @@
 {{- if and (eq .Values.external.type "LoadBalancer") .Values.external.host (not (contains "{id}" .Values.external.host)) }}
 {{- fail "external.host must contain {id}, because each broker has its own load balancer" }}
 {{- end }}
+{{- if and ((.Values.tiering).s3).bucket (.Values.tiering).claimName }}
+{{- fail "set either tiering.s3.bucket or tiering.claimName" }}
+{{- end }}
 {{- range append .Values.removedUsers "barnabas-node" }}
 {{- if hasKey $.Values.users . }}{{ fail (printf "users.%s is reserved, or in removedUsers" .) }}{{ end }}
 {{- end }}
@@ -18,7 +21,7 @@
 {{- if regexMatch "^(node\\.id|broker\\.id|log\\.dir|controller\\.quorum\\.(voters|bootstrap\\.servers))$" $key }}
 {{- fail (printf "config.%s is set by the chart" $key) }}
 {{- end }}
-{{- if regexMatch "(password|secret|jaas\\.config|keystore\\.key|secret\\.key|master\\.key)$" $key | or (regexMatch "://[^/]*:[^/]*@" (toString $value)) }}
+{{- if regexMatch "(password|secret|jaas\\.config|keystore\\.key|secret\\.key|master\\.key|secret\\.access\\.key|session\\.token)$" $key | or (regexMatch "://[^/]*:[^/]*@" (toString $value)) }}
 {{- fail (printf "config.%s is a secret; put it into configSecret" $key) }}
 {{- end }}
 {{- end }}

@@ -22,6 +22,7 @@
 {{- if $value }}{{ $_ := set $spec $key $value }}{{ end }}
 {{- end }}
 {{- end }}
+{{- $remoteClaim := and (contains "broker" $pool.roles) ($values.tiering).claimName }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty $values.tls.secretName) }}
 ---
 apiVersion: apps/v1
@@ -110,6 +111,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: run, mountPath: /run/barnabas, readOnly: true}
+            {{- if $remoteClaim }}
+            - {name: remote, mountPath: /var/lib/kafka/remote}
+            {{- end }}
         {{- if $values.tls.secretName }}
             - {name: tls, mountPath: /etc/barnabas/tls, readOnly: true}
         # A node reloads a key store, which is one file; the secret has two.
@@ -134,6 +138,9 @@ spec:
         {{- end }}
       volumes:
         - {name: run, emptyDir: {medium: Memory}}
+        {{- with $remoteClaim }}
+        - {name: remote, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
         - name: token
           projected:
             sources:

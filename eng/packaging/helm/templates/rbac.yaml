@@ -6,6 +6,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}-{{ $account }}
   labels: {{- include "barnabas.labels" $ | nindent 4 }}
+  {{- with and (eq $account "node") ($.Values.tiering).serviceAccountAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
