@@ -179,6 +179,7 @@ def all_parts() -> list[Part]:
         Part("Helm.rendering", "package", ("tests/Helm/run", "rendering"), needs=(), load=0.5),
         script("Helm", "package", "tests/Helm/run lifecycle scaling growing balancing dedicated single secure",
                load=CORES, minutes=60, packages=(*CLIENTS, "curl", "iproute2", "openssl", "skopeo", "socat")),
+        script("Stores", "package", "tests/Stores/run", short="s3 credentials", load=1, packages=("kcat",)),
         script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
         script("Console", "package", "tests/Console/run", load=CORES, packages=("chromium", "kcat")),
         script("Platforms.portable", "package", "tests/Platforms/run portable", native=False),
