@@ -53,6 +53,25 @@ public sealed class HandWrittenZnodeTests
         Assert.Empty(rig.Start()[1].Image.ScramCredentials);
     }
 
+    [Fact]
+    public void Invalid_JSON_ends_the_grants_of_a_znode_and_keeps_its_denials()
+    {
+        const string Resource = "/kafka-acl/Topic/t";
+        BrokerRig rig = new(1);
+        rig.Tree.Put(Resource, """
+            {"version":1,"acls":[{"principal":"User:x","permissionType":"Allow","operation":"Read","host":"*"},
+            {"principal":"User:y","permissionType":"Deny","operation":"Read","host":"*"}]}
+            """);
+        rig.Start().Tree.Put(Resource, """{"version":1,"acls":[""");
+        (string path, byte[] notice) = ChangeNotices.For(Resource);
+        rig.Tree.Put(path, notice, ZnodeMode.PersistentSequential);
+
+        rig.AwaitLine(1, "Only its valid entries apply");
+        rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(
+            ["Malformed:entry", "User:y"], rig[1].Image.Acls.Values.Select(static acl => acl.Principal).Order());
+    }
+
     [Theory]
     [InlineData("Consume")]
     [InlineData("ALTER_CONFIGS")]

@@ -122,7 +122,7 @@ public class TreeRecordsTests
     {
         MetadataImage image = SampleTrees.Parse(SampleTrees.Own).ToImage();
         ZnodeTree tree = SampleTrees.Parse(
-            """/config/topics/prices {"config":{"retention.bytes":"1"}}""", "/kafka-acl/TransactionalId/a:b {");
+            """/config/topics/prices {"config":{"retention.bytes":"1"}}""", "/kafka-acl/TransactionalId/a:b {}");
         List<ZnodeProblem> problems = [];
 
         List<IRecordMessage> records = EntityChanges.ToImage(

@@ -304,7 +304,7 @@ internal sealed class TreeEntities
         {
             string effect = EntityPaths.IsAcl(problem.Path)
                 && AclZnode.DecodeKnown(problem.Path, tree.Find(problem.Path)?.Data).Problem is null
-                    ? "Only its valid entries apply"
+                    ? "Only its valid entries apply, and what it denied before"
                     : "What it said before stays in force";
             if (UnknownConfig(tree, problem.Path) is { } resource)
             {

@@ -65,7 +65,7 @@ public static class EntityChanges
                 EntityItem? stored = content.Items.GetValueOrDefault(item.Key);
                 if (stored?.Value != item.Value)
                 {
-                    differences.Add(new(path, stored, item) { IsUnknownInTree = content.IsUnknown(item.Key) });
+                    differences.Add(new(path, stored, item) { IsUnknownInTree = content.IsUnknown(item) });
                 }
             }
 

@@ -13,6 +13,7 @@ internal sealed class EntityContent
     private readonly HashSet<string> _malformedKeys = new(StringComparer.Ordinal);
     private readonly string _path;
     private bool _isMalformed;
+    private bool _mayHideDenials;
 
     /// <summary>A znode that does not exist has no items.</summary>
     public EntityContent(string path, ZnodeTree tree, PasswordEncoder passwords)
@@ -44,8 +45,11 @@ internal sealed class EntityContent
 
     public List<ZnodeProblem> Problems { get; } = [];
 
-    /// <summary>True if the znode may contain the key, but cannot be understood there.</summary>
-    public bool IsUnknown(string key) => _isMalformed || _malformedKeys.Contains(key);
+    /// <summary>True if the znode may contain the item, but cannot be understood there.</summary>
+    public bool IsUnknown(EntityItem item) =>
+        _isMalformed
+        || _malformedKeys.Contains(item.Key)
+        || (_mayHideDenials && item.Record is AccessControlEntryRecord { PermissionType: AclNames.Deny });
 
     /// <summary>Takes the valid entries of a malformed ACL znode. It still counts as a problem.</summary>
     public EntityContent WithKnownAcls(ZnodeTree tree)
@@ -55,7 +59,7 @@ internal sealed class EntityContent
             && EntityPaths.ParseAcls(_path).ResourceType >= 0
             && AclZnode.DecodeKnown(_path, tree.Find(_path)?.Data).TryGet(out AclZnode? known))
         {
-            _isMalformed = false;
+            (_isMalformed, _mayHideDenials) = (false, true);
             ReadAcls(known.Encode());
         }
 

@@ -17,9 +17,13 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
         return entry;
     });
 
-    /// <summary>As in Apache Kafka, an unknown operation or permission leaves the other entries in force.</summary>
-    public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data) =>
-        Decode(path, data, static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
+    /// <summary>
+    /// As in Apache Kafka, an unknown operation or permission leaves the other entries in force, and data that is not
+    /// JSON grants nothing.
+    /// </summary>
+    public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data) => data is [_, ..] && !ZnodeJson.IsJson(data)
+        ? new(new AclZnode([Placeholder]), null)
+        : Decode(path, data, static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
     {

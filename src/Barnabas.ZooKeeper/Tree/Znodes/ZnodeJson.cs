@@ -42,6 +42,19 @@ internal static class ZnodeJson
         }
     }
 
+    public static bool IsJson(byte[] data)
+    {
+        try
+        {
+            JsonDocument.Parse(data).Dispose();
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
     public static Decoded<T> Malformed<T>(string path, string cause)
         where T : class => new(null, new ZnodeProblem(path, cause));
 
