@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Tiered storage. Each figure is the median of the rounds, with its range.
 
-    cpu        CPU for each GB that is uploaded to a directory and read from there, beside Apache Kafka 4.4
+    cpu        CPU for each GB that is uploaded to a directory and read from there, beside Apache Kafka 4.4,
+               whose store does not sync and so leaves a part of its work to the kernel's threads
     s3         one consumer that reads from SeaweedFS, beside eight parallel GETs of the same objects
     latency    a producer's p99 during uploads and a remote read, beside the usual one
     replace    the time until a broker with a new disk is in sync, with five times --gb in the store
@@ -147,7 +148,6 @@ class Bench:
                     self.fill(node, topic, self.options.gb)
                     began = cpu_seconds(node)
                     upload(node, topic)
-                    # Apache Kafka's store does not sync, so its writing would fall into the next measurement.
                     costs["uploaded"][system] = (cpu_seconds(node) - began) / self.options.gb
                     os.sync()
                     began = cpu_seconds(node)
@@ -198,7 +198,11 @@ class Bench:
     def replace(self) -> Figures:
         with self.cluster(places=[loopback(), loopback("broker")]) as cluster:
             leader, replaced = cluster.nodes
+            # The load generator needs a leader on each running broker.
+            replaced.stop()
             self.fill(leader, "old", 5 * self.options.gb, replicas=(1, 2))
+            replaced.start()
+            cluster.wait_in_sync()
             upload(leader, "old")
             replaced.stop()
             shutil.rmtree(replaced.data)
