@@ -13,7 +13,6 @@ import struct
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Callable
 from contextlib import closing, suppress
 from pathlib import Path
@@ -24,8 +23,9 @@ sys.path.append(str(ROOT / "eng"))
 
 from harness import ports
 from harness.commands import barnabas
-from harness.processes import spawn
+from harness.processes import Server
 from harness.tally import Tally
+from harness.waiting import wait_until
 
 NODES = 3
 SECONDS = 180
@@ -46,30 +46,18 @@ def ask(link: ssl.SSLSocket, api: int, version: int, body: bytes) -> bytes:
     return b""
 
 
-class SecureCluster:
+class SecureCluster(Server):
     """Besides `admin`, it has the PLAIN user `guest` without rights."""
 
     def __init__(self, folder: Path) -> None:
-        self.folder, self.data, self.log = folder, folder / "data", folder / "start.log"
+        self.data = folder / "data"
         first = ports.take(2 * NODES)
         self.ports = range(first, first + 2 * NODES, 2)
-        self.process = self.launch()
-
-    def launch(self) -> subprocess.Popen[bytes]:
-        options = f"--secure --nodes {NODES} --port {self.ports[0]} --schema-registry-port 0"
-        with self.log.open("wb") as log:
-            return spawn([*barnabas(), "start", *options.split(), "--data", self.data], stdout=log, stderr=log)
-
-    def stop(self) -> None:
-        self.process.terminate()
-        self.process.wait(SECONDS)
+        options = f"--secure --nodes {NODES} --port {first} --schema-registry-port 0"
+        super().__init__(folder, (*barnabas(), "start", *options.split(), "--data", str(self.data)))
 
     def until(self, condition: Callable[[], bool], what: str) -> None:
-        deadline = time.monotonic() + SECONDS
-        while not condition():
-            assert self.process.poll() is None, f"the cluster has ended; see {self.log}"
-            assert time.monotonic() < deadline, f"after {SECONDS} s not yet: {what}"
-            time.sleep(0.5)
+        wait_until(lambda: self.check_not_exited() or condition(), what, SECONDS)
 
     def output(self) -> str:
         return self.log.read_text(errors="replace")
@@ -114,14 +102,16 @@ class SecureCluster:
 
 
 def start(cluster: SecureCluster) -> str:
+    cluster.start()
     cluster.until(cluster.is_ready, "the first start")
     cluster.tool("topics", "--create", "--topic", "t", "--replica-assignment", "1:2:3",
                  "--config", f"min.insync.replicas={NODES}")
     cluster.tool("console-producer", "--topic", "t", text="kept\n")
-    cluster.stop()
+    assert cluster.stop(), f"no clean shutdown; see {cluster.log}"
     users = cluster.data / "jaas.conf"
     users.write_text(users.read_text().replace("user_admin=", f'user_guest="{PASSWORD}" user_admin='))
-    cluster.process = cluster.launch()
+    cluster.log = cluster.folder / "restart.log"
+    cluster.start()
     cluster.until(cluster.is_ready, "the second start")
     read = cluster.tool("console-consumer", "--topic", "t", "--partition", "0", "--offset", "0", "--max-messages", "1")
     assert read == "kept\n", read
@@ -173,7 +163,7 @@ def stored_trust(cluster: SecureCluster) -> str:
     cluster.tool("configs", "--alter", "--broker", "1",
                  "--add-config", f"listener.name.controller.ssl.truststore.location={store}")
     cluster.until(lambda: "trusts 2 certificates" in cluster.output(), "the dynamic trust store")
-    cluster.stop()
+    assert cluster.stop(), f"no clean shutdown; see {cluster.log}"
     assert (usable := check()).returncode == 0, usable
     store.write_text(f"{(cluster.data / 'node.pem').read_text()} {authority}".replace("\n", " "))
     assert "skipped, as in Apache Kafka: 'CN=node'" in (partial := check()).stdout and partial.returncode == 1, partial
