@@ -15,7 +15,6 @@ import collections
 import contextlib
 import json
 import os
-import signal
 import subprocess
 import sys
 import tempfile
@@ -159,7 +158,6 @@ def main() -> None:
     options = parser.parse_args()
     if not network.is_possible():
         raise SystemExit(f"It {network.MISSING}.")
-    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
     links = network.Network(1)
     links.split_packets()
     links.join_clients()

@@ -190,7 +190,6 @@ def main() -> None:
     options = parser.parse_intermixed_args()
     if not set(options.systems) <= set(SYSTEMS) or options.rounds < 1:
         parser.error("the systems are barnabas and kafka, and --rounds is at least 1")
-    signal.signal(signal.SIGTERM, lambda _signal, _frame: sys.exit(143))
     modes = [options.mode] if options.mode else MODES
     if options.false_alarms is not None:
         print(f"| disturbance | s | leader moves | controller elections | reports of witnesses |\n{'|---' * 5}|")

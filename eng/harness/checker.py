@@ -47,7 +47,7 @@ def order(history: History) -> Iterator[str]:
 
 
 def moved(history: History) -> Iterator[str]:
-    """An offset that was told once, in an acknowledgement or to a reader, has that value for ever."""
+    """An offset that was reported once, in an acknowledgement or to a reader, has that value for ever."""
     stored = {(partition, offset): value for partition, records in history.source.items() for offset, value in records}
     for value, (_, partition, offset) in history.acked.items():
         if offset is not None and stored.get((partition, offset), value) != value:
@@ -58,7 +58,7 @@ def moved(history: History) -> Iterator[str]:
 
 
 def real_time(history: History) -> Iterator[str]:
-    """What is sent after another value was acknowledged lies behind it."""
+    """A value that is sent after another was acknowledged has a higher offset."""
     for partition in history.source:
         placed = [(value, time, offset) for value, (time, at, offset) in history.acked.items()
                   if at == partition and offset is not None]
@@ -83,7 +83,7 @@ def skipped(history: History) -> Iterator[str]:
 
 
 def gone_back(history: History) -> Iterator[str]:
-    """Who gets a partition begins no earlier than at the offset that its group committed last."""
+    """A partition's new owner begins no earlier than the offset that its group committed last."""
     for members in history.groups().values():
         yield from gone_back_in(members)
 
@@ -150,12 +150,12 @@ RULES = [lost, twice, never_sent, order, moved, real_time, skipped, gone_back, a
          compacted_away]
 
 
-def check(history: History, told_at_most: int = 5) -> list[str]:
+def check(history: History, examples_max: int = 5) -> list[str]:
     """All findings: one text per broken rule, with its first examples."""
     findings = []
     for rule in RULES:
         wrong = list(rule(history))
         if wrong:
             name = rule.__name__.replace("_", " ")
-            findings.append("\n    ".join([f"{name}: {len(wrong)}", *wrong[:told_at_most]]))
+            findings.append("\n    ".join([f"{name}: {len(wrong)}", *wrong[:examples_max]]))
     return findings

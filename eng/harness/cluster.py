@@ -19,7 +19,7 @@ class Cluster:
                  enter: tuple[str, ...] = (), *, settings: Settings | None = None, zookeeper: str = "") -> None:
         """By default three combined nodes on loopback. `enter` is a prefix for the commands of clients, which puts
         them where they reach the nodes. The other arguments are those of Node."""
-        self.folder, self.enter = str(folder), enter
+        self.folder, self.enter = os.path.abspath(folder), enter
         places = numbered(places or [loopback() for _ in range(3)])
         self.nodes = [Node(Path(folder, f"node-{number}"), rebalance_delay_ms, places, number, settings=settings,
                            zookeeper=zookeeper) for number in places]

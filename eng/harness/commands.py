@@ -13,7 +13,9 @@ ROOT = Path(__file__).resolve().parents[2]
 def barnabas() -> list[str]:
     """The command in BARNABAS, else the native binary, else that of the Release build."""
     if command := os.environ.get("BARNABAS"):
-        return command.split()
+        program, *arguments = command.split()
+        # Nodes run in their own folders.
+        return [os.path.abspath(program) if os.sep in program else program, *arguments]
     for binary in (ROOT / "out/barnabas", ROOT / "src/Barnabas.Cli/bin/Release/net10.0/barnabas"):
         if binary.exists():
             return [str(binary)]

@@ -1,4 +1,4 @@
-"""What is done to the nodes of a cluster, one thing after the other, chosen by a seed."""
+"""Faults for the nodes of a cluster, one at a time, chosen by a seed."""
 
 import os
 import random
@@ -13,7 +13,7 @@ from harness.processes import tail
 from harness.waiting import Wrong
 
 MENU = ["kill", "kill", "pause", "cut", "isolate", "fill", "fail_disk", "fail_disk", "kill_all"]
-# A server that has lost a log directory notices, tells it and hands the partitions over within this time.
+# A server that has lost a log directory logs that and hands the partitions over within this time.
 DISK_SECONDS = 30
 
 
@@ -30,6 +30,8 @@ class Faults:
         """Faults until the time is over, then everything is healed and the cluster has to be whole again."""
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
+            # A restart would hide that a node has crashed.
+            self.cluster.check_running()
             fault = self.random.choice(self.menu)
             self.counts[fault.__name__] = self.counts.get(fault.__name__, 0) + 1
             node = self.random.choice(self.cluster.nodes)

@@ -72,6 +72,7 @@ class Node:
         """`places` are those of the whole cluster. `settings` replace the usual ones, including the delay.
         `zookeeper` is the connect string for ZooKeeper mode."""
         places = numbered(places or [loopback()])
+        folder = os.path.abspath(folder)
         self.number, self.place, self.folder = number, places[number], str(folder)
         self.enter, self.port, self.controller_port = self.place.enter, self.place.broker, self.place.controller
         self.address = f"{self.place.host}:{self.port if 'broker' in self.place.roles else self.controller_port}"

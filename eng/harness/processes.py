@@ -1,9 +1,10 @@
-"""Child processes: commands that run to their end, and servers. None outlives the script."""
+"""Child processes: commands that run to their end, and servers. Only SIGKILL lets one outlive the script."""
 
 import atexit
 import os
 import signal
 import subprocess
+import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum
@@ -28,6 +29,12 @@ def _kill_all() -> None:
     for process in _started:
         process.kill()
         process.wait()
+
+
+# By default these signals end Python without its exit handlers.
+for _number in (signal.SIGTERM, signal.SIGHUP):
+    if signal.getsignal(_number) == signal.SIG_DFL:
+        signal.signal(_number, lambda number, _frame: sys.exit(128 + number))
 
 
 def run(command: Sequence[str], log_path: str, env: Mapping[str, str] | None = None, seconds: float = 120,
@@ -100,6 +107,8 @@ class Server:
         """Sends SIGTERM and returns the exit code. None if it took too long and was killed."""
         try:
             self.process.terminate()
+            if self._state == State.FROZEN:
+                self.thaw()
             return self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
             return None

@@ -26,8 +26,10 @@ def barnabas(binary: str | Path | None = None) -> System:
 
 def named(name: str) -> System:
     """The version and the JVM options of `kafka` come from the node's environment."""
-    if name != "kafka":
+    if name == "barnabas":
         return barnabas()
+    if name != "kafka":
+        raise ValueError(f"the systems are barnabas and kafka, not {name}")
     if (launcher := commands.kafka_launcher()) is None:
         raise Failed("it needs Java, and Apache Kafka in ../shared/apache-kafka or KAFKA_HOME")
     return System(name, (str(launcher), "kafka.Kafka"), (str(launcher), "kafka.tools.StorageTool"))

@@ -16,13 +16,13 @@ class Tally:
     def leg(self, name: str, work: Callable[[], object]) -> None:
         began = time.monotonic()
         try:
-            verdict, told = "ok", work()
+            verdict, detail = "ok", work()
             self.passed += 1
         except (Wrong, Failed, AssertionError) as failure:
-            verdict, told = "WRONG", failure
+            verdict, detail = "WRONG", failure
             self.failed += 1
         seconds = time.monotonic() - began
-        print(f"{verdict:5} {name}: {told} ({seconds:.0f} s)", flush=True)
+        print(f"{verdict:5} {name}: {detail} ({seconds:.0f} s)", flush=True)
 
     def skip(self, name: str, why: str) -> None:
         print(f"skip  {name}: {why}", flush=True)

@@ -111,6 +111,8 @@ class Workload:
 
 
 def judge(history: History) -> str:
+    if not history.acked or not history.outcomes:
+        raise Wrong(f"the load has left nothing to check: {history.summary()}")
     if findings := check(history):
         raise Wrong(f"{history.summary()}\n    " + "\n    ".join(findings))
     return history.summary()

@@ -1,9 +1,12 @@
 """The checker is checked: a sound history passes, and each anomaly that is planted into it is found by its rule."""
 
 import copy
+from contextlib import suppress
 
 from harness.checker import RULES, check
 from harness.history import History
+from harness.waiting import Wrong
+from harness.workload import judge
 
 PARTITIONS = 3
 
@@ -107,6 +110,9 @@ def run():
     clean = sound()
     if findings := check(History(*clean)):
         raise AssertionError(f"findings in a sound history: {findings}")
+    with suppress(Wrong):
+        judge(History({}, {}, {}, {}))
+        raise AssertionError("an empty history passes")
     for rule in RULES:
         history = copy.deepcopy(clean)
         globals()[f"plant_{rule.__name__}"](*history)
