@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Barnabas.Client.Tests;
 
 /// <summary>
-/// Kernel, Protocol and Records also serve the broker, so they may change, except for the types that the packages for
-/// applications expose. <c>tests/ApiCompat/run</c> compares those with the last release and needs their names.
+/// Kernel, Protocol and Records also serve the broker. The packages for applications expose only the listed types of
+/// them, which are those that editors suggest.
 /// </summary>
 public sealed class SharedTypesTests
 {
