@@ -42,7 +42,8 @@ public class AivenLayoutTests
             _rig.Open("s3", "key.prefix=new/"),
             upload with { Segment = upload.Segment with { CustomMetadata = custom } });
         StoreRig.AssertFails(
-            StoreError.Damaged, () => _rig.Open("s3").Delete(upload.Segment with { CustomMetadata = custom[..^1] }));
+            StoreError.Damaged,
+            () => _rig.Open("s3").Delete(upload.Segment with { CustomMetadata = custom.AsMemory(..^1) }));
     }
 
     [Theory]
