@@ -37,7 +37,7 @@ internal sealed class QuorumReplica
     private readonly QuorumCore _core;
     private QuorumStep? _interrupted;
     private VoterSet? _formerVoters;
-    private bool _isRead;
+    private bool _wasFetched;
     private bool _lacksCommitted;
     private int _leadingEpoch = -1;
     private int _vote = -1;
@@ -106,7 +106,7 @@ internal sealed class QuorumReplica
     /// <summary>When <see cref="OnTime"/> must be called next.</summary>
     public MonotonicTime Deadline { get; private set; } = MonotonicTime.Never;
 
-    /// <summary>False while a step that was interrupted by a full disk is incomplete.</summary>
+    /// <summary>True while a step that was interrupted by a full disk is incomplete.</summary>
     public bool IsInterrupted => _interrupted is not null;
 
     /// <summary>
@@ -164,7 +164,7 @@ internal sealed class QuorumReplica
         Invariant.That(_interrupted is null);
         if (input is QuorumInput.FetchRequested or QuorumInput.SnapshotRequested)
         {
-            BeginToBeRead();
+            SyncBeforeFirstFetch();
         }
 
         QuorumStep step = _core.Step(input, now);
@@ -188,7 +188,7 @@ internal sealed class QuorumReplica
         {
             outcome = received.Request switch
             {
-                QuorumRequest.FetchSnapshot fetch => TakePart(fetch.Snapshot, response),
+                QuorumRequest.FetchSnapshot fetch => OnSnapshotChunk(fetch.Snapshot, response),
                 QuorumRequest.Fetch { IsCheck: true } check => Outcome(TryCompare(check, response.Payload.Span)),
                 _ => Outcome(TryAppendFetched(response.Payload.Span)),
             };
@@ -226,7 +226,7 @@ internal sealed class QuorumReplica
         (long before, MonotonicTime began) = (EndOffset, _time.Monotonic);
         try
         {
-            _log.Append(batches, Epoch, nowMs, durable: !isNoOp || _isRead || _core.Voters.Count > 1);
+            _log.Append(batches, Epoch, nowMs, durable: !isNoOp || _wasFetched || _core.Voters.Count > 1);
         }
         catch (DiskException full) when (full.IsTransient)
         {
@@ -378,7 +378,7 @@ internal sealed class QuorumReplica
             _voters.Add(at, voters);
         }
 
-        _isRead = false;
+        _wasFetched = false;
         Volatile.Write(ref _leadingEpoch, Epoch);
     }
 
@@ -401,7 +401,7 @@ internal sealed class QuorumReplica
         return voters;
     }
 
-    private QuorumInput TakePart(SnapshotId snapshot, in QuorumResponse response)
+    private QuorumInput OnSnapshotChunk(SnapshotId snapshot, in QuorumResponse response)
     {
         if (response.Position != _download.Position)
         {
@@ -502,12 +502,12 @@ internal sealed class QuorumReplica
     }
 
     /// <summary>No-op records may not be durable yet; this is the first replica that reads them.</summary>
-    private void BeginToBeRead()
+    private void SyncBeforeFirstFetch()
     {
-        if (IsLeader && !_isRead)
+        if (IsLeader && !_wasFetched)
         {
             _log.Sync();
-            _isRead = true;
+            _wasFetched = true;
         }
     }
 }

@@ -153,7 +153,7 @@ internal sealed class AddPartitionsToTxnCall(
                 _result.TopicResults[^1].ResultsByPartition.Add(new()
                 {
                     PartitionIndex = _partitions[i].Partition,
-                    PartitionErrorCode = (short)Tell(error == ErrorCode.None ? _errors[i] : error),
+                    PartitionErrorCode = (short)ForVersion(error == ErrorCode.None ? _errors[i] : error),
                 });
             }
         }
@@ -180,7 +180,7 @@ internal sealed class AddPartitionsToTxnCall(
             return [.. errors];
         }
 
-        private ErrorCode Tell(ErrorCode error) =>
+        private ErrorCode ForVersion(ErrorCode error) =>
             error == ErrorCode.ProducerFenced && _whole.ApiVersion < FirstVersionWithProducerFenced
                 ? ErrorCode.InvalidProducerEpoch
                 : error;

@@ -78,7 +78,7 @@ internal struct FetchItem : INamesPartition
     public EpochEndOffset? Diverging;
 
     /// <summary>The follower's offset was recorded by the partition, which happens once per fetch.</summary>
-    public bool IsNoted;
+    public bool IsOffsetRecorded;
 
     /// <summary>The replica that a consumer should read from instead (KIP-392); null if this one is best.</summary>
     public BrokerId? NearerReplica;

@@ -71,7 +71,7 @@ internal sealed class FetchJob : WorkItem, IColdReader
     {
         MaxWait,
 
-        /// <summary>To <see cref="HighWatermarkDelay"/>.</summary>
+        /// <summary>It waits only for <see cref="HighWatermarkDelay"/>.</summary>
         Shortened,
 
         /// <summary>Remote storage is being read, for at most <c>remote.fetch.max.wait.ms</c>.</summary>
@@ -210,7 +210,7 @@ internal sealed class FetchJob : WorkItem, IColdReader
     public void OnWarm() => TryComplete(mayWait: true);
 
     /// <summary>Reads every partition and then responds, waits or loads.</summary>
-    /// <param name="mayWait">For the device; see <see cref="IColdReader.OnWarm"/>.</param>
+    /// <param name="mayWait">The read may block on the disk; see <see cref="IColdReader.OnWarm"/>.</param>
     private void TryComplete(bool mayWait)
     {
         if (_request.Connection.IsClosed)
@@ -221,18 +221,18 @@ internal sealed class FetchJob : WorkItem, IColdReader
 
         AddWoken();
         Authorize();
-        bool isResponse = Read(mayWait, out bool isCold, out IRemoteReads? loading) || _waitLimit >= WaitLimit.Remote;
+        bool canRespond = Read(mayWait, out bool isCold, out IRemoteReads? loading) || _waitLimit >= WaitLimit.Remote;
         if (loading is not null && WaitsFor(loading))
         {
             return;
         }
 
-        if (isCold || (isResponse && !mayWait && ColdFetchItems.HasColdRegion(Items)))
+        if (isCold || (canRespond && !mayWait && ColdFetchItems.HasColdRegion(Items)))
         {
             _request.Parked = this;
             _coldRead.Start(ColdReads, _mailbox);
         }
-        else if (isResponse)
+        else if (canRespond)
         {
             Send();
         }

@@ -60,7 +60,7 @@ internal readonly record struct FetchReader
         {
             item.NearerReplica = nearer;
             item.Error = ErrorCode.None;
-            TakeMarks(ref item, log);
+            CopyOffsets(ref item, log);
             return;
         }
 
@@ -106,7 +106,7 @@ internal readonly record struct FetchReader
 
         ErrorCode error = read.Error switch
         {
-            ErrorCode.None => Note(ref item, partition, now),
+            ErrorCode.None => UpdateFetchState(ref item, partition, now),
             ErrorCode.OffsetOutOfRange when Follower is null && item.FetchOffset > log.LogEndOffset =>
                 partition.RefuseAsLeader(read.Error, now),
             _ => read.Error,
@@ -122,7 +122,7 @@ internal readonly record struct FetchReader
             if (error == ErrorCode.OffsetMovedToTieredStorage)
             {
                 // A follower of Apache Kafka takes its log start offset from this response.
-                TakeMarks(ref item, log);
+                CopyOffsets(ref item, log);
             }
 
             return;
@@ -134,7 +134,7 @@ internal readonly record struct FetchReader
         item.RegionLimit = read.Limit;
         item.HasMoreSegments = read.HasMoreSegments;
         item.CompactedTo = Follower is not null && log.CompactedTo > log.LogStartOffset ? log.CompactedTo : Offset.Zero;
-        TakeMarks(ref item, log);
+        CopyOffsets(ref item, log);
     }
 
     /// <summary>
@@ -211,7 +211,7 @@ internal readonly record struct FetchReader
         {
             item.Error = ErrorCode.None;
             item.Diverging = diverging;
-            TakeMarks(ref item, log);
+            CopyOffsets(ref item, log);
         }
 
         return diverging is null;
@@ -220,20 +220,20 @@ internal readonly record struct FetchReader
     /// <summary>
     /// Reports to the partition how far a follower has fetched, for the high watermark and the in-sync replicas.
     /// </summary>
-    private ErrorCode Note(ref FetchItem item, Partition partition, MonotonicTime now)
+    private ErrorCode UpdateFetchState(ref FetchItem item, Partition partition, MonotonicTime now)
     {
         if (Follower is { } fetching && partition.IsFenced(fetching.Id))
         {
             return ErrorCode.NotLeaderOrFollower;
         }
 
-        if (Follower is not { } follower || item.IsNoted)
+        if (Follower is not { } follower || item.IsOffsetRecorded)
         {
             return ErrorCode.None;
         }
 
-        item.IsNoted = true;
-        ErrorCode error = follower.Note(partition, item.FetchOffset, item.FollowerLogStart, now);
+        item.IsOffsetRecorded = true;
+        ErrorCode error = follower.UpdateFetchState(partition, item.FetchOffset, item.FollowerLogStart, now);
         // Not a replica according to the metadata here. Without an epoch in the request it is unknown whose metadata
         // are outdated.
         return error == ErrorCode.UnknownLeaderEpoch && item.CurrentLeaderEpoch == LeaderEpoch.None
@@ -241,7 +241,7 @@ internal readonly record struct FetchReader
             : error;
     }
 
-    private static void TakeMarks(ref FetchItem item, PartitionLog log)
+    private static void CopyOffsets(ref FetchItem item, PartitionLog log)
     {
         item.HighWatermark = log.HighWatermark;
         item.LastStableOffset = log.LastStableOffset;

@@ -40,7 +40,7 @@ internal readonly record struct FetchingFollower(
     /// <summary>
     /// Reports the follower's position to the partition. After an error the follower gets no records.
     /// </summary>
-    public ErrorCode Note(Partition partition, Offset fetchOffset, Offset logStartOffset, MonotonicTime now)
+    public ErrorCode UpdateFetchState(Partition partition, Offset fetchOffset, Offset logStartOffset, MonotonicTime now)
     {
         FollowerFetch fetch = new(Id, BrokerEpoch, fetchOffset, logStartOffset, now);
         ErrorCode error = partition.Leader.OnFollowerFetch(fetch, out IsrProposal? proposal);

@@ -229,11 +229,19 @@ internal sealed class ProduceHandler(
             return;
         }
 
-        item.Result = refusal != ErrorCode.None
-            ? AppendResult.Refused(refusal, null)
-            : acks is >= -1 and <= 1 || item.Absence == ErrorCode.TopicAuthorizationFailed
-                ? ValidateAndAppend(ref item, version, acks, records, now, budget, caller)
-                : AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
+        if (refusal != ErrorCode.None)
+        {
+            item.Result = AppendResult.Refused(refusal, null);
+        }
+        else if (acks is < -1 or > 1 && item.Absence != ErrorCode.TopicAuthorizationFailed)
+        {
+            item.Result = AppendResult.Refused(ErrorCode.InvalidRequiredAcks, $"acks must be -1, 0 or 1, not {acks}.");
+        }
+        else
+        {
+            item.Result = ValidateAndAppend(ref item, version, acks, records, now, budget, caller);
+        }
+
         item.IsPostponed = (budget?.TakeRefusal() ?? false) || item.SchemaCheck is { IsDone: false };
         if (item.IsPostponed)
         {

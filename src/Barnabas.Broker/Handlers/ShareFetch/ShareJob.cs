@@ -122,7 +122,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
 
     public void OnWarm() => Fetch(mayWait: true);
 
-    /// <param name="mayWait">For the device; see <see cref="IColdReader.OnWarm"/>.</param>
+    /// <param name="mayWait">The read may block on the disk; see <see cref="IColdReader.OnWarm"/>.</param>
     private void Fetch(bool mayWait)
     {
         // After a change of the ACLs the client must send a new request.
@@ -135,7 +135,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
 
         _isOverdue |= _mailbox.Now >= terms.Deadline;
         _config = _stage == Stage.Parked ? _services.Delivery.Context.Configs.Of(_session.GroupId) : _config;
-        if (!_isOverdue && !mayWait && terms.BytesMin > 1 && !_items.IsUrgent && !WaitAndCount(terms))
+        if (!_isOverdue && !mayWait && terms.BytesMin > 1 && !_items.IsUrgent && !ParkAndCheck(terms))
         {
             _items.Decline();
             return;
@@ -152,7 +152,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
         }
         else
         {
-            Wait(terms.Deadline);
+            Park(terms.Deadline);
             // Changes before the wait began caused no wake-up, and a read may have stopped after skipping records.
             if (_items.HasChanged)
             {
@@ -162,13 +162,13 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
     }
 
     /// <summary>True if there may be enough bytes. Registers as a waiter first, so that no append is missed.</summary>
-    private bool WaitAndCount(in ShareFetchTerms terms)
+    private bool ParkAndCheck(in ShareFetchTerms terms)
     {
-        Wait(terms.Deadline);
+        Park(terms.Deadline);
         return _items.MayHave(terms.BytesMin, _config.Isolation);
     }
 
-    private void Wait(MonotonicTime deadline)
+    private void Park(MonotonicTime deadline)
     {
         if (_stage == Stage.Fetching)
         {

@@ -14,6 +14,8 @@ internal sealed class CreateTopicsHandler(
     IControllerChannel controller, LiveConfigs configs, ClientQuotas quotas, TimeProvider time)
     : MessageHandler<CreateTopicsRequest>
 {
+    private const short FirstWithConfigs = 5;
+
     /// <summary>The first version whose clients know THROTTLING_QUOTA_EXCEEDED (KIP-599).</summary>
     private const short FirstWithQuotaError = 6;
 
@@ -42,20 +44,20 @@ internal sealed class CreateTopicsHandler(
     /// <summary>Adds all configurations of the created topics, with their origin.</summary>
     private CreateTopicsResponse WithConfigs(short version, CreateTopicsRequest message, CreateTopicsResponse response)
     {
-        if (version < 5)
+        if (version < FirstWithConfigs)
         {
             return response;
         }
 
-        foreach (CreateTopicsResponse.CreatableTopicResult made in response.Topics)
+        foreach (CreateTopicsResponse.CreatableTopicResult created in response.Topics)
         {
-            if (made.ErrorCode != (short)ErrorCode.None)
+            if (created.ErrorCode != (short)ErrorCode.None)
             {
                 continue;
             }
 
             Dictionary<string, string> overrides = new(StringComparer.Ordinal);
-            CreateTopicsRequest.CreatableTopic requested = message.Topics.Find(t => t.Name == made.Name)!;
+            CreateTopicsRequest.CreatableTopic requested = message.Topics.Find(t => t.Name == created.Name)!;
             foreach (CreateTopicsRequest.CreatableTopicConfig config in requested.Configs)
             {
                 if (config.Value is not null)
@@ -64,10 +66,10 @@ internal sealed class CreateTopicsHandler(
                 }
             }
 
-            made.Configs = [];
+            created.Configs = [];
             foreach (ConfigEntry entry in ConfigDescriber.DescribeTopic(overrides, configs.Broker))
             {
-                made.Configs.Add(new CreateTopicsResponse.CreatableTopicConfigs
+                created.Configs.Add(new CreateTopicsResponse.CreatableTopicConfigs
                 {
                     Name = entry.Name,
                     Value = entry.IsSensitive ? null : entry.Value,

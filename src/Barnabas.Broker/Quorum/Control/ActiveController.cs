@@ -28,7 +28,7 @@ internal sealed class ActiveController(
     private const int TurnBytesMax = 16 * 1024 * 1024;
 
     /// <summary>If a turn is this much later than planned, the process or its disk was stalled.</summary>
-    private static readonly TimeSpan StandstillMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StallMin = TimeSpan.FromSeconds(1);
 
     /// <summary>Short, because the broker of this node cannot hand over its partitions meanwhile.</summary>
     private static readonly TimeSpan FullDiskMax = TimeSpan.FromMilliseconds(500);
@@ -38,10 +38,10 @@ internal sealed class ActiveController(
 
     private readonly ControllerCore _core = new(options.Controller, configs, voters, seams.Entropy);
     private readonly BatchAssembler _assembler = new();
-    private readonly List<(PendingCommand Command, long EndOffset)> _undecided = [];
+    private readonly List<(PendingCommand Command, long EndOffset)> _uncommitted = [];
 
     private MonotonicTime _due = MonotonicTime.Never;
-    private bool _lacksRoomToBegin;
+    private bool _lacksSpaceToActivate;
 
     public bool IsActive => _core.IsActive;
 
@@ -64,7 +64,7 @@ internal sealed class ActiveController(
                 return inbox.IsEmpty ? NextTick : default;
             }
 
-            return _lacksRoomToBegin && room.RetryAt is { } retryAt ? retryAt : MonotonicTime.Never;
+            return _lacksSpaceToActivate && room.RetryAt is { } retryAt ? retryAt : MonotonicTime.Never;
         }
     }
 
@@ -80,19 +80,19 @@ internal sealed class ActiveController(
 
         if (!replica.IsLeader)
         {
-            _lacksRoomToBegin = false;
+            _lacksSpaceToActivate = false;
             if (_core.IsActive)
             {
                 _core.Deactivate();
                 _due = MonotonicTime.Never;
-                FailUndecided(-1, ErrorCode.NotController, "This node is not the active controller any more.");
+                FailUncommitted(-1, ErrorCode.NotController, "This node is not the active controller any more.");
             }
 
             inbox.FailAll(ErrorCode.NotController, "This node is not the active controller.");
             return;
         }
 
-        // Only then everything before its own epoch is known to be committed and applied.
+        // Only then is everything before its own epoch known to be committed and applied.
         if (!_core.IsActive && replica.HasReplayedToEnd)
         {
             Activate(replica, now);
@@ -100,8 +100,9 @@ internal sealed class ActiveController(
 
         if (_core.IsActive)
         {
-            if (now - _due >= StandstillMin)
+            if (now - _due >= StallMin)
             {
+                // Heartbeats could not be received meanwhile, so the brokers' sessions are extended.
                 _core.Excuse(now - _due);
             }
 
@@ -115,12 +116,12 @@ internal sealed class ActiveController(
     {
         _core.OnCommitted(image);
         int count = 0;
-        while (count < _undecided.Count && _undecided[count].EndOffset <= highWatermark)
+        while (count < _uncommitted.Count && _uncommitted[count].EndOffset <= highWatermark)
         {
-            _undecided[count++].Command.Complete();
+            _uncommitted[count++].Command.Complete();
         }
 
-        _undecided.RemoveRange(0, count);
+        _uncommitted.RemoveRange(0, count);
     }
 
     /// <summary>The disk is full, and the quorum cannot continue until there is space.</summary>
@@ -129,7 +130,7 @@ internal sealed class ActiveController(
     /// <summary>The node is stopping, or has failed.</summary>
     public void FailAll(string reason)
     {
-        FailUndecided(-1, ErrorCode.NotController, reason);
+        FailUncommitted(-1, ErrorCode.NotController, reason);
         inbox.FailAll(ErrorCode.NotController, reason);
     }
 
@@ -141,8 +142,8 @@ internal sealed class ActiveController(
     {
         ControllerStep first = _core.Activate(
             replica.Commits.Replay, replica.Epoch, replica.EndOffset, bootstrap, now, replica.Core.LastHeardLeader);
-        _lacksRoomToBegin = !TryAppend(replica, [(first, null)], now);
-        if (_lacksRoomToBegin)
+        _lacksSpaceToActivate = !TryAppend(replica, [(first, null)], now);
+        if (_lacksSpaceToActivate)
         {
             // A new cluster has no controller until its first records are written.
             _core.Deactivate();
@@ -155,7 +156,7 @@ internal sealed class ActiveController(
 
     private void DecideAll(QuorumReplica replica, MonotonicTime now)
     {
-        // The voters may have changed since then, because their records are in the same log.
+        // The voters may have changed since the last turn, because their records are in the same log.
         _core.SkipTo(replica.EndOffset);
         var steps = new List<(ControllerStep Step, PendingCommand? Command)>();
         long bytes = 0;
@@ -193,8 +194,8 @@ internal sealed class ActiveController(
     /// <summary>The last command of the turn is answered when the voters are committed.</summary>
     private void Upgrade(QuorumReplica replica, short kraftVersion, MonotonicTime now)
     {
-        (PendingCommand command, _) = _undecided[^1];
-        _undecided.RemoveAt(_undecided.Count - 1);
+        (PendingCommand command, _) = _uncommitted[^1];
+        _uncommitted.RemoveAt(_uncommitted.Count - 1);
         try
         {
             voters.Upgrade(kraftVersion);
@@ -207,7 +208,7 @@ internal sealed class ActiveController(
         }
 
         _core.SkipTo(replica.EndOffset);
-        _undecided.Add((command, replica.EndOffset));
+        _uncommitted.Add((command, replica.EndOffset));
     }
 
     /// <summary>False if the log has no room for the records: then nothing of these steps has happened.</summary>
@@ -233,7 +234,7 @@ internal sealed class ActiveController(
 
             if (command is { } pending)
             {
-                _undecided.Add((pending, offset));
+                _uncommitted.Add((pending, offset));
             }
         }
 
@@ -250,7 +251,7 @@ internal sealed class ActiveController(
         catch (DiskException full) when (full.IsTransient)
         {
             _core.Revert();
-            FailUndecided(replica.EndOffset, ErrorCode.KafkaStorageError, full.Message);
+            FailUncommitted(replica.EndOffset, ErrorCode.KafkaStorageError, full.Message);
             return false;
         }
 
@@ -259,9 +260,9 @@ internal sealed class ActiveController(
     }
 
     /// <summary>Fails the commands that depend on records beyond this new end of the log.</summary>
-    private void FailUndecided(long end, ErrorCode error, string message)
+    private void FailUncommitted(long end, ErrorCode error, string message)
     {
-        foreach ((PendingCommand command, long endOffset) in _undecided)
+        foreach ((PendingCommand command, long endOffset) in _uncommitted)
         {
             if (endOffset > end)
             {
@@ -269,6 +270,6 @@ internal sealed class ActiveController(
             }
         }
 
-        _undecided.RemoveAll(undecided => undecided.EndOffset > end);
+        _uncommitted.RemoveAll(pending => pending.EndOffset > end);
     }
 }

@@ -177,13 +177,13 @@ internal sealed class LeaderSharePartition : PartitionWaiter
                 && _proof.TryAdmit(requestedAt, now))
             {
                 (long from, long progress) = (core.NextFetchOffset, _position.Progress);
-                ShareAcquisition taking = core.BeginAcquisition(in terms, now, acquired);
-                read = ShareLogReader.Read(Partition, config.Isolation, limit, limits, ref taking);
-                taking.End();
+                ShareAcquisition acquisition = core.BeginAcquisition(in terms, now, acquired);
+                read = ShareLogReader.Read(Partition, config.Isolation, limit, limits, ref acquisition);
+                acquisition.End();
                 _context.Log.Stalls.OnRead(Key.GroupId, Partition, read.Error, read.IsCold, core.NextFetchOffset);
                 if (read.Count > 0)
                 {
-                    _timer.RunAt(taking.LockExpiry);
+                    _timer.RunAt(acquisition.LockExpiry);
                 }
                 else if (read.Remote is RemoteFetchState.Loading or RemoteFetchState.Deferred)
                 {

@@ -23,11 +23,15 @@ internal static class ShareLogReader
 
     /// <param name="limit">The end of what the group may see.</param>
     public static ShareRead Read(
-        Partition source, FetchIsolation isolation, Offset limit, ShareReadLimits limits, ref ShareAcquisition taking)
+        Partition source,
+        FetchIsolation isolation,
+        Offset limit,
+        ShareReadLimits limits,
+        ref ShareAcquisition acquisition)
     {
         PartitionLog log = source.Log;
-        taking.SkipDeleted(log.LogStartOffset.Value);
-        Offset from = new(taking.Next);
+        acquisition.SkipDeleted(log.LogStartOffset.Value);
+        Offset from = new(acquisition.Next);
         LogRead read = log.Read(from, limits.BytesMax, limit, limits.AtLeastOneBatch, limits.MayWait);
         List<AbortedTransaction>? aborted = null;
         RemoteFetchState remote = RemoteFetchState.None;
@@ -47,10 +51,12 @@ internal static class ShareLogReader
             : ErrorCode.None;
         // In a compacted log, missing records cannot be distinguished from replaced ones.
         Offset gapEnd = log.Config.Append.IsCompacted ? Offset.Zero : log.GapEnd;
-        ShareRead result = error == ErrorCode.None
-            ? Scan(in read, aborted, gapEnd, limits.MayWait, ref taking)
-            : error == ErrorCode.OffsetMovedToTieredStorage ? new ShareRead(IsCold: true)
-            : new ShareRead(UnlessDeleted(error));
+        ShareRead result = error switch
+        {
+            ErrorCode.None => Scan(in read, aborted, gapEnd, limits.MayWait, ref acquisition),
+            ErrorCode.OffsetMovedToTieredStorage => new ShareRead(IsCold: true),
+            _ => new ShareRead(UnlessDeleted(error)),
+        };
         if (result.Count == 0)
         {
             read.Region.File.Release();
@@ -64,7 +70,11 @@ internal static class ShareLogReader
         error == ErrorCode.OffsetOutOfRange ? ErrorCode.None : error;
 
     private static ShareRead Scan(
-        in LogRead read, List<AbortedTransaction>? aborted, Offset gapEnd, bool mayWait, ref ShareAcquisition taking)
+        in LogRead read,
+        List<AbortedTransaction>? aborted,
+        Offset gapEnd,
+        bool mayWait,
+        ref ShareAcquisition acquisition)
     {
         FileRegion region = read.Region;
         RegionBatches batches = new(region, stackalloc byte[BufferBytes], mayWait);
@@ -74,17 +84,17 @@ internal static class ShareLogReader
         Offset expected = Offset.Zero;
         try
         {
-            while (!taking.IsFull && passed < PassedBatchesMax && batches.MoveNext()
+            while (!acquisition.IsFull && passed < PassedBatchesMax && batches.MoveNext()
                 && (end < 0 || batches.Position - end <= UnacquiredBytesMax))
             {
                 RecordBatch batch = batches.Current;
-                long first = batch.HasBaseOffset ? batch.BaseOffset.Value : taking.Next;
+                long first = batch.HasBaseOffset ? batch.BaseOffset.Value : acquisition.Next;
                 // The checksum does not cover the base offset, and what the group skips is never delivered. The log has
                 // checked only the first batch.
                 bool isMisplaced = batches.Position > region.Position
                     && (batch.LastOffset >= read.Limit || !batch.MayFollow(expected));
                 stop = isMisplaced ? Damaged
-                    : first > taking.Next ? CheckSuccessor(region, batches.Position + batch.Size, batch, mayWait)
+                    : first > acquisition.Next ? CheckSuccessor(region, batches.Position + batch.Size, batch, mayWait)
                     : default;
                 if (stop != default)
                 {
@@ -92,14 +102,14 @@ internal static class ShareLogReader
                 }
 
                 expected = batch.NextOffset;
-                taking.SkipLost(Math.Min(first, gapEnd.Value), ShareLoss.Missing);
+                acquisition.SkipLost(Math.Min(first, gapEnd.Value), ShareLoss.Missing);
                 bool isEmpty = batch is { RecordCount: 0, Size: RecordBatch.HeaderSize };
                 if (isEmpty || (aborted is not null && IsAborted(batch, aborted, ref firstOpen)))
                 {
-                    taking.SkipTo(batch.NextOffset.Value);
+                    acquisition.SkipTo(batch.NextOffset.Value);
                     passed++;
                 }
-                else if (taking.Offer(first, batch.LastOffset.Value))
+                else if (acquisition.Offer(first, batch.LastOffset.Value))
                 {
                     (start, end) = (start < 0 ? batches.Position : start, batches.Position + batch.Size);
                 }
@@ -114,8 +124,8 @@ internal static class ShareLogReader
             stop = new ShareRead(ErrorCode.KafkaStorageError);
         }
 
-        return taking.Count > 0
-            ? new ShareRead(Region: new FileRegion(region.File, start, (int)(end - start)), Count: taking.Count)
+        return acquisition.Count > 0
+            ? new ShareRead(Region: new FileRegion(region.File, start, (int)(end - start)), Count: acquisition.Count)
             : stop with { IsCold = stop.IsCold || batches.IsCold };
     }
 
