@@ -2,6 +2,7 @@
 
 import os
 import re
+import subprocess
 import time
 from pathlib import Path
 
@@ -24,6 +25,8 @@ class Cluster:
         self.nodes = [Node(Path(folder, f"node-{number}"), rebalance_delay_ms, places, number, settings=settings,
                            zookeeper=zookeeper) for number in places]
         self.address = ",".join(node.address for node in self.brokers.values() or self.nodes)
+        # The processes of its workload, which end when it is closed.
+        self.load_processes: list[subprocess.Popen[bytes]] = []
 
     @property
     def by_id(self) -> dict[int, Node]:
@@ -64,6 +67,9 @@ class Cluster:
             node.kill()
 
     def close(self, keep_disks: bool = False) -> None:
+        for process in self.load_processes:
+            process.kill()
+            process.wait()
         self.kill()
         for node in self.nodes:
             for disk in node.disks.values():

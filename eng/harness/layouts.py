@@ -37,7 +37,7 @@ class ZooKeeperCluster(Cluster):
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.kill()
+        self.close()
         self.ensemble.kill()
 
     def load(self, rate: int, has_kafka: bool) -> Workload:

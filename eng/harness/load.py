@@ -89,7 +89,7 @@ class Load:
             return False
 
     @staticmethod
-    def tell(kind: str, *what: object) -> None:
+    def record(kind: str, *what: object) -> None:
         sys.stdout.write(json.dumps([round(time.monotonic(), 4), kind, *what]) + "\n")
 
     def producer(self, **more: object) -> Producer:
@@ -103,26 +103,26 @@ class Load:
                          "auto.offset.reset": reset, "enable.auto.commit": False, "session.timeout.ms": 10000,
                          "isolation.level": "read_committed", "partition.assignment.strategy": "range"})
 
-    def answer(self, call: Callable[[float], int], seconds: float) -> int | None:
+    def unless_fatal(self, call: Callable[[float], int], seconds: float) -> int | None:
         """What a producer's call returns; None if the producer has given up. librdkafka before 2.3 does so when a
         request has timed out and the next one has already met another leader, which then misses the first."""
         try:
             return call(seconds)
         except KafkaException as error:
-            self.tell("gave up", str(error))
+            self.record("gave up", str(error))
             return None
 
     def successor(self, producer: Producer) -> Producer:
-        """Of one that is of no more use: with an identity, and an order, of its own."""
-        self.answer(producer.flush, 1)
+        """Replaces a producer after a fatal error. The new one has its own id and sequence."""
+        self.unless_fatal(producer.flush, 1)
         return self.producer()
 
     def with_wanted_in_flight(self, producer: Producer) -> Producer:
         """A new producer, once everything that this one has sent is answered."""
         self.in_flight, self.wanted_in_flight = self.wanted_in_flight, 0
-        if left := self.answer(producer.flush, 180):
-            self.tell("unanswered", left)
-        self.tell("in flight", self.in_flight)
+        if left := self.unless_fatal(producer.flush, 180):
+            self.record("unanswered", left)
+        self.record("in flight", self.in_flight)
         sys.stdout.flush()
         return self.producer()
 
@@ -133,20 +133,20 @@ class Load:
         while not self.ending:
             while number < (time.monotonic() - began) * int(rate):
                 partition, value = number % int(partitions), f"{self.name}.{generation}:{number}"
-                self.tell("send", partition, value)
+                self.record("send", partition, value)
                 try:
                     producer.produce(topic, value, partition=partition, on_delivery=self.delivered)
                 except (KafkaException, BufferError) as error:
-                    self.tell("refused", value, str(error))
+                    self.record("refused", value, str(error))
                     if isinstance(error, KafkaException):
                         producer, generation = self.successor(producer), generation + 1
                 number += 1
-            if self.answer(producer.poll, 0.01) is None:
+            if self.unless_fatal(producer.poll, 0.01) is None:
                 producer, generation = self.successor(producer), generation + 1
             if self.wanted_in_flight:
                 producer, generation = self.with_wanted_in_flight(producer), generation + 1
-        if left := self.answer(producer.flush, 180):
-            self.tell("unanswered", left)
+        if left := self.unless_fatal(producer.flush, 180):
+            self.record("unanswered", left)
 
     def keep(self, topic: str, partitions: str, rate: str, in_flight: str) -> None:
         """Of `KEYS` keys one after the other gets a new value; each value has a number."""
@@ -156,43 +156,43 @@ class Load:
         while not self.ending:
             while number < (time.monotonic() - began) * int(rate):
                 key, value = f"key {number % KEYS}", f"{self.name}:{number}" if number % DELETE_EVERY else None
-                self.tell("put", key, value)
+                self.record("put", key, value)
                 try:
                     producer.produce(topic, value, key, partition=number % KEYS % int(partitions),
                                      on_delivery=self.kept)
                 except (KafkaException, BufferError) as error:
-                    self.tell("refused", key, str(error))
+                    self.record("refused", key, str(error))
                     if isinstance(error, KafkaException):
                         producer = self.successor(producer)
                 number += 1
-            if self.answer(producer.poll, 0.01) is None:
+            if self.unless_fatal(producer.poll, 0.01) is None:
                 producer = self.successor(producer)
             if self.wanted_in_flight:
                 producer = self.with_wanted_in_flight(producer)
-        if left := self.answer(producer.flush, 180):
-            self.tell("unanswered", left)
+        if left := self.unless_fatal(producer.flush, 180):
+            self.record("unanswered", left)
 
     def kept(self, error: KafkaError | None, message: Message) -> None:
         if error is None and message.offset() is not None and message.offset() >= 0:
             value = message.value()
-            self.tell("kept", message.key().decode(), message.offset(), value and value.decode())
+            self.record("kept", message.key().decode(), message.offset(), value and value.decode())
 
     def delivered(self, error: KafkaError | None, message: Message) -> None:
         value = message.value().decode()
         if error:
-            self.tell("unknown", value, str(error))
+            self.record("unknown", value, str(error))
         else:
-            self.tell("ack", message.partition(), message.offset(), value)
+            self.record("ack", message.partition(), message.offset(), value)
 
     def read(self, topic: str, group: str) -> None:
         consumer = self.consumer(group)
-        consumer.subscribe([topic], on_assign=lambda _, given: self.tell("assign", [p.partition for p in given]))
+        consumer.subscribe([topic], on_assign=lambda _, given: self.record("assign", [p.partition for p in given]))
         positions: dict[int, int] = {}
         while not self.is_done(consumer):
             for message in consumer.consume(500, 0.2):
                 if not message.error():
                     positions[message.partition()] = message.offset() + 1
-                    self.tell("read", message.partition(), message.offset(), message.value().decode())
+                    self.record("read", message.partition(), message.offset(), message.value().decode())
             if positions:
                 self.commit(consumer, topic, positions)
         consumer.close()
@@ -204,9 +204,9 @@ class Load:
         try:
             for done in consumer.commit(offsets=due, asynchronous=False) if due else []:
                 if not done.error:
-                    self.tell("commit", done.partition, done.offset)
+                    self.record("commit", done.partition, done.offset)
         except KafkaException as error:
-            self.tell("not committed", str(error))
+            self.record("not committed", str(error))
 
     def copy(self, topic: str, group: str, target: str) -> None:
         """A value is copied as `value#transaction`, so that a copy tells whether its transaction was committed."""
@@ -227,8 +227,8 @@ class Load:
                     # Asked only without work: right after a commit the client waits for the offsets to be stable.
                     done = self.ending and self.is_late() if messages else self.is_done(consumer)
             except KafkaException as error:
-                # Whoever was fenced, or does not know how a commit went, begins anew.
-                self.tell("began anew", str(error))
+                # It was fenced, or the outcome of a commit is unknown.
+                self.record("began anew", str(error))
             finally:
                 if consumer:
                     consumer.close()
@@ -243,35 +243,35 @@ class Load:
 
     def copy_some(self, producer: Producer, consumer: Consumer, messages: list[Message], target: str, name: str,
                   abort: bool) -> None:
-        self.tell("begin", name)
+        self.record("begin", name)
         producer.begin_transaction()
         try:
             for message in messages:
                 value = f"{message.value().decode()}#{name}"
-                self.tell("copy", message.partition(), value)
+                self.record("copy", message.partition(), value)
                 producer.produce(target, value, partition=message.partition())
                 producer.poll(0)
             due = {(m.topic(), m.partition()): m.offset() + 1 for m in messages}
             positions = [TopicPartition(*place, offset) for place, offset in due.items()]
             producer.send_offsets_to_transaction(positions, consumer.consumer_group_metadata(), 30)
             if not abort:
-                self.until_told(producer.commit_transaction)
-                self.tell("committed", name)
+                self.with_retries(producer.commit_transaction)
+                self.record("committed", name)
                 return
         except KafkaException as error:
             if not error.args[0].txn_requires_abort():
                 raise
-            self.tell("to abort", name, str(error))
-        self.until_told(producer.abort_transaction)
-        self.tell("aborted", name)
-        # What was read in vain is read again.
+            self.record("to abort", name, str(error))
+        self.with_retries(producer.abort_transaction)
+        self.record("aborted", name)
+        # The input of the aborted transaction is read again.
         for place in {(m.topic(), m.partition()) for m in messages}:
             first = min(m.offset() for m in messages if (m.topic(), m.partition()) == place)
             consumer.seek(TopicPartition(*place, first))
 
     @staticmethod
-    def until_told(end: Callable[[float], None]) -> None:
-        """Asks again as long as the library says that one may."""
+    def with_retries(end: Callable[[float], None]) -> None:
+        """Repeats the call while its error is retriable."""
         deadline = time.monotonic() + 120
         while True:
             try:

@@ -1,5 +1,5 @@
 """A network of its own for a cluster: a namespace per node, one for the clients, a bridge between them (iproute2).
-A direction can be cut by itself, which nothing on either side is told of (nftables)."""
+Packets can be dropped silently in one direction (nftables)."""
 
 import atexit
 import ctypes

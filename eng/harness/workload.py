@@ -69,7 +69,9 @@ class Workload:
     def start(self, name: str, command: list[str]) -> Client:
         path = self.cluster.log_path(name)
         with open(path, "wb") as out, open(path + ".err", "wb") as err:
-            return name, path, spawn([*self.cluster.enter, *command], stdout=out, stderr=err)
+            process = spawn([*self.cluster.enter, *command], stdout=out, stderr=err)
+        self.cluster.load_processes.append(process)
+        return name, path, process
 
     def finish(self) -> History:
         """Ends the producers, then those who read, and returns the history."""
