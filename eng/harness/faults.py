@@ -101,7 +101,9 @@ class MachineFaults(Faults):
         disk.fill()
         self.some_seconds(8)
         disk.repair()
-        if node.server.process.poll() is not None:
+        if (code := node.server.process.poll()) is not None:
+            if code < 0 and self.server == "barnabas":
+                raise Wrong(f"node {node.number} crashed with signal {-code} on a full disk; {tail(node.server_log())}")
             node.launch(self.server)
 
     def fail_disk(self, node: Node) -> None:
