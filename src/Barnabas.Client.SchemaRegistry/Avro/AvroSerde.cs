@@ -66,7 +66,7 @@ internal abstract class AvroSerde<T>(SchemaRegistryClient registry, SchemaSerdeO
         registered.Type == SchemaType.Avro && HaveSameEncoding(
             AvroSchema.Parse(type.Schema.Text), await ParseAsync(registered, cancellation).ConfigureAwait(false));
 
-    protected override async ValueTask<byte[]?> UnionBranchAsync(
+    protected override async ValueTask<byte[]?> SelectorAsync(
         TypeSchema type, Schema registered, CancellationToken cancellation)
     {
         if (registered.Type != SchemaType.Avro

@@ -33,8 +33,8 @@ internal sealed class JsonSchemaSerde<T>(
             ? _open
             : type.Schema;
 
-    protected override ValueTask<Schema?> OtherFormAsync(TypeSchema type, CancellationToken cancellation) =>
-        new(Options.OpenJsonSchemas is null ? _open : null);
+    protected override IEnumerable<Func<Task<Schema>>> OtherForms(CancellationToken cancellation) =>
+        Options.OpenJsonSchemas is null ? [() => Task.FromResult(_open)] : [];
 
     private async Task<bool> IsOpenAsync(string subject, CancellationToken cancellation)
     {

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Google.Protobuf.Collections;
 using Google.Protobuf.Reflection;
 
 namespace Barnabas.Client.SchemaRegistry;
@@ -9,17 +11,28 @@ namespace Barnabas.Client.SchemaRegistry;
 /// </summary>
 internal static class MessageIndexes
 {
-    public static byte[] Encode(MessageDescriptor descriptor)
+    /// <summary>The entry types of maps are not counted.</summary>
+    public static List<int> Of(MessageDescriptor descriptor) =>
+        [.. PathTo(descriptor).Select(static type => type.Index - EntriesBefore(type))];
+
+    /// <summary>
+    /// The file to register. Some readers count the entry types of maps and others do not, so these are moved last if
+    /// that makes a difference for this message.
+    /// </summary>
+    public static ByteString FileOf(MessageDescriptor descriptor)
     {
-        List<int> indexes = [];
-        for (MessageDescriptor? type = descriptor; type is not null; type = type.ContainingType)
+        if (PathTo(descriptor).Sum(EntriesBefore) == 0)
         {
-            // The entry types of map fields are not counted: the text of the file, which readers use, has none.
-            int hidden =
-                type.ContainingType?.NestedTypes.Take(type.Index).Count(static candidate => candidate.IsMapEntry) ?? 0;
-            indexes.Insert(0, type.Index - hidden);
+            return descriptor.File.SerializedData;
         }
 
+        FileDescriptorProto file = FileDescriptorProto.Parser.ParseFrom(descriptor.File.SerializedData);
+        MoveEntriesLast(file.MessageType);
+        return file.ToByteString();
+    }
+
+    public static byte[] Encode(List<int> indexes)
+    {
         List<byte> bytes = [];
         if (indexes is [0])
         {
@@ -43,6 +56,20 @@ internal static class MessageIndexes
         }
 
         return position;
+    }
+
+    private static IEnumerable<MessageDescriptor> PathTo(MessageDescriptor? type) =>
+        type is null ? [] : PathTo(type.ContainingType).Append(type);
+
+    private static int EntriesBefore(MessageDescriptor type) =>
+        type.ContainingType?.NestedTypes.Take(type.Index).Count(static sibling => sibling.IsMapEntry) ?? 0;
+
+    private static void MoveEntriesLast(RepeatedField<DescriptorProto> types)
+    {
+        List<DescriptorProto> ordered = [.. types.OrderBy(static type => type.Options?.MapEntry == true)];
+        types.Clear();
+        types.AddRange(ordered);
+        ordered.ForEach(static type => MoveEntriesLast(type.NestedType));
     }
 
     // Zigzag encoding doubles non-negative numbers, and counts and indexes are never negative.

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Google.Protobuf.Reflection;
 
 namespace Barnabas.Client.SchemaRegistry;
@@ -16,6 +17,34 @@ internal static class MessagePositions
         return Convert.TryFromBase64String(schema, descriptor, out int length)
             ? OfDescriptor(FileDescriptorProto.Parser.ParseFrom(descriptor, 0, length))
             : OfText(schema);
+    }
+
+    /// <summary>
+    /// Returns the indexes of a message in a valid text, counting the map entries that it declares. Null if the message
+    /// is missing or has moved among the other messages, and for a descriptor.
+    /// </summary>
+    public static List<int>? WithEntries(string schema, MessageDescriptor message)
+    {
+        if (Base64.IsValid(schema))
+        {
+            return null;
+        }
+
+        Schemas.ProtoType scope = Schemas.ProtoFile.Parse(schema).Root;
+        List<int> indexes = [];
+        foreach (int index in MessageIndexes.Of(message))
+        {
+            List<Schemas.ProtoType> declared = scope.Types.FindAll(static type => !type.IsEnum);
+            if (declared.Where(static type => !type.IsMapEntry).ElementAtOrDefault(index) is not { } inner)
+            {
+                return null;
+            }
+
+            indexes.Add(declared.IndexOf(inner));
+            scope = inner;
+        }
+
+        return scope.FullName == $".{message.FullName}" ? indexes : null;
     }
 
     private static Dictionary<string, string> OfText(string text)

@@ -21,6 +21,9 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
 
     protected SchemaSerdeOptions Options { get; } = options ?? new SchemaSerdeOptions();
 
+    /// <summary>The bytes after the id that select the type within its own schema.</summary>
+    protected byte[] OwnSelector { get; init; } = [];
+
     public bool IsReady(T value, in SerializationContext context) => TryGetHeader(SchemaOf(value), context, out _);
 
     public async ValueTask PrepareAsync(T value, SerializationContext context, CancellationToken cancellation) =>
@@ -35,7 +38,7 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         }
 
         WireFormat.WritePrefix(destination, header.Id);
-        destination.Write(header.UnionBranch);
+        destination.Write(header.Selector);
         WriteBody(value, destination);
     }
 
@@ -53,10 +56,10 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         TypeSchema type, string subject, CancellationToken cancellation) => new(type.Schema);
 
     /// <summary>
-    /// Returns another form in which the schema may have been registered; null for none. Only asked if schemas are not
+    /// Returns other forms in which the schema may have been registered. Only asked if schemas are not
     /// registered automatically and the usual form was not found.
     /// </summary>
-    protected virtual ValueTask<Schema?> OtherFormAsync(TypeSchema type, CancellationToken cancellation) => default;
+    protected virtual IEnumerable<Func<Task<Schema>>> OtherForms(CancellationToken cancellation) => [];
 
     /// <summary>The subject of what is read; null if it depends on the name of the type.</summary>
     protected string? SubjectOf(in SerializationContext context) =>
@@ -68,9 +71,9 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         new(registered.Type == type.Schema.Type);
 
     /// <summary>
-    /// Returns the bytes that select a type in a registered union; null if the schema is no union with that type.
+    /// Returns the bytes that select a type in a schema that does not fit as it is, such as a union; null if none do.
     /// </summary>
-    protected virtual ValueTask<byte[]?> UnionBranchAsync(
+    protected virtual ValueTask<byte[]?> SelectorAsync(
         TypeSchema type, Schema registered, CancellationToken cancellation) => default;
 
     private bool TryGetHeader(
@@ -86,10 +89,10 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
     {
         string subject = SubjectOf(context, type.Name);
         int deletions = Registry.Deletions;
-        (int id, byte[] branch) = Options.UseLatestVersion
+        (int id, byte[] selector) = Options.UseLatestVersion
             ? await LatestAsync(subject, type, cancellation).ConfigureAwait(false)
-            : (await OwnIdAsync(subject, type, cancellation).ConfigureAwait(false), []);
-        return _headers[(context.Topic, context.IsKey, type)] = new Header(id, branch, deletions);
+            : (await OwnIdAsync(subject, type, cancellation).ConfigureAwait(false), OwnSelector);
+        return _headers[(context.Topic, context.IsKey, type)] = new Header(id, selector, deletions);
     }
 
     private async Task<int> OwnIdAsync(string subject, TypeSchema type, CancellationToken cancellation)
@@ -106,22 +109,24 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         }
         catch (SchemaRegistryException error) when (error.ErrorCode == SchemaNotFound)
         {
-            if (await OtherIdAsync(subject, type, cancellation).ConfigureAwait(false) is { } id)
+            foreach (Func<Task<Schema>> form in OtherForms(cancellation))
             {
-                return id;
+                if (await OtherIdAsync(subject, form, cancellation).ConfigureAwait(false) is { } id)
+                {
+                    return id;
+                }
             }
 
             throw;
         }
     }
 
-    private async Task<int?> OtherIdAsync(string subject, TypeSchema type, CancellationToken cancellation)
+    private async Task<int?> OtherIdAsync(string subject, Func<Task<Schema>> form, CancellationToken cancellation)
     {
         try
         {
-            return await OtherFormAsync(type, cancellation).ConfigureAwait(false) is { } other
-                ? (await Registry.FindAsync(subject, other, cancellation).ConfigureAwait(false)).Id
-                : null;
+            Schema other = await form().ConfigureAwait(false);
+            return (await Registry.FindAsync(subject, other, cancellation).ConfigureAwait(false)).Id;
         }
         catch (SchemaRegistryException error) when (error.Status == HttpStatusCode.NotFound)
         {
@@ -129,18 +134,18 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         }
     }
 
-    private async Task<(int Id, byte[] UnionBranch)> LatestAsync(
+    private async Task<(int Id, byte[] Selector)> LatestAsync(
         string subject, TypeSchema type, CancellationToken cancellation)
     {
         RegisteredSchema latest =
             await Registry.GetVersionAsync(subject, cancellation: cancellation).ConfigureAwait(false);
         if (await FitsAsync(type, latest.Schema, cancellation).ConfigureAwait(false))
         {
-            return (latest.Id, []);
+            return (latest.Id, OwnSelector);
         }
 
-        return await UnionBranchAsync(type, latest.Schema, cancellation).ConfigureAwait(false) is { } branch
-            ? (latest.Id, branch)
+        return await SelectorAsync(type, latest.Schema, cancellation).ConfigureAwait(false) is { } selector
+            ? (latest.Id, selector)
             : throw new InvalidOperationException(
                 $"Values of {type.Name} cannot be written with the latest schema of {subject}, version "
                 + $"{latest.Version}: its kind, its fields or the position of the type in it differ.");
@@ -154,5 +159,5 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
     };
 
     /// <summary>What precedes a value. It is valid until the client's next deletion in the registry.</summary>
-    private sealed record Header(int Id, byte[] UnionBranch, int Deletions);
+    private sealed record Header(int Id, byte[] Selector, int Deletions);
 }
