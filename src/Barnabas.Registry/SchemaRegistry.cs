@@ -32,8 +32,14 @@ public sealed class SchemaRegistry
     internal RecordValidator Validator { get; }
 
     /// <summary>Answers the lookup of a known id, also while the topic is unavailable. Otherwise null.</summary>
-    public RegistryResponse? TryRespondAtOnce(RegistryRequest request) =>
-        IdLookup.TryFromMemory(_reader.Copy.State, request);
+    public RegistryResponse? TryRespondAtOnce(RegistryRequest request)
+    {
+        // Halfway through a batch that rewrites versions, a duplicate id can name the wrong schema.
+        TopicCopy copy = _reader.Copy;
+        int settled = copy.SettledRevocations;
+        RegistryResponse? response = IdLookup.TryFromMemory(copy.State, request);
+        return copy.State.Revocations == settled ? response : null;
+    }
 
     /// <summary>The caller limits how many requests wait.</summary>
     /// <param name="respond">Called once, on the registry's mailbox.</param>

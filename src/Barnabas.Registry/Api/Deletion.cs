@@ -47,15 +47,38 @@ internal static class Deletion
         }
 
         RequireUnreferenced(call, [version], isPermanent);
-        JsonObject value = version.ReadValue();
-        value["deleted"] = true;
         return Decision.Write(
             version.Version,
             subject,
             $"{Verb(isPermanent)} {version.Key}",
             isPermanent
                 ? [.. RegistryRecord.Tombstones(version.RecordKeys)]
-                : [new RegistryRecord(version.RecordKeys[^1], value.ToBytes())]);
+                : [Rewrite(version, isDeleted: true), .. KeepPrecedence(call, version)]);
+    }
+
+    private static RegistryRecord Rewrite(SchemaVersion version, bool isDeleted)
+    {
+        JsonObject value = version.ReadValue();
+        value["deleted"] = isDeleted;
+        return new RegistryRecord(version.RecordKeys[^1], value.ToBytes());
+    }
+
+    /// <summary>
+    /// If another registry gave one id to different schemas, the last record wins. So the records that followed a
+    /// rewritten one are written again too, which also keeps their order through compaction.
+    /// </summary>
+    private static IEnumerable<RegistryRecord> KeepPrecedence(ApiCall call, SchemaVersion rewritten)
+    {
+        List<SchemaVersion> later =
+            [.. call.State.WithId(rewritten.Subject.Context, rewritten.Id).TakeWhile(other => other != rewritten)];
+        Guid own = rewritten.ReadContent().ComputeGuid();
+        return later.Exists(Differs) ? later.Select(static other => Rewrite(other, other.IsDeleted)).Reverse() : [];
+
+        bool Differs(SchemaVersion other)
+        {
+            call.CheckDeadline();
+            return other.ReadContent().ComputeGuid() != own;
+        }
     }
 
     private static string Verb(bool isPermanent) => isPermanent ? "permanently deleted" : "soft-deleted";

@@ -13,8 +13,12 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     private const int WarningsMax = 100;
 
     private int _skipped;
+    private int _settledRevocations;
 
     public RegistryState State { get; } = new();
+
+    /// <summary><see cref="RegistryState.Revocations"/> at the end of the last batch. From any thread.</summary>
+    public int SettledRevocations => Volatile.Read(ref _settledRevocations);
 
     public Uuid TopicId => topicId;
 
@@ -81,6 +85,7 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
             }
         }
 
+        Volatile.Write(ref _settledRevocations, State.Revocations);
         return records.Fault == RecordFault.None;
     }
 }
