@@ -27,9 +27,9 @@ public abstract class ParsedSchema
 
     /// <summary>
     /// Equal Protobuf schemas give their messages the same indexes only if this is equal too. Empty for the indexes of
-    /// the normal form. Null for a descriptor, whose sender may or may not count the entry types of maps.
+    /// the normal form.
     /// </summary>
-    public string? Numbering { get; private protected set; } = "";
+    public string Numbering { get; private protected set; } = "";
 
     /// <exception cref="InvalidSchemaException">The text is no valid schema, or exceeds a limit.</exception>
     public static ParsedSchema Parse(

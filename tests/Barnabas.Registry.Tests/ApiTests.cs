@@ -64,6 +64,59 @@ public class ApiTests
         Assert.Matches(id == "2" ? "message MEntry.*message A" : "map<", _registry.Ok($"GET /schemas/ids/{id}"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_id_has_one_numbering_of_messages(bool asDescriptor)
+    {
+        const string Map = "syntax='proto3'; message O { map<string, string> m = 1; message A {} }";
+        const string Text = "syntax='proto3'; message O { repeated MEntry m = 1; "
+            + "message MEntry { option map_entry = true; string key = 1; string value = 2; } message A {} }";
+        string sent =
+            asDescriptor ? Schemas.ParsedSchema.Parse(Schemas.SchemaFormat.Protobuf, Text).SerializedText : Text;
+        Assert.Equal(("1", "2"), (_registry.Register("a", Map, Proto), _registry.Register("b", sent, Proto)));
+        Assert.Matches("message MEntry.*message A", _registry.Ok("GET /schemas/ids/2"));
+        Assert.Equal("2", _registry.Call("POST /subjects/b", Body(Text, Proto)).Field("id"));
+        Assert.Contains("message indexes", _registry.Refuses(40403, "POST /subjects/a", Body(sent, Proto)));
+        _registry.Refuses(40403, "POST /subjects/b", Body(Map, Proto));
+        _registry.Refuses(40403, "POST /subjects/b?normalize=true", Body(sent, Proto));
+
+        _registry.Ok("PUT /mode?force=true", "{'mode':'IMPORT'}");
+        _registry.Refuses(42205, "POST /subjects/a/versions", Body(sent, Proto + "'id':1,"));
+        _registry.Refuses(42205, "POST /subjects/c/versions?normalize=true", Body(sent, Proto + "'id':1,"));
+        Assert.Equal("3", _registry.Register("c", sent, Proto + "'id':3,"));
+        _registry.Refuses(40403, "POST /subjects/c", Body(Map, Proto));
+    }
+
+    [Fact]
+    public void The_registration_of_a_descriptor_is_answered_with_it()
+    {
+        string sent = Schemas.ParsedSchema.Parse(Schemas.SchemaFormat.Protobuf, "message A {}").SerializedText;
+        Assert.All(["a", "a", "b"], subject => Assert.Equal(
+            sent, _registry.Call($"POST /subjects/{subject}/versions", Body(sent, Proto)).Field("schema")));
+        Assert.Contains("message A", _registry.Ok("GET /schemas/ids/1"));
+    }
+
+    [Fact]
+    public void A_soft_deletion_does_not_change_the_schema_of_a_duplicate_id()
+    {
+        foreach (int number in Enumerable.Range(1, 3))
+        {
+            _registry.Append(
+                $"{{'keytype':'SCHEMA','subject':'s{number}','version':1,'magic':1}}",
+                Body(Numbered(number), "'id':7,"));
+        }
+
+        string before = _registry.Ok("GET /schemas/ids/7");
+        foreach (string path in new[] { "s1/versions/1", "s3", "s2/versions/1" })
+        {
+            _registry.Ok($"DELETE /subjects/{path}");
+            Assert.Equal(before, _registry.Ok("GET /schemas/ids/7"));
+        }
+
+        Assert.Equal("[]", _registry.Ok("GET /subjects"));
+    }
+
     [Fact]
     public void A_schema_has_one_id_in_every_spelling_and_subject()
     {

@@ -31,13 +31,13 @@ public class DescriptorTests
     }
 
     [Fact]
-    public void The_entry_of_a_map_does_not_count_in_the_positions_of_messages()
+    public void An_entry_of_a_descriptor_keeps_its_position()
     {
         FileDescriptorProto sent = ParcelReflection.Descriptor.ToProto();
         sent.MessageType[0].NestedType.Add(new DescriptorProto { Name = "Late" });
         ParsedSchema stored = ParseParcel(ParseParcel(sent.ToByteString().ToBase64()).Text);
         Assert.Equal(
-            ["Size", "Late", "PartSizesEntry"],
+            ["Size", "PartSizesEntry", "Late"],
             Comparable(stored.SerializedText).MessageType[0].NestedType.Select(static type => type.Name));
         Assert.Empty(stored.ProblemsReading(Parse(ParcelReflection.Descriptor, TextOf)));
     }

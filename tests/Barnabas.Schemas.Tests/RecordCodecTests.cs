@@ -258,11 +258,13 @@ public class RecordCodecTests
     [InlineData("001A0208012007", "{'n':7}")]
     [InlineData("001A02080120071A021002", "{'m':{'b':2}}")]
     [InlineData("002A04080110012A0408011002", "{'k':{'1':2}}")]
+    [InlineData("00320A08011202080112021002", "{'v':{'1':{'a':1,'b':2}}}")]
     public void Concatenated_messages_are_merged(string hex, string json)
     {
         RecordCodec codec = Samples.Codec(Protobuf, """
             syntax = 'proto3';
             message M { int32 a = 1; int32 b = 2; oneof o { M m = 3; int32 n = 4; } repeated KEntry k = 5;
+              map<int32, M> v = 6;
               message KEntry { option map_entry = true; int32 key = 1; int32 value = 2; } }
             """);
         Assert.Equal(json, Decode(codec, Convert.FromHexString(hex)));

@@ -38,8 +38,10 @@ internal sealed class Candidate
             _failure = failure;
         }
 
-        bool normalizes = call.Request.Flag("normalize") || Config.Flag("normalize") == true;
-        _numbering = normalizes && _parsed?.Numbering is not null ? "" : _parsed?.Numbering;
+        // An import stores the text as it is sent.
+        bool normalizes = (call.Request.Flag("normalize") || Config.Flag("normalize") == true)
+            && !(call.ModeOf(subject) == ApiCall.Import && call.Body.Integer("id") > 0);
+        _numbering = normalizes && _parsed is not null ? "" : _parsed?.Numbering;
         Content = DataContract.Complete(Sent, latest, Config) with
         {
             Text = (normalizes ? _parsed?.NormalizedText : _parsed?.Text) ?? Sent.Text,
@@ -59,26 +61,28 @@ internal sealed class Candidate
 
     public SchemaVersion LookUp()
     {
-        if (FindIn(_call.VersionsOf(_subject, _call.WithDeleted)) is { } found)
+        List<SchemaVersion> versions = _call.VersionsOf(_subject, _call.WithDeleted);
+        if (FindIn(versions) is { } found)
         {
             return found;
         }
 
+        string? cause = versions.FindLast(IsRenumberedBy) is { } other
+            ? $"version {other.Version} has other message indexes, because of where the entry types of maps are"
+            : _failure?.Message;
         throw new RegistryException(
-            RegistryError.SchemaNotFound,
-            _failure is null ? "Schema not found" : $"Schema not found: {_failure.Message}");
+            RegistryError.SchemaNotFound, cause is null ? "Schema not found" : $"Schema not found: {cause}");
     }
 
     /// <summary>Metadata and rules count only if the request has them.</summary>
     public SchemaVersion? FindIn(List<SchemaVersion> versions)
     {
         List<SchemaVersion> equal = versions.FindAll(version =>
-            HasFingerprint(version) && Read(version) is var stored
+            HasFingerprint(version) && !IsRenumberedBy(version) && Read(version) is var stored
             && Matches(stored.Metadata, Sent.Metadata, Content.Metadata)
             && Matches(stored.RuleSet, Sent.RuleSet, Content.RuleSet));
         // Another registry may have given each spelling an id of its own.
         return equal.OrderBy(static version => !version.IsDeleted)
-            .ThenBy(version => equal.Count > 1 && !IsRenumberedBy(version))
             .ThenBy(version => DataContract.AreEqual(Read(version), Content))
             .ThenBy(version => version.ReadContent().Text is var text && (text == Content.Text || text == Sent.Text))
             .LastOrDefault();
@@ -96,9 +100,9 @@ internal sealed class Candidate
         }
 
         SchemaContent stored = Read(version);
-        return stored.Text != Content.Text && _numbering != (stored.Text.Contains("map_entry", StringComparison.Ordinal)
-            ? _loader.Parse(stored, _subject.Context).Numbering
-            : "");
+        bool mayHaveEntries = stored.Text.Contains("map_entry", StringComparison.Ordinal) || stored.IsDescriptor;
+        return stored.Text != Content.Text
+            && _numbering != (mayHaveEntries ? _loader.Parse(stored, _subject.Context).Numbering : "");
     }
 
     /// <summary>Why it cannot follow these versions, which are in ascending order; empty if it can.</summary>

@@ -16,10 +16,9 @@ internal sealed class Registration(ApiCall call, Subject subject)
         List<SchemaVersion> live = _state.VersionsOf(subject, withDeleted: false);
         // In every mode, so that producers which register their schema at each start keep working.
         if (_candidate.FindIn(live.FindAll(stored =>
-            (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version
-            && (imports || !_candidate.IsRenumberedBy(stored)))) is { } existing)
+            (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version)) is { } existing)
         {
-            return Decision.Respond(call.Describe(existing));
+            return Decision.Respond(InSentForm(call.Describe(existing)));
         }
 
         subject.Validate();
@@ -44,6 +43,17 @@ internal sealed class Registration(ApiCall call, Subject subject)
 
     private static int Next(int highest, string what) =>
         highest < int.MaxValue ? highest + 1 : throw NotPermitted($"The highest possible {what} is in use.");
+
+    /// <summary>Python's client caches this response for its deserializers, which read only descriptors.</summary>
+    private JsonObject InSentForm(JsonObject response)
+    {
+        if (_candidate.Sent.IsDescriptor)
+        {
+            response["schema"] = _candidate.Sent.Text;
+        }
+
+        return response;
+    }
 
     private int NextVersion() =>
         Next(_state.VersionsOf(subject, withDeleted: true).LastOrDefault()?.Version ?? 0, "version");
@@ -101,7 +111,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
         call.CheckDeadline();
         return _state.WithId(subject.Context, id) is not [var owner, ..]
             || (_state.Index.FingerprintOf(owner, call.CheckDeadline) == _candidate.Fingerprint
-                && DataContract.AreEqual(owner.ReadContent(), content));
+                && DataContract.AreEqual(owner.ReadContent(), content) && !_candidate.IsRenumberedBy(owner));
     }
 
     private Decision Store(int version, int id, SchemaContent content, Guid? guid)
@@ -116,7 +126,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
         RegistryRecord record = RegistryRecord.Schema(key, id, content, guid);
         bool opensContext = subject.Context != Subject.DefaultContext && !_state.HasHadSchemas(subject.Context);
         return Decision.Write(
-            ApiCall.Describe(key, id, guid ?? content.ComputeGuid(), content),
+            InSentForm(ApiCall.Describe(key, id, guid ?? content.ComputeGuid(), content)),
             subject,
             $"registered {key} with id {id}",
             opensContext ? [RegistryRecord.Context(subject.Context), record] : [record]);

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
@@ -18,6 +19,9 @@ internal sealed record SchemaContent(
         "JSON" => SchemaFormat.Json,
         _ => throw new InvalidSchemaException($"the schemaType must be AVRO, PROTOBUF or JSON, not {Type}"),
     };
+
+    /// <summary>The text is a Protobuf descriptor in base64.</summary>
+    public bool IsDescriptor => Type == "PROTOBUF" && !Text.Contains(' ') && Base64.IsValid(Text);
 
     public static SchemaContent Read(JsonObject json) => new(
         json.Text("schemaType") is { Length: > 0 } type ? type : Avro,

@@ -11,8 +11,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     /// <summary>With the entry types of maps in place, if removing them would change the index of a message.</summary>
     private readonly (string Text, string Serialized)? _unfolded;
 
-    public ProtobufSchema(
-        string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget, bool isFromDescriptor = false)
+    public ProtobufSchema(string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget)
         : base(imports)
     {
         _file = ProtoFile.Parse(text, budget);
@@ -27,8 +26,8 @@ internal sealed class ProtobufSchema : ParsedSchema
         _file.Imports.ForEach(Include);
         own.Add(_file.Root);
         own.ForEach(Check);
-        Numbering = isFromDescriptor ? null : NumberingOf(own);
-        if (Numbering is not (null or ""))
+        Numbering = NumberingOf(own);
+        if (Numbering != "")
         {
             _unfolded = (Print(normalize: false), SerializedText);
         }
@@ -68,10 +67,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         return With(With(new ProtoNames(budget))._visible);
 
         ProtobufSchema With(ProtoNames names) => new(
-            new ProtoPrinter(new DescriptorReader(descriptor, names).Read(), names: null).Print(),
-            imports,
-            budget,
-            isFromDescriptor: true);
+            new ProtoPrinter(new DescriptorReader(descriptor, names).Read(), names: null).Print(), imports, budget);
     }
 
     private protected override string Print(bool normalize) =>

@@ -36,7 +36,7 @@ internal sealed class MessageCandidates(ProtoFile file)
         return types;
     }
 
-    /// <param name="Declared">Includes the entry types that the text spells out, as in other registries.</param>
+    /// <param name="Declared">Includes the entry types that the text spells out.</param>
     private sealed record Scope(ProtoType[] Declared, ProtoType[] Messages, int Maps)
     {
         public void AddCandidates(long index, List<ProtoType> found)

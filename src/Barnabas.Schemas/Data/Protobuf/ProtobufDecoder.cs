@@ -182,7 +182,7 @@ internal sealed class ProtobufDecoder(Utf8JsonWriter json, JsonStyle style)
         {
             ReadOnlySpan<byte> bytes = data[value.Range];
             json.WritePropertyName(key);
-            CopyValue(entry.ByNumber[2], Split(bytes).FindLast(static part => part.Number == 2), bytes);
+            CopyField(entry.ByNumber[2], Split(bytes).FindAll(static part => part.Number == 2), bytes);
         }
 
         json.WriteEndObject();
