@@ -17,6 +17,9 @@ internal sealed class SchemaSerializer
     private readonly int? _id;
     private readonly Dictionary<string, int> _idsOfSubjects = [];
 
+    /// <summary>Not null if the text declares map entries: normalizing removes them, and so changes indexes.</summary>
+    private readonly Dictionary<int, RecordCodec>? _storedCodecs;
+
     /// <param name="part">"key" or "value".</param>
     public SchemaSerializer(RegistryCodecs registry, SchemaProperties properties, string part, Messages messages)
     {
@@ -40,6 +43,8 @@ internal sealed class SchemaSerializer
         else
         {
             _schema = ReadSchema(messages);
+            bool hasEntries = _schema.Field("schema").Contains("map_entry", StringComparison.Ordinal);
+            _storedCodecs = hasEntries && _schema.Field("schemaType") == "PROTOBUF" ? [] : null;
         }
 
         try
@@ -62,7 +67,9 @@ internal sealed class SchemaSerializer
             byte[] data = _properties.SkipsJsonValidation && _schema["schemaType"]?.ToString() == "JSON"
                 ? [.. json]
                 : _codec.Encode(json, JsonStyle.Standard, Own("schema.full.name"));
-            return SchemaTag.Prepend(_id ?? IdIn(SubjectOf(_codec.NameOf(data))), data);
+            int id = _id ?? IdIn(SubjectOf(_codec.NameOf(data)));
+            return SchemaTag.Prepend(
+                id, _storedCodecs?[id].Encode(json, JsonStyle.Standard, Own("schema.full.name")) ?? data);
         }
         catch (FormatException failure)
         {
@@ -131,6 +138,10 @@ internal sealed class SchemaSerializer
                     + failure.Message);
             }
 
+            _storedCodecs?.TryAdd(id, _registry.CodecOf(
+                _registry.Find(RegistryCodecs.PathOf(new(id), subject))
+                    ?? throw new CommandFailure($"The registry has no schema with the id {id}."),
+                subject));
             _idsOfSubjects[subject] = id;
         }
 

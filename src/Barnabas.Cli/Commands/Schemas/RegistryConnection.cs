@@ -80,6 +80,17 @@ internal sealed partial class RegistryConnection : IDisposable
             (settings.GetValueOrDefault(Prefix + key) ?? settings.GetValueOrDefault(key))?.Trim();
     }
 
+    /// <summary>
+    /// The prefix <c>:.name:</c> if the URL ends in <c>/contexts/.name</c>, empty for the default context; else null.
+    /// </summary>
+    public string? Context => new Uri(Address).AbsolutePath.Split('/') is not [.., "contexts", var name] ? null
+        : Uri.UnescapeDataString(name).Trim(':') switch
+        {
+            "" or "." => "",
+            ['.', ..] dotted => $":{dotted}:",
+            var bare => $":.{bare}:",
+        };
+
     private string Address => _servers[_current].Address;
 
     /// <summary>True for the keys that say where a registry is and how to log in.</summary>

@@ -20,13 +20,9 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
     /// <returns>The numbers of subjects and versions.</returns>
     public async Task<(int Subjects, int Versions)> RunAsync(bool force)
     {
-        // Registries differ in whether the plain list has all contexts, and in whether they know this prefix.
-        string[] subjects =
-        [
-            .. (await ListAsync("subjects?deleted=true"))
-                .Union(await ListAsync("subjects?deleted=true&subjectPrefix=:*:")),
-        ];
-        string[] contexts = [.. subjects.Select(ContextOf).Prepend("").Distinct()];
+        string? only = source.Context;
+        string[] subjects = [.. await ListSubjectsAsync(only)];
+        string[] contexts = [.. subjects.Select(ContextOf).Prepend(only ?? "").Distinct()];
         await ReadConfigsAsync(contexts.Concat(subjects));
         await ReadVersionsAsync(subjects);
         Dictionary<string, int> maxIds = await ReadMaxIdsAsync();
@@ -49,7 +45,8 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
                     $"{_written.Count} versions are imported. The registry stays in IMPORT mode, so that new schemas "
                         + "do not take the remaining ids.",
                     "Repeat the command with --force, or give up with PUT /mode and {\"mode\":\"READWRITE\"}.",
-                    .. contexts.Skip(1).Select(static context => $"To give up, send the same to /mode/{context} too."),
+                    .. contexts.Where(static context => context != "")
+                        .Select(static context => $"To give up, send the same to /mode/{context} too."),
                 ]);
         }
 
@@ -66,6 +63,17 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
 
     private static string SettingPath(string kind, string scope) =>
         scope == "" ? kind : $"{kind}/{Uri.EscapeDataString(scope)}";
+
+    /// <param name="context">Null for all contexts.</param>
+    private async Task<IEnumerable<string>> ListSubjectsAsync(string? context)
+    {
+        // Registries differ in whether the plain list has all contexts, and in whether they know this prefix.
+        List<string> plain = await ListAsync("subjects?deleted=true");
+        return context is null
+            ? plain.Union(await ListAsync("subjects?deleted=true&subjectPrefix=:*:"))
+            : plain.Select(subject => ContextOf(subject) == "" ? context + subject : subject)
+                .Where(subject => ContextOf(subject) == context).Distinct();
+    }
 
     /// <summary>Some registries cut lists off silently. Others ignore the offset, and repeat the whole list.</summary>
     private async Task<List<string>> ListAsync(string path, bool mayBeMissing = false)
