@@ -542,7 +542,7 @@ internal sealed class Connection : IConnectionHandler
         {
             if (!request.HasResponse)
             {
-                // Its handler calls OnAnswered, now or later.
+                // Its handler calls OnResponse, now or later.
                 request.Parked?.Cancel();
                 continue;
             }
