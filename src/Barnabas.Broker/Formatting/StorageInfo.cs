@@ -29,8 +29,11 @@ public sealed class StorageInfo
     /// <summary>True if all directories are formatted, and fit each other and the mode of the node.</summary>
     public bool IsConsistent { get; private init; }
 
+    public static StorageInfo Read(IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode = false) =>
+        Read(disk, directories, isZooKeeperMode, hasRemoteStorage: false);
+
     public static StorageInfo Read(
-        IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode = false, bool hasRemoteStorage = false)
+        IDisk disk, IEnumerable<string> directories, bool isZooKeeperMode, bool hasRemoteStorage)
     {
         var found = new List<string>();
         var problems = new List<string>();

@@ -89,6 +89,38 @@ public sealed class RemoteReadTests
     }
 
     [Fact]
+    public void A_share_group_starts_at_a_time_in_remote_storage()
+    {
+        TieredRig rig = new("share.coordinator.state.topic.num.partitions=1");
+        rig.Produce(3, timestamp: rig.Nodes.Time.UnixMilliseconds - 7_200_000);
+        rig.Produce(6);
+        rig.AwaitTiered();
+        rig.Nodes.Create("__consumer_offsets", [1], SimulatedBroker.OffsetsPartitions);
+        IncrementalAlterConfigsRequest reset = new() { Resources = [new() { ResourceType = 32, ResourceName = "g" }] };
+        reset.Resources[0].Configs.Add(new() { Name = "share.auto.offset.reset", Value = "by_duration:PT1H" });
+        rig.Nodes.Ask<IncrementalAlterConfigsResponse>(1, reset, 1);
+        ShareGroupHeartbeatRequest join = new() { GroupId = "g", MemberId = "m", SubscribedTopicNames = ["t"] };
+        Assert.Equal(0, rig.Nodes.Ask<ShareGroupHeartbeatResponse>(1, join, 1).ErrorCode);
+        rig.Pass(3);
+
+        foreach (long first in (long[])[3, 6])
+        {
+            ShareFetchRequest fetch = new()
+            {
+                GroupId = "g",
+                MemberId = $"{new Uuid(1, first)}",
+                MaxWaitMs = 100_000,
+                MinBytes = 1,
+                MaxRecords = 100,
+                BatchSize = 100,
+                Topics = [new() { TopicId = rig.Log(2).Identity.TopicId, Partitions = [new()] }],
+            };
+            var acquired = rig.Nodes.Ask<ShareFetchResponse>(2, fetch, 1).Responses[0].Partitions[0].AcquiredRecords;
+            Assert.Equal([(first, first + 2)], acquired.Select(static one => (one.FirstOffset, one.LastOffset)));
+        }
+    }
+
+    [Fact]
     public void A_slow_store_delays_no_request_beyond_its_limit()
     {
         TieredRig rig = new("remote.log.reader.threads=1");

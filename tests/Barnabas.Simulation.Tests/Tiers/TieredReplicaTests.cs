@@ -47,6 +47,35 @@ public sealed class TieredReplicaTests
         Assert.Equal(TieredRig.Range(0, 6), rig.ReadAll());
     }
 
+    [Fact]
+    public void A_follower_may_crash_at_any_step_of_its_restart()
+    {
+        TieredRig rig = new("replica.lag.time.max.ms=1000");
+        SimulatedBroker follower = rig.Nodes[3];
+        int crashes = 0;
+        for (int calls = 0; calls < 60; calls++)
+        {
+            rig.Nodes.Kill(3);
+            rig.Produce(1, template: new() { Producer = new(calls, 0), BaseSequence = 0 });
+            rig.AwaitTiered();
+            rig.Bucket.IsDown = true;
+            rig.Nodes.Run(3);
+            follower.Node.Disk.CrashAfter(calls);
+            rig.Bucket.IsDown = false;
+            rig.Await(() => !follower.Node.IsRunning || rig.State.Isr.Length == 2);
+            crashes += follower.Node.IsRunning ? 0 : 1;
+            follower.Node.Disk.CrashAfter(null);
+            follower.Stop(calls % 2 == 0 ? SimulatedEnd.PowerLoss : SimulatedEnd.Kill);
+            rig.Nodes.Run(3);
+            rig.Await(() => rig.State.Isr.Length == 2);
+
+            Assert.Equal((0, calls + 1), (rig.Log(3).LogStartOffset.Value, rig.Log(3).ProducerCount));
+            Assert.Equal(0, rig.Log(3).LeaderEpochs.EpochAt(Offset.Zero).Value);
+        }
+
+        Assert.InRange(crashes, 20, 59);
+    }
+
     /// <summary>KIP-1023</summary>
     [Fact]
     public void An_empty_follower_may_skip_all_that_is_uploaded()
