@@ -70,7 +70,7 @@ public sealed class BrokerNode
     }
 
     /// <summary>Null without tiered storage, and before <see cref="Open"/>.</summary>
-    public RemoteLogManager? Tiering => _opened?.Runtime?.Replicas.Tiering;
+    public TieredStorage? Tiering => _opened?.Runtime?.Replicas.Tiering;
 
     /// <summary>ZooKeeper mode and the migration. By default they are loaded if the program has them.</summary>
     public ZooKeeperExtension? ZooKeeper

@@ -111,7 +111,7 @@ internal sealed class ReplicaServices
     public LogCleaner Cleaner { get; }
 
     /// <summary>Null without tiered storage.</summary>
-    public RemoteLogManager? Tiering { get; }
+    public TieredStorage? Tiering { get; }
 
     public CoordinatorLeaderships Coordinators { get; }
 

@@ -23,7 +23,7 @@ internal static class TieringSetup
         }
     }
 
-    public static RemoteLogManager? Make(
+    public static TieredStorage? Make(
         NodeServices node, SharedState shared, IControllerChannel controller, LocalTopics topics)
     {
         if (node.RemoteStore is not { } store || TieringSettings.From(node.Configuration) is not { } settings)
@@ -34,7 +34,7 @@ internal static class TieringSetup
         MonitoredStore monitored = new(store, node.Seams.Time);
         TieringContext context =
             new(monitored, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events);
-        return new RemoteLogManager(context, topics, node.Peers, controller);
+        return new TieredStorage(context, topics, node.Peers, controller);
     }
 
     private static StoreSettings StoreOf(TieringSettings settings, NodeConfiguration node) =>

@@ -8,7 +8,7 @@ namespace Barnabas.Broker;
 internal sealed record FetcherMailboxes(IMailbox Repairs, IMailbox Appends, TopicIdSyncs TopicIds)
 {
     /// <summary>Runs the repairs that need remote storage; null without it.</summary>
-    public RemoteLogManager? Tiering { get; init; }
+    public TieredStorage? Tiering { get; init; }
 
     /// <summary>Each fetcher has one response at a time, so this many leaders are copied from in parallel.</summary>
     private const int AppendThreads = 4;

@@ -29,7 +29,7 @@ internal static class TieringMetrics
         AddValue(Readers + "RemoteLogReaderAvgIdlePercent", "ratio", static one => one.IdleShares.Readers);
         AddValue(Manager + "RemoteLogManagerTasksAvgIdlePercent", "ratio", static one => one.IdleShares.Copiers);
 
-        void AddValue(string bean, string unit, Func<RemoteLogManager, double> read) =>
+        void AddValue(string bean, string unit, Func<TieredStorage, double> read) =>
             Add(bean, MetricKind.Value, unit, tiering => [Sample.Of(read(tiering))]);
 
         void AddSum(string name, string unit, Func<RemoteLogFigures, long> read) =>
@@ -38,7 +38,7 @@ internal static class TieringMetrics
                 .Select(topic => Sample.Of(topic.Sum(read), ("topic", topic.Key)))
                 .Prepend(Sample.Of(tiering.Figures().Sum(read))));
 
-        void Add(string bean, MetricKind kind, string unit, Func<RemoteLogManager, IEnumerable<Sample>> read) =>
+        void Add(string bean, MetricKind kind, string unit, Func<TieredStorage, IEnumerable<Sample>> read) =>
             registry.Add(bean, kind, unit, () => broker.Tiering is { } tiering ? read(tiering) : []);
     }
 }

@@ -97,7 +97,7 @@ internal sealed class SimulatedBroker
     /// <summary>The bucket of tiered storage, for the next start.</summary>
     public IObjectStore? Bucket { get; set; }
 
-    public RemoteLogManager? Tiering => _broker!.Tiering;
+    public TieredStorage? Tiering => _broker!.Tiering;
 
     public BrokerGauges Gauges => _broker!.Gauges!;
 

@@ -10,7 +10,7 @@ namespace Barnabas.Broker;
 /// Tiered storage of a broker (KIP-405). In each round it tells every tiered log how far it is in remote storage, and
 /// lets the leaders upload and expire.
 /// </summary>
-public sealed class RemoteLogManager
+public sealed class TieredStorage
 {
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RoundMin = TimeSpan.FromMilliseconds(50);
@@ -28,7 +28,7 @@ public sealed class RemoteLogManager
     private volatile RemoteLogFigures[] _figures = [];
     private volatile bool _isStopped;
 
-    internal RemoteLogManager(
+    internal TieredStorage(
         TieringContext context, LocalTopics topics, PeerNetwork peers, IControllerChannel controller)
     {
         (_context, _topics) = (context, topics);
