@@ -1,6 +1,5 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
-using Barnabas.Records;
 using Barnabas.Replication;
 using Barnabas.Tiering;
 
