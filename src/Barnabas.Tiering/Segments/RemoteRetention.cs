@@ -38,8 +38,8 @@ public readonly record struct RemoteRetention(
     }
 
     /// <summary>
-    /// Unfinished deletions, segments below the log start offset, and orphaned uploads. An orphan may still be finished
-    /// before its deletion is recorded, and replicas would rely on it. So it stays until others have its records.
+    /// Unfinished deletions, and whatever is below the log start offset. An orphaned upload stays until then: its writer
+    /// may finish it just before the deletion, and Apache Kafka would then find no other segment with its records.
     /// </summary>
     /// <param name="epoch">That of this leader. What a later one has written is not touched.</param>
     /// <param name="orphanedBeforeMs">Later uploads may still be running.</param>
@@ -48,8 +48,7 @@ public readonly record struct RemoteRetention(
         (RemoteLineage lineage, Offset start) = (Lineage, LogStart);
         return lineage.Segments.Finished.TakeWhile(segment => segment.End <= start)
             .Concat(lineage.Segments.Unfinished.Where(segment => segment.State == RemoteSegmentState.DeleteStarted
-                || (segment.EventTimestamp < orphanedBeforeMs
-                    && lineage.CopiedFrom(Offset.Max(start, segment.Start)).End >= segment.End)))
+                || (segment.EventTimestamp < orphanedBeforeMs && segment.End <= start)))
             .Where(segment => segment.LastEpoch <= epoch);
     }
 

@@ -26,7 +26,7 @@ public sealed class RemoteRetentionTests
     }
 
     [Fact]
-    public void The_next_leader_removes_an_orphan()
+    public void The_next_leader_removes_an_orphan_when_its_records_expire()
     {
         TieredRig rig = new();
         rig.Bucket.LosesReplyOneIn = 1;
@@ -35,12 +35,13 @@ public sealed class RemoteRetentionTests
         rig.Bucket.LosesReplyOneIn = 0;
         rig.FailOver();
         rig.AwaitTiered();
-        Assert.Equal(1 + 3, rig.Bucket.Contents.Count);
-
         rig.Pass(40);
-
-        Assert.Equal(3, rig.Bucket.Contents.Count);
+        Assert.Equal(1 + 3, rig.Bucket.Contents.Count);
         Assert.Equal([0, 1, 2], rig.ReadAll());
+
+        rig.Alter("retention.ms=100");
+
+        rig.Await(() => rig.Bucket.Contents.Count == 0);
     }
 
     /// <summary>apache/kafka#22661, #16959</summary>

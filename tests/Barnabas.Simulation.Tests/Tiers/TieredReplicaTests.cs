@@ -62,8 +62,15 @@ public sealed class TieredReplicaTests
             rig.Nodes.Run(3);
             follower.Node.Disk.CrashAfter(calls);
             rig.Bucket.IsDown = false;
-            rig.Await(() => !follower.Node.IsRunning || rig.State.Isr.Length == 2);
-            crashes += follower.Node.IsRunning ? 0 : 1;
+            try
+            {
+                rig.Await(() => rig.State.Isr.Length == 2);
+            }
+            catch (SimulatedCrashException)
+            {
+                crashes++;
+            }
+
             follower.Node.Disk.CrashAfter(null);
             follower.Stop(calls % 2 == 0 ? SimulatedEnd.PowerLoss : SimulatedEnd.Kill);
             rig.Nodes.Run(3);

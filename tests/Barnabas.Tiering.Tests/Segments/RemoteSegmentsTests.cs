@@ -61,16 +61,14 @@ public sealed class RemoteSegmentsTests
     }
 
     [Fact]
-    public void An_orphan_stays_until_others_have_its_records()
+    public void An_orphan_stays_until_its_records_are_deleted()
     {
         _segments.Apply(new(new Uuid(9, 9), Offset.Zero, new(15), 15, 0, [default]));
         RemoteRetention retention = new(Lineage((0, 0)), Offset.Zero, Offset.Zero, 0);
-        Add(0, 10);
+        Add(0, 20);
+
         Assert.Empty(retention.FindUnneeded(new(0), long.MaxValue));
-
-        Add(10, 20);
-
-        Assert.Single(retention.FindUnneeded(new(0), long.MaxValue));
+        Assert.Single((retention with { LogStart = new(15) }).FindUnneeded(new(0), long.MaxValue));
     }
 
     [Fact]
