@@ -38,7 +38,7 @@ public readonly record struct RemoteRetention(
     }
 
     /// <summary>
-    /// Unfinished deletions, and whatever is below the log start offset. An orphaned upload stays until then: its writer
+    /// Unfinished deletions, and all below the log start offset. An orphaned upload stays until then: its writer
     /// may finish it just before the deletion, and Apache Kafka would then find no other segment with its records.
     /// </summary>
     /// <param name="epoch">That of this leader. What a later one has written is not touched.</param>
