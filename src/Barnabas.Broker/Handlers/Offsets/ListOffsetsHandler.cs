@@ -132,13 +132,7 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
 
         // Read before the limit. In the other order, a limit that was still too low could count as known.
         bool isLimitKnown = partition.Leader.IsHighWatermarkKnown;
-        TimestampOffset found = partition.Log.FindOffsetByTimestamp(requested.Timestamp);
-        // Checked after the search, because local segments may have been deleted during it.
-        if (Searches(requested.Timestamp) && partition.Log.Local.HasRemotePrefix)
-        {
-            found = search!.RemoteResultOf(partition, requested.Timestamp);
-        }
-
+        TimestampOffset found = FindInTiers(partition, requested.Timestamp, search);
         if (found.Error != ErrorCode.None)
         {
             return Refuse(requested.PartitionIndex, found.Error);
@@ -155,6 +149,15 @@ internal sealed class ListOffsetsHandler(ClusterView cluster, LocalTopics topics
         }
 
         return ResultOf(version, requested.PartitionIndex, visible ? found : TimestampOffset.None);
+    }
+
+    private static TimestampOffset FindInTiers(Partition partition, long timestamp, Search? search)
+    {
+        TimestampOffset local = partition.Log.FindOffsetByTimestamp(timestamp);
+        // Checked after the search, because local segments may have been deleted during it.
+        return Searches(timestamp) && partition.Log.Local.HasRemotePrefix
+            ? search!.RemoteResultOf(partition, timestamp)
+            : local;
     }
 
     /// <summary>Each special timestamp has a minimum version.</summary>
