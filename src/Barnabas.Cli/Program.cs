@@ -31,6 +31,7 @@ internal static class Program
             KubernetesCommand.Create(),
             ConsoleCommand.Create(),
             StorageCommand.Create(),
+            RestoreCommand.Create(),
             TopicsCommand.Create(),
             ReassignPartitionsCommand.Create(),
             LeaderElectionCommand.Create(),

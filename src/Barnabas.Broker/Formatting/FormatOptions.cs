@@ -1,3 +1,4 @@
+using Barnabas.Protocol;
 using Barnabas.Raft;
 
 namespace Barnabas.Broker;
@@ -49,4 +50,10 @@ public sealed record FormatOptions
 
     /// <summary><c>--ignore-formatted</c>: leave formatted directories alone instead of failing.</summary>
     public bool IgnoreFormatted { get; init; }
+
+    /// <summary>The metadata of a restored cluster.</summary>
+    public IReadOnlyList<MessageAndVersion> Records { get; init; } = [];
+
+    /// <summary>Called when the options are accepted, before any directory counts as formatted.</summary>
+    public Action? WriteLogs { get; init; }
 }

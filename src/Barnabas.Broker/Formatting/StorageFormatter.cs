@@ -48,6 +48,7 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
             throw new StorageFormatException($"{misplaced}.");
         }
 
+        options.WriteLogs?.Invoke();
         var lines = new List<string> { $"Bootstrap metadata: {Describe(bootstrap)}" };
         foreach (string directory in empty)
         {
@@ -144,7 +145,7 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
             credentials.Add(ScramArgument.ToRecord(argument, entropy));
         }
 
-        return BootstrapMetadata.FromFeatures(version, features, credentials, "format command");
+        return BootstrapMetadata.FromFeatures(version, features, options.Records.Concat(credentials), "format command");
     }
 
     private List<string> FindEmpty(FormatOptions options, out bool hasFormatted)

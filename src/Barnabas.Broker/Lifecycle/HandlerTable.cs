@@ -121,7 +121,7 @@ internal static class HandlerTable
             new PeerReasons(cluster, node.Peers, node.Configuration.InterBrokerListenerName, node.Control).Report);
         if (replicas.Tiering is { } tiering)
         {
-            node.Reasons.Add(tiering.Watch.Find);
+            node.Reasons.Add(query => tiering.Watch.Find(query).Concat(tiering.Backup?.Find(query) ?? []));
         }
 
         NodeReport report = new(

@@ -41,6 +41,7 @@ public sealed class TieredStorage
         _timer = new(Run);
         Watch = new(context, Figures);
         Reads = new(context, _metadata);
+        Backup = context.Value(BackupKeys.Name).Length > 0 ? new(context, topics, _metadata) : null;
     }
 
     public ISegmentStore Store => _context.Store;
@@ -56,6 +57,8 @@ public sealed class TieredStorage
 
     internal StoreWatch Watch { get; }
 
+    internal ClusterBackup? Backup { get; }
+
     /// <summary>The tiered partitions that this broker leads, as of the last round. From any thread.</summary>
     public IReadOnlyList<RemoteLogFigures> Figures() => _figures;
 
@@ -70,6 +73,7 @@ public sealed class TieredStorage
     {
         _isStopped = true;
         Watch.Stop();
+        Backup?.Stop();
         Array.ForEach([_copiers, _deleters, _followers, Reads.Workers], static workers => workers.Stop());
         Store.Dispose();
     }
@@ -95,7 +99,7 @@ public sealed class TieredStorage
             .. _topics.Partitions()
                 .Where(static one => one is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
         ];
-        _metadata.Poll(isNeeded: tiered.Length > 0);
+        _metadata.Poll(isNeeded: tiered.Length > 0 || Backup is not null);
         Array.ForEach(tiered, Update);
         // In changing order, so that all get a share of the quota.
         foreach (Leader leader in _leaders.Values.OrderBy(_ => _context.Seams.Entropy.NextUInt64()).ToList())
@@ -109,6 +113,7 @@ public sealed class TieredStorage
         }
 
         _discarded.Run();
+        Backup?.Run();
         _figures = [.. _leaders.Values.Select(FiguresOf)];
         Counters.Keep(topic => _topics.TryFind(topic, out _));
         _context.Mailbox.Arm(_timer, new(Math.Clamp(_context.TaskInterval.Ticks, RoundMin.Ticks, RoundMax.Ticks)));

@@ -32,10 +32,7 @@ internal static class StorageCommand
             Description = "The id of the cluster.",
             Required = true,
         };
-        Option<string[]> scram = new("--add-scram", "-S")
-        {
-            Description = "A SCRAM credential for the new cluster: SCRAM-SHA-256=[name=alice,password=alice-secret].",
-        };
+        Option<string[]> scram = Scram();
         Option<bool> ignore = Flag("--ignore-formatted", "-g", "Pass over directories that are formatted.");
         Option<string?> release = new("--release-version", "-r")
         {
@@ -46,27 +43,12 @@ internal static class StorageCommand
         {
             Description = "The level of one feature: kraft.version=1.",
         };
-        Option<bool> standalone = Flag("--standalone", "-s", "This controller is the quorum's only voter.");
-        Option<bool> none = Flag("--no-initial-controllers", "-N", "Voters come from other controllers.");
-        Option<string?> initial = new("--initial-controllers", "-I")
-        {
-            Description = "The voters, the same for all nodes: id@host:port:directory,...",
-        };
         Command command = new("format", "Format the data directories of this node.")
         {
-            config, clusterId, scram, ignore, release, features, standalone, none, initial,
+            config, clusterId, scram, ignore, release, features,
         };
-        command.Validators.Add(result =>
-        {
-            int chosen = (result.GetValue(standalone) ? 1 : 0)
-                + (result.GetValue(none) ? 1 : 0)
-                + (result.GetValue(initial) is null ? 0 : 1);
-            if (chosen > 1)
-            {
-                result.AddError(
-                    "only one of --standalone, --no-initial-controllers and --initial-controllers may be given");
-            }
-        });
+        VoterOptions quorum = new();
+        quorum.AddTo(command);
         command.SetAction(parsed => Run(parsed, config, node =>
         {
             if (node.IsZooKeeperMode)
@@ -79,10 +61,10 @@ internal static class StorageCommand
             Format(
                 node,
                 parsed.GetRequiredValue(clusterId),
-                VotersOf(node, parsed.GetValue(standalone), parsed.GetValue(initial)),
+                quorum.VotersOf(parsed, node),
                 options => options with
                 {
-                    NoInitialControllers = parsed.GetValue(none),
+                    NoInitialControllers = quorum.HasNoVoters(parsed),
                     ReleaseVersion = parsed.GetValue(release),
                     Features = parsed.GetValue(features) ?? [],
                     ScramCredentials = parsed.GetValue(scram) ?? [],
@@ -94,7 +76,7 @@ internal static class StorageCommand
         return command;
     }
 
-    private static int WarnOfOtherOwners(NodeConfiguration node, TextWriter error)
+    internal static int WarnOfOtherOwners(NodeConfiguration node, TextWriter error)
     {
         foreach (string warning in DirectoryAccess.FindOtherOwners(node))
         {
@@ -139,19 +121,6 @@ internal static class StorageCommand
         ListenerEndpoint listener = node.AdvertisedControllerListeners[0];
         HostAndPort address = new(listener.Host ?? System.Net.Dns.GetHostName(), listener.Port);
         return VoterSet.ParseDynamic($"{node.NodeId}@{address}:{Uuid.Random(new SystemEntropy())}", listener.Name);
-    }
-
-    private static VoterSet? VotersOf(NodeConfiguration node, bool standalone, string? initial)
-    {
-        if (standalone)
-        {
-            return node.Roles.HasFlag(ProcessRoles.Controller)
-                ? Alone(node)
-                : throw new StorageFormatException(
-                    "--standalone is only for a controller: process.roles does not contain controller");
-        }
-
-        return initial is null ? null : VoterSet.ParseDynamic(initial, node.ControllerListenerNames[0]);
     }
 
     private static Command Info()
@@ -281,13 +250,18 @@ internal static class StorageCommand
         Description = description,
     };
 
-    private static Option<FileInfo> Config() => new("--config", "-c")
+    internal static Option<string[]> Scram() => new("--add-scram", "-S")
+    {
+        Description = "A SCRAM credential for the new cluster: SCRAM-SHA-256=[name=alice,password=alice-secret].",
+    };
+
+    internal static Option<FileInfo> Config() => new("--config", "-c")
     {
         Description = "The node's server.properties.",
         Required = true,
     };
 
-    private static int Run(ParseResult parsed, Option<FileInfo> config, Func<NodeConfiguration, int> act)
+    internal static int Run(ParseResult parsed, Option<FileInfo> config, Func<NodeConfiguration, int> act)
     {
         TextWriter error = parsed.InvocationConfiguration.Error;
         FileInfo path = parsed.GetRequiredValue(config);

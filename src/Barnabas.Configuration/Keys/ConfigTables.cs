@@ -39,6 +39,7 @@ public static class ConfigTables
         TokenKeys.WithEffect,
         TieringKeys.WithEffect,
         TieringKeys.WithoutEffect,
+        BackupKeys.WithEffect,
         BalancerKeys.WithEffect,
         ConsoleKeys.WithEffect,
         SchemaRegistryKeys.WithEffect,

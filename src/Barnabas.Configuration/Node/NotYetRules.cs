@@ -19,6 +19,7 @@ internal static class NotYetRules
 
     public static void CheckValues(NodeSource source, ConfigValues values)
     {
+        BackupKeys.Check(source, values);
         if (TieringKeys.Enable.In(values))
         {
             TieringSettings.Check(source, values);

@@ -25,18 +25,23 @@ public sealed record TieringSettings(
             return null;
         }
 
-        string prefix = TieringKeys.StoragePrefix.In(node.Values);
         long replicas = Read(Replicas) ?? Math.Min(3, (int)node.Groups.OffsetsTopicReplicationFactor);
         return new(
             TieringKeys.StorageClassName.In(node.Values)!,
-            node.Written.Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal))
-                .ToDictionary(entry => entry.Key[prefix.Length..], static entry => entry.Value.Trim()),
+            StoreOptionsOf(node),
             (int)(Read(Partitions) ?? 50),
             (short)replicas,
             (int)(Read(InSync) ?? Math.Min(2, replicas)),
             Read(Retention) ?? -1);
 
         long? Read(TopicOption option) => option.Parse(node.Written.GetValueOrDefault(option.NameIn(node.Values)));
+    }
+
+    public static IReadOnlyDictionary<string, string> StoreOptionsOf(NodeConfiguration node)
+    {
+        string prefix = TieringKeys.StoragePrefix.In(node.Values);
+        return node.Written.Where(entry => entry.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .ToDictionary(entry => entry.Key[prefix.Length..], static entry => entry.Value.Trim());
     }
 
     internal static void Check(NodeSource source, ConfigValues values)

@@ -24,6 +24,9 @@ internal static class Activation
         MigrationRules.AddActivation(step);
     }
 
+    private static bool SetsMinIsr(MessageAndVersion record) =>
+        record.Message is ConfigRecord { Name: ConfigChanges.MinInSyncReplicas, ResourceName: "" };
+
     private static void AddBootstrap(ControllerStep step, BootstrapMetadata bootstrap)
     {
         // Without metadata transactions the bootstrap records are written as one atomic batch.
@@ -32,13 +35,20 @@ internal static class Activation
             step.Add(new BeginTransactionRecord { Name = "Bootstrap records" }, 0);
         }
 
-        step.AddRange(bootstrap.Records);
+        // Those of a restored cluster may exceed a batch.
+        step.IsAtomic = !bootstrap.Version.HasTransactions
+            || !bootstrap.Records.Any(static record => record.Message is TopicRecord);
+        foreach (MessageAndVersion record in bootstrap.Records)
+        {
+            step.AddUnbounded(record);
+        }
+
         if (step.Options.MigratesFromZooKeeper)
         {
             step.Add(new MigrationImage(ZkMigrationState.PreMigration).ToRecord());
         }
 
-        if (bootstrap.FeatureLevel(Feature.EligibleLeaderReplicasName) > 0)
+        if (bootstrap.FeatureLevel(Feature.EligibleLeaderReplicasName) > 0 && !bootstrap.Records.Any(SetsMinIsr))
         {
             // KIP-966: with eligible leader replicas, min.insync.replicas is set for the cluster, not for single
             // brokers.

@@ -119,14 +119,6 @@ public sealed class ControllerStep
         _unbounded++;
     }
 
-    internal void AddRange(IEnumerable<MessageAndVersion> records)
-    {
-        foreach (MessageAndVersion record in records)
-        {
-            Add(record);
-        }
-    }
-
     /// <summary>Drops all records, because the command has failed or was a dry run.</summary>
     internal void TakeBack()
     {

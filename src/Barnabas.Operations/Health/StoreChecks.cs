@@ -34,7 +34,9 @@ internal static class StoreChecks
             worst.Detail?.TrimEnd('.') ?? "the error is in the broker's log",
             new Remedy(
                 RemedyKind.CheckRemoteStore,
-                "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded")
+                same.Key == "missing backups"
+                    ? "Fix that cause. Meanwhile writes go on, but a restore would lack them"
+                    : "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded")
             {
                 Nodes = nodes,
             }) with

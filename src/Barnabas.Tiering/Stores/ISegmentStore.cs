@@ -22,7 +22,7 @@ public interface ISegmentStore : IDisposable
     /// <summary>Reads a whole index. An absent transaction index is empty.</summary>
     ReadOnlyMemory<byte> ReadIndex(StoredSegment segment, SegmentIndexKind kind);
 
-    /// <summary>Deletes whatever exists of a segment.</summary>
+    /// <summary>Deletes whatever exists of a segment, unless a restore has inherited it.</summary>
     void Delete(StoredSegment segment);
 
     /// <summary>Drops what is cached of a segment, after a reader has found it damaged. Does not block.</summary>

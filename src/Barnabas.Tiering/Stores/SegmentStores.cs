@@ -12,21 +12,29 @@ public static class SegmentStores
     private const long IndexCacheBytesMax = 64 << 20;
 
     /// <summary>Does no I/O. Throws <see cref="StoreException"/> if the settings are invalid.</summary>
-    public static ISegmentStore Open(StoreSettings settings, NodeSeams seams, Func<StoreSettings, IObjectStore>? s3) =>
-        new IndexCache(
-            settings.ClassName switch
-            {
-                DirectoryClass or "directory" => OpenDirectory(settings, seams),
-                AivenClass or "s3" => OpenBucket(settings, seams, s3),
-                _ => throw new StoreException(
-                    StoreError.Refused,
-                    $"remote.log.storage.manager.class.name={settings.ClassName} is not supported. "
-                    + $"Use directory ({DirectoryClass}) or s3 ({AivenClass})."),
-            },
+    public static ISegmentStore Open(StoreSettings settings, NodeSeams seams, Func<StoreSettings, IObjectStore>? s3)
+    {
+        ISegmentStore layout = OpenUncached(settings, seams.Disk, seams.Entropy, s3);
+        return new IndexCache(
+            layout is AivenLayout ? new ChunkCache(layout, AivenOptions.Read(settings).Cache, seams) : layout,
             Math.Min(settings.IndexCacheBytes, IndexCacheBytesMax));
+    }
+
+    /// <summary>The same without caches and read-ahead.</summary>
+    public static ISegmentStore OpenUncached(
+        StoreSettings settings, IDisk disk, IEntropy entropy, Func<StoreSettings, IObjectStore>? s3) =>
+        settings.ClassName switch
+        {
+            DirectoryClass or "directory" => OpenDirectory(settings, disk, entropy),
+            AivenClass or "s3" => OpenBucket(settings, s3),
+            _ => throw new StoreException(
+                StoreError.Refused,
+                $"remote.log.storage.manager.class.name={settings.ClassName} is not supported. "
+                + $"Use directory ({DirectoryClass}) or s3 ({AivenClass})."),
+        };
 
     // Records are not cached: the kernel does that, and reads ahead.
-    private static DirectoryLayout OpenDirectory(StoreSettings settings, NodeSeams seams)
+    private static DirectoryLayout OpenDirectory(StoreSettings settings, IDisk disk, IEntropy entropy)
     {
         settings.AllowOnly("delete.on.close", "false");
         settings.AllowOnly("delete.enable", "true");
@@ -37,14 +45,14 @@ public static class SegmentStores
 
         string folder = settings.Required("dir");
         string root = Path.Join(Path.IsPathRooted(folder) ? folder : Path.GetFullPath(folder), "kafka-tiered-storage");
-        return new DirectoryLayout(new DirectoryStore(seams.Disk, seams.Entropy, root, settings.LogDirectory));
+        return new DirectoryLayout(new DirectoryStore(disk, entropy, root, settings.LogDirectory));
     }
 
-    private static ChunkCache OpenBucket(StoreSettings settings, NodeSeams seams, Func<StoreSettings, IObjectStore>? s3)
+    private static AivenLayout OpenBucket(StoreSettings settings, Func<StoreSettings, IObjectStore>? s3)
     {
         AivenOptions options = AivenOptions.Read(settings);
         IObjectStore objects = s3?.Invoke(settings) ?? throw new StoreException(
             StoreError.Refused, "An embedded cluster has no S3 client. Use the directory store.");
-        return new ChunkCache(new AivenLayout(objects, options.KeyPrefix, options.ChunkBytes), options.Cache, seams);
+        return new AivenLayout(objects, options.KeyPrefix, options.ChunkBytes);
     }
 }

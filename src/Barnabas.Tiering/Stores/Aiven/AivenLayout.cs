@@ -56,6 +56,11 @@ internal sealed class AivenLayout(IObjectStore objects, string prefix, int chunk
 
     public void Delete(StoredSegment segment)
     {
+        if (InheritedSegments.Contains(segment))
+        {
+            return;
+        }
+
         Evict(segment);
         string name = AivenNames.Of(segment, prefix);
         objects.Delete(name + ManifestSuffix);

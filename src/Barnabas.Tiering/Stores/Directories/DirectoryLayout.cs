@@ -45,6 +45,11 @@ internal sealed class DirectoryLayout(DirectoryStore files) : ISegmentStore
 
     public void Delete(StoredSegment segment)
     {
+        if (InheritedSegments.Contains(segment))
+        {
+            return;
+        }
+
         if (!files.Contains(LogKey(segment)))
         {
             files.DeletePartial(Name(segment));

@@ -1,0 +1,215 @@
+using Barnabas.Configuration;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Replication;
+using Barnabas.Tiering;
+
+namespace Barnabas.Broker;
+
+/// <summary>Schedules the backup of the metadata and of the partitions led here. On the tiering mailbox.</summary>
+internal sealed class ClusterBackup
+{
+    private const int Threads = 4;
+
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
+
+    private readonly TieringContext _context;
+    private readonly LocalTopics _topics;
+    private readonly RemoteMetadataTopic _remote;
+    private readonly BackupFolder _folder;
+    private readonly MetadataBackup _metadata;
+    private readonly RemoteWorkers _metadataWorker;
+    private readonly RemoteWorkers _logWorkers;
+    private readonly TimeSpan _lagMax;
+    private readonly Job _metadataJob;
+    private readonly Dictionary<TopicIdPartition, Led> _led = [];
+
+    /// <summary>Null until the backup is known to belong to this cluster.</summary>
+    private MetadataImage? _saved;
+    private volatile NodeReason? _delay;
+
+    public ClusterBackup(TieringContext context, LocalTopics topics, RemoteMetadataTopic remote)
+    {
+        (_context, _topics, _remote) = (context, topics, remote);
+        StoreSettings store = new(context.Settings.StoreClass, context.Settings.StoreOptions);
+        _folder = new(context.Store.Objects, store, context.Value(BackupKeys.Name));
+        _metadata = new(context, _folder);
+        _metadataWorker = new("backup-metadata", context.Seams.Scheduler, context.Mailbox, static () => 1);
+        _logWorkers = new("backup", context.Seams.Scheduler, context.Mailbox, static () => Threads);
+        _lagMax = context.Duration(BackupKeys.LagMsMax);
+        _metadataJob = new("the metadata", _lagMax / 4, context.Now);
+    }
+
+    /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
+    public IEnumerable<NodeReason> Find(ReasonQuery query) => query.Group is null && _delay is { } delay ? [delay] : [];
+
+    public void Stop()
+    {
+        _metadataWorker.Stop();
+        _logWorkers.Stop();
+    }
+
+    public void Run()
+    {
+        MetadataImage image = _context.Cluster.Image;
+        if (_context.Cluster is { IsStarting: false, IsCutOff: false, IsStalled: false }
+            && image.Topics.TryGet(RemoteLogRecords.Topic, out TopicImage? identity))
+        {
+            SaveMetadata(image, owner: $"{_context.Cluster.ClusterId} {identity.Id}\n");
+        }
+
+        if (_saved is not null)
+        {
+            AddLeaderships(image);
+            _led.Values.Where(static led => !led.Job.IsRunning).ToList().ForEach(Advance);
+        }
+
+        Job oldest = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job)
+            .Prepend(_metadataJob).MaxBy(job => _context.Now - job.CompleteAt)!;
+        TimeSpan lag = _context.Now - oldest.CompleteAt;
+        _delay = lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
+        {
+            Detail = $"{oldest.Subject}: {oldest.Problem ?? "the backup is behind"}",
+            OtherTopic = oldest.Topic,
+            AgeMs = (long)lag.TotalMilliseconds,
+        };
+    }
+
+    private void SaveMetadata(MetadataImage image, string owner)
+    {
+        bool isUrgent = _saved is not null && _metadataJob is { IsRunning: false, Problem: null }
+            && MetadataBackup.DifferInAccess(_saved, image);
+        if (isUrgent || _metadataJob.Due <= _context.Now)
+        {
+            (TopicIdPartition, long)[] logs = [.. _led.Values.Select(static led => (led.Id, led.Job.CompleteAtMs))];
+            Start(_metadataJob, _metadataWorker, Save, () => _saved = _metadataJob.Problem is null ? image : null);
+
+            bool Save(long nowMs)
+            {
+                _folder.Claim(owner);
+                _metadata.Save(image, nowMs, logs);
+                return true;
+            }
+        }
+    }
+
+    private void AddLeaderships(MetadataImage image)
+    {
+        foreach (Partition partition in _topics.Partitions())
+        {
+            (TopicIdPartition id, LeaderEpoch epoch) =
+                (new(partition.TopicId, partition.Id.Partition), partition.Leadership.Epoch);
+            if (!_led.ContainsKey(id) && Leads(partition, epoch) && RestorePlan.NeedsRecordsOf(partition.Id.Topic)
+                && image.FindPartition(id) is not null)
+            {
+                Job job = new($"{partition.Id}", _lagMax / 2, _context.Now) { Topic = partition.Id.Topic };
+                _led[id] = new(id, partition, epoch, image.Offset, job, NewBackup(id, partition, epoch));
+            }
+        }
+    }
+
+    private LogBackup NewBackup(TopicIdPartition id, Partition partition, LeaderEpoch epoch) =>
+        new(_folder.Of(id), epoch, () => Leads(partition, epoch));
+
+    private static bool Leads(Partition partition, LeaderEpoch epoch) =>
+        partition is { IsOnline: true, HasFailed: false } && partition.Leadership.Check(epoch) == ErrorCode.None;
+
+    private void Advance(Led led)
+    {
+        PartitionImage? state = _context.Cluster.Image.FindPartition(led.Id);
+        if (state is not null && !led.IsCurrent)
+        {
+            // A deleted partition stops before the image shows its deletion.
+            if (state.LeaderEpoch != led.Epoch || _topics.Find(led.Partition.Id)?.TopicId == led.Id.TopicId)
+            {
+                _led.Remove(led.Id);
+            }
+        }
+        else if (_saved is not null && led.Job.Due <= _context.Now)
+        {
+            if (state is not null)
+            {
+                SaveLog(led);
+            }
+            else if (_saved.Offset > led.KnownAt && _saved.FindPartition(led.Id) is null)
+            {
+                DeleteLog(led);
+            }
+        }
+    }
+
+    private void SaveLog(Led led)
+    {
+        bool isTiered = led.Partition.Log.Config.Tiering is not null;
+        RemoteSegments? segments = isTiered ? _remote.Find(led.Partition.Id.Topic, led.Id) : null;
+        if (!isTiered || segments is not null)
+        {
+            Start(led.Job, _logWorkers, now => led.Backup.Save(led.Partition.Log, segments, now), () => Advance(led));
+        }
+    }
+
+    private void DeleteLog(Led led) => Start(
+        led.Job,
+        _logWorkers,
+        _ =>
+        {
+            _folder.Of(led.Id).DeleteAll();
+            return true;
+        },
+        () =>
+        {
+            if (led.Job.Problem is null)
+            {
+                _led.Remove(led.Id);
+            }
+        });
+
+    /// <param name="work">Gets the time at which it was queued, and returns false if there is more to do.</param>
+    private void Start(Job job, RemoteWorkers workers, Func<long, bool> work, Action done)
+    {
+        (MonotonicTime began, long beganMs, bool isComplete) = (_context.Now, _context.NowMs, false);
+        job.Due = MonotonicTime.Never;
+        workers.Run(() => isComplete = work(beganMs), problem =>
+        {
+            (job.Problem, job.Due) = (problem, began);
+            if (problem is not null)
+            {
+                job.Due = _context.Now + (job.Interval < RetryDelayMax ? job.Interval : RetryDelayMax);
+                _context.Report("back up", job.Subject, problem);
+            }
+            else if (isComplete)
+            {
+                (job.Due, job.CompleteAt, job.CompleteAtMs) = (began + job.Interval, began, beganMs);
+            }
+
+            done();
+        });
+    }
+
+    /// <param name="KnownAt">A metadata offset at which the partition existed.</param>
+    private sealed record Led(
+        TopicIdPartition Id, Partition Partition, LeaderEpoch Epoch, long KnownAt, Job Job, LogBackup Backup)
+    {
+        public bool IsCurrent => Leads(Partition, Epoch);
+    }
+
+    private sealed class Job(string subject, TimeSpan interval, MonotonicTime created)
+    {
+        public string Subject => subject;
+
+        public TimeSpan Interval => interval;
+
+        public string? Topic { get; init; }
+
+        public MonotonicTime Due { get; set; } = created;
+
+        public bool IsRunning => Due == MonotonicTime.Never;
+
+        public MonotonicTime CompleteAt { get; set; } = created;
+
+        public long CompleteAtMs { get; set; }
+
+        public string? Problem { get; set; }
+    }
+}

@@ -1,0 +1,54 @@
+using System.Text;
+using Barnabas.Kernel;
+
+namespace Barnabas.Tiering;
+
+/// <summary>The objects of one backup. Calls block, and throw <see cref="StoreException"/>.</summary>
+public sealed class BackupFolder(IObjectStore store, StoreSettings settings, string name)
+{
+    private readonly string _root = $"{settings.Text("key.prefix")}backups/{name}/";
+
+    public string Location => $"{store.Location}/{_root}";
+
+    private string OwnerKey => _root + "owner";
+
+    /// <summary>Null if no cluster has used this name.</summary>
+    public string? ReadOwner()
+    {
+        try
+        {
+            return Encoding.UTF8.GetString(store.ReadAll(OwnerKey));
+        }
+        catch (StoreException failure) when (failure.Error == StoreError.NotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Throws if another cluster has used this name.</summary>
+    public void Claim(string cluster)
+    {
+        string? owner = ReadOwner();
+        if (owner is null)
+        {
+            store.PutIfAbsent(OwnerKey, new(Encoding.UTF8.GetBytes(cluster)));
+            owner = ReadOwner();
+        }
+
+        if (owner != cluster)
+        {
+            throw new StoreException(
+                StoreError.Refused,
+                $"{Location} belongs to another cluster, or to this one before it was formatted again. "
+                + "Restore it, or choose another barnabas.backup.name.");
+        }
+    }
+
+    public void Write(SavedBroker broker) =>
+        store.PutVerified($"{_root}brokers/{broker.Id}", new(BackupFormat.Encode(broker.Write)));
+
+    public IEnumerable<SavedBroker> ReadBrokers() => store.List($"{_root}brokers/").Order(StringComparer.Ordinal)
+        .Select(key => BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", SavedBroker.Read));
+
+    public LogFolder Of(TopicIdPartition id) => new(store, $"{_root}logs/{id.TopicId}/{id.Partition}/");
+}

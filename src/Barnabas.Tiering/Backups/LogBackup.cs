@@ -1,0 +1,224 @@
+using System.Buffers;
+using Barnabas.Kernel;
+using Barnabas.Records;
+using Barnabas.Storage;
+
+namespace Barnabas.Tiering;
+
+/// <summary>
+/// Saves the committed records of a partition during one leadership. One caller at a time. Blocks, and throws
+/// <see cref="StoreException"/> or <see cref="DiskException"/>.
+/// </summary>
+/// <param name="isLeader">Once it is false, what was read may have been truncated and written again.</param>
+public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> isLeader)
+{
+    private const int ChunkBytes = 8 << 20;
+    private const int SmallChunkBytes = 256 << 10;
+
+    /// <summary>After these, other partitions get their turn.</summary>
+    private const int ChunksPerCall = 16;
+
+    private SavedLog? _published;
+
+    /// <summary>What is uploaded. It replaces the manifest when it reaches at least as far.</summary>
+    private SavedLog _draft = SavedLog.Empty;
+
+    /// <summary>When the draft last reached the high watermark; null until it first does.</summary>
+    private long? _caughtUpAtMs;
+    private long _sequence;
+
+    /// <summary>Returns false if there is more to upload.</summary>
+    /// <param name="remote">Null unless the log is tiered.</param>
+    public bool Save(PartitionLog log, RemoteSegments? remote, long nowMs)
+    {
+        SavedLog published = _published ??= TakeOver();
+        Offset limit = log.HighWatermark;
+        RequireSavedRecords(log, published);
+        _draft = Continue(log, RemotePart(log, remote), nowMs);
+        _caughtUpAtMs = _draft.Chunks.Count == 0 ? null : _caughtUpAtMs;
+        bool isComplete = false;
+        for (int i = 0; i < ChunksPerCall && !isComplete; i++)
+        {
+            isComplete = !UploadChunk(log, limit);
+        }
+
+        _caughtUpAtMs = isComplete ? nowMs : _caughtUpAtMs;
+        SavedLog next = _draft with
+        {
+            LastEpoch = log.LeaderEpochs.EpochAt(_draft.End + -1),
+            CompactedTo = Offset.Min(log.CompactedTo, _draft.End),
+            CompleteAtMs = isComplete ? nowMs : published.CompleteAtMs,
+        };
+        if (next.End < published.End && published.Start < published.End)
+        {
+            return isComplete ? throw Failure("its high watermark is still below the end of its backup") : false;
+        }
+
+        if (published.CompleteAtMs == 0 || (next.Start, next.ChunksFrom) != (published.Start, published.ChunksFrom)
+            || !next.Chunks.SequenceEqual(published.Chunks))
+        {
+            Publish(next);
+        }
+
+        return isComplete;
+    }
+
+    private static StoreException Failure(string problem) => new(StoreError.SourceUnreadable, problem);
+
+    private static SavedLog RemotePart(PartitionLog log, RemoteSegments? remote)
+    {
+        Offset start = log.LogStartOffset;
+        RemoteLineage? lineage = remote is null ? null : RemoteLineage.Of(remote, log);
+        if (lineage?.CopiedFrom(log.Local.Start).End is not { } end || end <= start)
+        {
+            return new(start, start, [], []);
+        }
+
+        RemoteSegment last = lineage.Segments.At(end + -1)
+            .FirstOrDefault(one => one.End == end && one.LastEpoch == log.LeaderEpochs.EpochAt(end + -1))
+            ?? throw Failure($"no remote segment ends at offset {end}");
+        IEnumerable<RemoteSegment> earlier =
+            lineage.From(start).TakeWhile(piece => piece.From < last.Start).Select(static piece => piece.Segment);
+        return new(start, end, [.. earlier, last], []);
+    }
+
+    /// <summary>Appends whole batches of one segment, and returns their end.</summary>
+    private static Offset ReadBatches(PartitionLog log, Offset from, Offset limit, ArrayBufferWriter<byte> chunk)
+    {
+        LogRead read = log.Read(from, ChunkBytes - chunk.WrittenCount, limit, atLeastOneBatch: true);
+        if (!read.HasRegion)
+        {
+            return read.Error == ErrorCode.None ? from : throw Failure(read.Message ?? $"{read.Error}");
+        }
+
+        try
+        {
+            Span<byte> bytes = chunk.GetSpan(read.Region.Count)[..read.Region.Count];
+            int count = read.Region.File.File.Read(bytes, read.Region.Position);
+            ReplicatedRecords found = ReplicatedRecords.Inspect(bytes[..count], log.LeaderEpochs.Latest);
+            if (found.BatchCount == 0 || found.LastOffset < from || found.LastOffset >= limit)
+            {
+                throw Failure(found.Message ?? $"the batches from offset {from} on are damaged");
+            }
+
+            chunk.Advance(found.ValidBytes);
+            return found.LastOffset + 1;
+        }
+        finally
+        {
+            read.Region.File.Release();
+        }
+    }
+
+    private SavedLog TakeOver()
+    {
+        folder.Write(LogFolder.NameOf(epoch, 0, LogFolder.Fence), "\n"u8.ToArray());
+        List<string> names = ListAsLeader();
+        _sequence = Math.Max(_sequence, names.Max(static name => LogFolder.Parse(name)?.Sequence) ?? 0);
+        _draft = folder.ReadNewest(names) ?? SavedLog.Empty;
+        _caughtUpAtMs = _draft.CompleteAtMs;
+        return _draft;
+    }
+
+    private List<string> ListAsLeader()
+    {
+        List<string> names = folder.List();
+        return names.Exists(name => LogFolder.Parse(name)?.Epoch > epoch.Value)
+            ? throw Failure($"a later leader has written to {folder.Location}")
+            : names;
+    }
+
+    private void RequireSavedRecords(PartitionLog log, SavedLog saved)
+    {
+        if (saved.End > Offset.Max(saved.Start, log.LogStartOffset)
+            && (saved.End > log.LogEndOffset || log.LeaderEpochs.EpochAt(saved.End + -1) != saved.LastEpoch))
+        {
+            _published = null;
+            throw Failure(
+                $"its backup has records below offset {saved.End} that its log has lost. "
+                + $"To give them up, delete {folder.Location}");
+        }
+    }
+
+    /// <summary>Adds the chunks that remain useful.</summary>
+    private SavedLog Continue(PartitionLog log, SavedLog fresh, long nowMs)
+    {
+        SavedLog kept = fresh with { Chunks = [.. _draft.Chunks.Where(chunk => chunk.End > fresh.ChunksFrom)] };
+        if (kept.Chunks.Count > 0 && kept.ChunksFrom < _draft.Start)
+        {
+            // Retention had deleted more on the last leader.
+            kept = new(_draft.Start, _draft.Start, [], kept.Chunks);
+        }
+
+        bool mayLackTombstones =
+            _draft.End < log.ActiveSegmentBase && nowMs - _caughtUpAtMs >= log.Config.DeleteRetentionMs;
+        bool hasShrunk = !log.HasGap && kept.ChunkBytes > (2 * log.SizeInBytes) + SmallChunkBytes;
+        return kept.ChunksFrom < _draft.ChunksFrom
+            || (log.Config.Append.IsCompacted && (mayLackTombstones || hasShrunk))
+                ? fresh
+                : kept;
+    }
+
+    /// <summary>Returns false if there was nothing to upload.</summary>
+    private bool UploadChunk(PartitionLog log, Offset limit)
+    {
+        Offset end = _draft.End;
+        if (end >= limit)
+        {
+            return false;
+        }
+
+        // A slow partition would otherwise get an object in every round.
+        byte[] extended = _draft.Chunks is [.., { Size: < SmallChunkBytes } small] ? ReadBack(small) : [];
+        ArrayBufferWriter<byte> bytes = new();
+        bytes.Write(extended);
+        while (end < limit && bytes.WrittenCount < ChunkBytes / 2
+            && ReadBatches(log, end, limit, bytes) is var next && next > end)
+        {
+            end = next;
+        }
+
+        if (end == _draft.End)
+        {
+            return false;
+        }
+
+        SavedChunk chunk = new(NextName(LogFolder.Chunk), end, bytes.WrittenCount, Crc32C.Compute(bytes.WrittenSpan));
+        folder.Write(chunk.Name, bytes.WrittenMemory);
+        _draft = _draft with { Chunks = [.. _draft.Chunks.SkipLast(extended.Length > 0 ? 1 : 0), chunk] };
+        return true;
+    }
+
+    /// <summary>Not from the log, which may no longer have the tombstones of this chunk.</summary>
+    private byte[] ReadBack(SavedChunk chunk)
+    {
+        try
+        {
+            return folder.Read(chunk);
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Damaged)
+        {
+            _draft = SavedLog.Empty;
+            throw;
+        }
+    }
+
+    private void Publish(SavedLog next)
+    {
+        string manifest = NextName(LogFolder.Manifest);
+        folder.Write(manifest, BackupFormat.Encode(next.Write));
+        List<string> names = ListAsLeader();
+        string[] needed = [manifest, .. next.Chunks.Select(static chunk => chunk.Name)];
+        if (needed.Except(names).FirstOrDefault() is { } missing)
+        {
+            _draft = SavedLog.Empty;
+            throw new StoreException(StoreError.NotFound, $"{folder.Location}{missing} has disappeared.");
+        }
+
+        _published = next;
+        names.Except(needed).ToList().ForEach(folder.Delete);
+    }
+
+    private string NextName(string kind) =>
+        isLeader() ? LogFolder.NameOf(epoch, ++_sequence, kind) : throw Failure("its leader has changed");
+}

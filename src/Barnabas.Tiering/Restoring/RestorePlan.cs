@@ -1,0 +1,155 @@
+using System.Security.Cryptography;
+using System.Text;
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Tiering;
+
+/// <summary>The cluster that a backup restores. Every node reads the same plan, and changes nothing.</summary>
+public sealed class RestorePlan
+{
+    // Logs and coordinators may be newer than the metadata, and contain later epochs and producer ids.
+    private const int EpochMargin = 10_000;
+    private const long ProducerIdMargin = 1L << 32;
+
+    private readonly Dictionary<int, IReadOnlyList<string>> _access = [];
+    private readonly Dictionary<TopicIdPartition, long> _completeAtMs = [];
+    private readonly Uuid _remoteTopicId;
+
+    /// <summary>Blocks, and throws <see cref="StoreException"/>.</summary>
+    /// <param name="newName">The backup name of the new cluster, which distinguishes it from other restores.</param>
+    /// <param name="repeat">Calls an action for each number below a count, perhaps in parallel.</param>
+    public RestorePlan(BackupFolder folder, ISegmentStore store, string newName, Action<int, Action<int>> repeat)
+    {
+        (Folder, Store) = (folder, store);
+        Source = ReadNewestBroker();
+        Dictionary<Uuid, string> names =
+            All<TopicRecord>().ToDictionary(static topic => topic.TopicId, static topic => topic.Name);
+        PartitionRecord[] partitions = [.. All<PartitionRecord>()];
+        RestoredLog[] logs = new RestoredLog[partitions.Length];
+        repeat(logs.Length, i => logs[i] = ReadLog(names[partitions[i].TopicId], partitions[i]));
+
+        using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes($"{newName}/"));
+        hash.AppendData(BackupFormat.Encode(Source.Write));
+        Array.ForEach(logs, log => hash.AppendData(BackupFormat.Encode(log.Saved.Write)));
+        byte[] digest = hash.GetHashAndReset();
+        (ClusterId, _remoteTopicId) = (IdOf(digest), IdOf(digest.AsSpan(Uuid.Size)));
+        Logs = Array.ConvertAll(logs, log =>
+            log.Topic == RemoteLogRecords.Topic ? log with { Id = new(_remoteTopicId, log.Id.Partition) } : log);
+    }
+
+    public SavedBroker Source { get; }
+
+    public Uuid ClusterId { get; }
+
+    /// <summary>In the order of the metadata records.</summary>
+    public IReadOnlyList<RestoredLog> Logs { get; }
+
+    internal BackupFolder Folder { get; }
+
+    internal ISegmentStore Store { get; }
+
+    /// <summary>False for topics that describe other partitions, and would contradict their backups.</summary>
+    public static bool NeedsRecordsOf(string topic) => topic is not (RemoteLogRecords.Topic or "__transaction_state");
+
+    public IEnumerable<T> All<T>() => Source.Records.Select(static record => record.Message).OfType<T>();
+
+    /// <summary>See <see cref="SavedBroker.Access"/>.</summary>
+    public IReadOnlyList<string> AccessOf(int node) => _access.GetValueOrDefault(node, Source.Access);
+
+    /// <summary>The bootstrap records of the new cluster, without features and secrets.</summary>
+    public IEnumerable<MessageAndVersion> ListRecords()
+    {
+        bool hasElr = All<FeatureLevelRecord>().Any(static one => one.Name == "eligible.leader.replicas.version");
+        int next = 0;
+        foreach (MessageAndVersion record in Source.Records)
+        {
+            IRecordMessage? restored = record.Message switch
+            {
+                FeatureLevelRecord or RegisterBrokerRecord or RegisterControllerRecord or ZkMigrationStateRecord
+                    or ProducerIdsRecord => null,
+                TopicRecord { Name: RemoteLogRecords.Topic } =>
+                    new TopicRecord { Name = RemoteLogRecords.Topic, TopicId = _remoteTopicId },
+                PartitionRecord => Leaderless(Logs[next++], hasDirectories: record.Version > 0, hasElr),
+                _ => record.Message,
+            };
+            if (restored is not null)
+            {
+                yield return new(restored, record.Version);
+            }
+        }
+
+        long producerId = (All<ProducerIdsRecord>().LastOrDefault()?.NextProducerId ?? 0) + ProducerIdMargin;
+        yield return new(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = producerId }, 0);
+    }
+
+    /// <summary>Its text does not start with a dash.</summary>
+    private static Uuid IdOf(ReadOnlySpan<byte> hash) => Uuid.Read([(byte)(hash[0] >> 1), .. hash[1..Uuid.Size]]);
+
+    /// <summary>As after a power failure: the controller waits for all replicas, and compares their logs.</summary>
+    private static PartitionRecord Leaderless(RestoredLog log, bool hasDirectories, bool hasElr) => new()
+    {
+        TopicId = log.Id.TopicId,
+        PartitionId = log.Id.Partition,
+        Replicas = [.. log.Replicas],
+        Isr = [.. log.Replicas],
+        Leader = BrokerId.None.Value,
+        LeaderEpoch = log.Epoch.Value,
+        PartitionEpoch = 0,
+        Directories = hasDirectories ? [.. log.Replicas.Select(static _ => Uuid.Zero)] : [],
+        LastKnownElr = hasElr ? [log.Replicas[0]] : null,
+    };
+
+    private SavedBroker ReadNewestBroker()
+    {
+        SavedBroker? newest = null;
+        foreach (SavedBroker broker in Folder.ReadBrokers())
+        {
+            newest = newest?.MetadataOffset >= broker.MetadataOffset ? newest : broker;
+            _access[broker.Id] = broker.Access;
+            foreach ((TopicIdPartition id, long time) in broker.Logs)
+            {
+                _completeAtMs[id] = Math.Max(time, _completeAtMs.GetValueOrDefault(id));
+            }
+        }
+
+        return newest ?? throw new StoreException(StoreError.NotFound, $"There is no backup in {Folder.Location}");
+    }
+
+    private RestoredLog ReadLog(string topic, PartitionRecord partition)
+    {
+        TopicIdPartition id = new(partition.TopicId, partition.PartitionId);
+        SavedLog saved = (NeedsRecordsOf(topic) ? Folder.Of(id).ReadNewest() : null) ?? SavedLog.Empty;
+        LeaderEpoch epoch = new(Math.Max(partition.LeaderEpoch, saved.LastEpoch.Value) + EpochMargin);
+        RestoredLog log = new(topic, id, [.. partition.Replicas.Except(partition.AddingReplicas)], epoch, saved);
+
+        // The source may have deleted its oldest segments after it wrote the manifest.
+        RemoteSegment[] remote = [.. saved.Remote.SkipWhile(segment => !Exists(log.Locate(segment)))];
+        return log with
+        {
+            ExpiredSegments = saved.Remote.Count - remote.Length,
+            Saved = saved with
+            {
+                Start = Offset.Max(saved.Start, remote is [var first, ..] ? first.Start : saved.ChunksFrom),
+                Remote = remote,
+                CompleteAtMs =
+                    saved.CompleteAtMs == 0 ? 0 : Math.Max(saved.CompleteAtMs, _completeAtMs.GetValueOrDefault(id)),
+            },
+        };
+    }
+
+    private bool Exists(StoredSegment segment)
+    {
+        try
+        {
+            Store.Read(segment, 0, stackalloc byte[1]);
+            Store.ReadIndex(segment, SegmentIndexKind.LeaderEpoch);
+            return true;
+        }
+        catch (StoreException failure) when (failure.Error == StoreError.NotFound)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Tiering;
+
+/// <summary>A partition of a restore.</summary>
+/// <param name="Epoch">That of the batches that the restore adds. The first leader gets a higher one.</param>
+public sealed record RestoredLog(
+    string Topic, TopicIdPartition Id, IReadOnlyList<int> Replicas, LeaderEpoch Epoch, SavedLog Saved)
+{
+    /// <summary>How many of the oldest remote segments the store no longer has.</summary>
+    public int ExpiredSegments { get; init; }
+
+    public TopicPartition Partition => new(Topic, Id.Partition);
+
+    internal StoredSegment Locate(RemoteSegment segment) => new RemoteSegments(Topic, Id).Locate(segment);
+}

@@ -1,0 +1,145 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Storage;
+
+namespace Barnabas.Tiering.Tests;
+
+public sealed class BackupTests
+{
+    private readonly BackupRig _rig = new();
+    private readonly PartitionLog _log;
+
+    public BackupTests()
+    {
+        _log = _rig.NewLog();
+        _rig.Append(_log);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_backup_stays_restorable_through_store_faults_and_elections(ulong seed)
+    {
+        BackupRig rig = new(seed);
+        (PartitionLog log, LogBackup leader, Offset saved) = (rig.NewLog(), rig.Leader(0), Offset.Zero);
+        for (int round = 1; round < 40; round++)
+        {
+            leader = round % 5 == 0 ? rig.Leader(round / 5) : leader;
+            rig.Append(log, round / 5, size: 30_000);
+            rig.Bucket.ThrottlesOneIn = rig.Bucket.LosesReplyOneIn = rig.Bucket.DamagesOneIn = 15;
+            Exception? failure = Record.Exception(() => leader.Save(log, null, round));
+            Assert.True(failure is null or StoreException, $"{failure}");
+            saved = failure is null ? log.HighWatermark : saved;
+            rig.Bucket.FailOneIn(0);
+            Assert.True(rig.Restore().LogEndOffset >= saved);
+        }
+
+        rig.Append(log, 7);
+        Assert.True(leader.Save(log, null, 40));
+        rig.AssertRestores(log);
+        Assert.Equal(rig.Folder.Of(BackupRig.Id).ReadNewest()!.Chunks.Count + 2, rig.Bucket.Contents.Count);
+        Assert.InRange(rig.Bucket.Contents.Count, 3, 7);
+    }
+
+    [Fact]
+    public void Deleted_and_uncommitted_records_are_not_restored()
+    {
+        LogBackup leader = _rig.Leader(0);
+        _rig.Append(_log);
+        leader.Save(_log, null, 1);
+        _rig.Append(_log);
+        _rig.Append(_log);
+        _log.UpdateHighWatermark(new(6));
+        _log.AdvanceLogStartOffset(new(3));
+        leader.Save(_log, null, 2);
+        Assert.Equal(new Offset(6), _log.HighWatermark);
+        _rig.AssertRestores(_log);
+    }
+
+    [Fact]
+    public void A_former_leader_deletes_nothing_that_its_successor_uses()
+    {
+        (LogBackup former, LogBackup successor) = (_rig.Leader(0), _rig.Leader(1));
+        former.Save(_log, null, 1);
+        successor.Save(_log, null, 2);
+        _rig.Append(_log);
+        Assert.Throws<StoreException>(() => former.Save(_log, null, 3));
+        successor.Save(_log, null, 4);
+        _rig.AssertRestores(_log);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_leader_that_has_lost_saved_records_keeps_the_backup_until_it_is_deleted(int batches)
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        (PartitionLog other, LogBackup leader) = (_rig.NewLog(), _rig.Leader(1));
+        Enumerable.Range(0, batches).ToList().ForEach(_ => _rig.Append(other, epoch: 1));
+        Assert.Throws<StoreException>(() => leader.Save(other, null, 2));
+        _rig.AssertRestores(_log);
+
+        _rig.Folder.Of(BackupRig.Id).DeleteAll();
+        _rig.Append(other, epoch: 1);
+        leader.Save(other, null, 3);
+        _rig.AssertRestores(other);
+    }
+
+    [Theory]
+    [InlineData(10, 100_000_000)]
+    [InlineData(400_000, 2)]
+    public void A_compacted_log_is_saved_again_if_tombstones_may_be_gone_or_it_has_shrunk(int size, long nowMs)
+    {
+        _rig.Append(_log, size: size);
+        _rig.Leader(0).Save(_log, null, 1);
+        PartitionLog compacted = _rig.NewLog();
+        _rig.Append(compacted);
+        _rig.Append(compacted, gap: 8);
+        compacted.Roll(1);
+        _rig.Leader(1).Save(compacted, null, nowMs);
+        _rig.AssertRestores(compacted);
+    }
+
+    [Theory]
+    [InlineData(".log")]
+    [InlineData(".manifest")]
+    [InlineData("brokers/1")]
+    public void A_damaged_object_stops_the_restore(string suffix)
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        _rig.Bucket.Contents.Single(one => one.Key.EndsWith(suffix, StringComparison.Ordinal)).Value[7] ^= 1;
+        Assert.Contains(
+            suffix, StoreRig.AssertFails(StoreError.Damaged, () => _rig.Restore()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Secrets_are_unreadable_without_their_key()
+    {
+        IEntropy entropy = new StoreRig().Seams.Entropy;
+        BackupCipher cipher = new("right", entropy);
+        byte[] box = cipher.Encrypt([new(new UserScramCredentialRecord { Name = "alice" }, 0)]);
+        Assert.Equal(-1, box.AsSpan().IndexOf("alice"u8));
+        Assert.Null(new BackupCipher("wrong", entropy).Decrypt(box));
+        Assert.True(cipher.Decrypt(box) is [{ Message: UserScramCredentialRecord { Name: "alice" } }]);
+    }
+
+    [Fact]
+    public void A_share_group_has_acknowledged_nothing_beyond_the_restored_end()
+    {
+        OffsetClamp clamp = new([new("orders", BackupRig.Id, [1], new(0), new(new(10), new(10), [], []))]);
+        ShareUpdateKey key = new() { TopicId = BackupRig.Id.TopicId };
+        ShareUpdateValue update = new()
+        {
+            StartOffset = 5,
+            StateBatches = [new() { FirstOffset = 8, LastOffset = 11 }, new() { FirstOffset = 12, LastOffset = 20 }],
+        };
+        byte[]? lowered = clamp.Apply(
+            CoordinatorRecordCodec.Share,
+            CoordinatorRecordCodec.KeyToBytes(key),
+            CoordinatorRecordCodec.ValueToBytes(new(update, 0)));
+        CoordinatorRecordCodec.Share.TryReadValue(1, lowered, out MessageAndVersion value);
+        Assert.True(
+            value.Message is ShareUpdateValue { StartOffset: 5, StateBatches: [{ FirstOffset: 8, LastOffset: 9 }] });
+    }
+}
