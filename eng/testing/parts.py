@@ -180,6 +180,7 @@ def all_parts() -> list[Part]:
         script("Helm", "package", "tests/Helm/run lifecycle scaling growing balancing dedicated single secure",
                load=CORES, minutes=60, packages=(*CLIENTS, "curl", "iproute2", "openssl", "skopeo", "socat")),
         script("Stores", "package", "tests/Stores/run", short="s3 credentials", load=1, packages=("kcat",)),
+        script("Restore", "package", "tests/Restore/run", short="s3", load=1, packages=CLIENTS),
         script("NewUser", "package", "tests/NewUser/run", packages=("kcat",)),
         script("Console", "package", "tests/Console/run", load=CORES, packages=("chromium", "kcat")),
         script("Platforms.portable", "package", "tests/Platforms/run portable", native=False),

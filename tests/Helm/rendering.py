@@ -21,6 +21,7 @@ INVALID = {
     "config.listeners=x": "set by the chart", "tls.issuerRef.name=i": "tls.secretName",
     "external.type=LoadBalancer,external.host=h": "{id}",
     "schemaRegistry.enabled=true,auth.secretName=a": "tls.secretName",
+    "tiering.backupName=n": "needs a bucket",
     "tiering.s3.bucket=b": "tiering.s3.region", f"{S3},tiering.claimName=c": "either",
     r"config.rsm\.config\.storage\.aws\.secret\.access\.key=k": "configSecret",
 }
@@ -42,6 +43,7 @@ def check(chart: Path) -> None:
     bucket = sh("helm", "template", chart, "--set", f"{S3},tiering.serviceAccountAnnotations.role=x")
     for part in (r'bucket.name\":\"b', r'endpoint.url\":\"http://localhost:1', 'annotations: {"role":"x"}'):
         assert bucket.count(part) == 1, part
+    assert r'backup.name\":\"n' in sh("helm", "template", chart, "--set", f"{S3},tiering.backupName=n")
     claim = sh("helm", "template", chart, "--set", "tiering.claimName=c,controllers.dedicated=true")
     assert (claim.count('claimName: "c"'), claim.count("remote.log.storage.system.enable")) == (1, 2)
     for values, nodes in (("replicas=4", 4), ("replicas=4,controllers.dedicated=true", 7)):

@@ -68,6 +68,8 @@ tiering:
   s3: {bucket: "", region: "", prefix: "", endpoint: ""}
   # Instead of a bucket: an existing ReadWriteMany claim.
   claimName: ""
+  # Backs the cluster up to that store. barnabas.backup.secret.key belongs in configSecret.
+  backupName: ""
   # Of the nodes' service account, such as eks.amazonaws.com/role-arn for a web identity.
   serviceAccountAnnotations: {}
 

@@ -13,11 +13,25 @@ public sealed class LogFolder(IObjectStore store, string root)
     internal const string Fence = ".fence";
 
     private const int Digits = 10;
+    private const int AttemptsMax = 5;
 
     public string Location => $"{store.Location}/{root}";
 
     /// <summary>Null if there is no manifest.</summary>
-    public SavedLog? ReadNewest() => ReadNewest(List());
+    public SavedLog? ReadNewest()
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return ReadNewest(List());
+            }
+            catch (StoreException failure) when (failure.Error == StoreError.NotFound && attempt < AttemptsMax)
+            {
+                // Its leader is running, and has replaced it since the listing.
+            }
+        }
+    }
 
     public void DeleteAll() => List().ForEach(Delete);
 

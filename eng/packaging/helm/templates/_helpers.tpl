@@ -99,6 +99,9 @@ barnabas.console.allowed.hosts: {{ concat (list $short $long (printf "%s.%s" $lo
 {{- end }}
 {{- if or (($values.tiering).s3).bucket ($values.tiering).claimName }}
 remote.log.storage.system.enable: true
+{{- with $values.tiering.backupName }}
+barnabas.backup.name: {{ quote . }}
+{{- end }}
 {{- with $values.tiering.claimName }}
 remote.log.storage.manager.class.name: directory
 rsm.config.dir: /var/lib/kafka/remote

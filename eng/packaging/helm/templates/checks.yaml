@@ -14,6 +14,9 @@
 {{- if and ((.Values.tiering).s3).bucket (.Values.tiering).claimName }}
 {{- fail "set either tiering.s3.bucket or tiering.claimName" }}
 {{- end }}
+{{- if and (.Values.tiering).backupName (not (or ((.Values.tiering).s3).bucket (.Values.tiering).claimName)) }}
+{{- fail "tiering.backupName needs a bucket or a claim" }}
+{{- end }}
 {{- range append .Values.removedUsers "barnabas-node" }}
 {{- if hasKey $.Values.users . }}{{ fail (printf "users.%s is reserved, or in removedUsers" .) }}{{ end }}
 {{- end }}
