@@ -36,8 +36,7 @@ internal static class Activation
         }
 
         // Those of a restored cluster may exceed a batch.
-        step.IsAtomic = !bootstrap.Version.HasTransactions
-            || !bootstrap.Records.Any(static record => record.Message is TopicRecord);
+        step.IsAtomic = !bootstrap.Version.HasTransactions || !bootstrap.IsRestored;
         foreach (MessageAndVersion record in bootstrap.Records)
         {
             step.AddUnbounded(record);

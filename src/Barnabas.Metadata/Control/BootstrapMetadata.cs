@@ -23,6 +23,9 @@ public sealed class BootstrapMetadata
     /// <summary>The origin of the records, for log messages.</summary>
     public string Source { get; }
 
+    /// <summary>They come from a backup, so partitions exist before the first record of the log.</summary>
+    public bool IsRestored => Records.Any(static record => record.Message is TopicRecord);
+
     /// <summary>Only metadata.version, like Kafka for a directory without bootstrap records.</summary>
     public static BootstrapMetadata Default { get; } = new(
         [ImageRecords.FeatureLevel(MetadataVersion.FeatureName, MetadataVersion.LatestProduction.Level)],

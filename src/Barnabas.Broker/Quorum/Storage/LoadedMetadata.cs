@@ -112,7 +112,8 @@ internal sealed class LoadedMetadata
 
         bool hasLost = !Commits.Contains(Log.AppliedRecord) || Log.Applied.CompareTo(Log.End) > 0;
         bool isAlone = voters.IsOnlyVoter(self);
-        if (isAlone && (hasLost || (Log.EndOffset == 0 && MetadataLineage.PartitionsIn(all).Any())))
+        if (isAlone && (hasLost || (Log.EndOffset == 0 && !Bootstrap.IsRestored
+            && MetadataLineage.PartitionsIn(all).Any())))
         {
             string loss = hasLost
                 ? $"lacks the record at {Log.AppliedRecord}, which this node has applied"
