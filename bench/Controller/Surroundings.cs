@@ -12,7 +12,7 @@ internal sealed class Surroundings : IConfigValidation, IQuorumMembership, IEntr
 
     public short KRaftVersion => 0;
 
-    public string? UnavailableReason(short kraftVersion) => null;
+    public string? LackFor(short kraftVersion) => null;
 
     public string? Validate(ConfigResource resource, IReadOnlyDictionary<string, string> proposed) => null;
 

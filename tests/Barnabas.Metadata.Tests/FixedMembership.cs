@@ -11,5 +11,5 @@ internal sealed class FixedMembership : IQuorumMembership
 
     public string? Lack { get; set; }
 
-    public string? UnavailableReason(short kraftVersion) => Lack;
+    public string? LackFor(short kraftVersion) => Lack;
 }

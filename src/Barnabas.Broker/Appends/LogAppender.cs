@@ -11,7 +11,7 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class LogAppender(FlushBeforeAcknowledge flushes, TimeProvider time)
 {
-    /// <summary>Appends the batch of a Produce request; see <see cref="Partition.AppendAsLeader"/>.</summary>
+    /// <summary>Appends the batch of a Produce request; see <c>Partition.AppendAsLeader</c>.</summary>
     /// <param name="awaitsFlush">True if the producer has to wait for a flush, whatever its acks are.</param>
     public AppendResult AppendFromClient(
         Partition partition,

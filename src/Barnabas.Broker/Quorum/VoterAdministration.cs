@@ -59,7 +59,7 @@ internal sealed class VoterAdministration(
         }
     }
 
-    public string? UnavailableReason(short kraftVersion)
+    public string? LackFor(short kraftVersion)
     {
         string? problem = "This node does not lead the quorum.";
         _changes?.TryUpgrade(kraftVersion, out problem);
@@ -68,7 +68,7 @@ internal sealed class VoterAdministration(
 
     /// <summary>
     /// Writes the voters into the log, with their directories and the level of kraft.version that allows it. Only if
-    /// there is no <see cref="UnavailableReason"/>. Throws a transient <see cref="DiskException"/> if the disk is full.
+    /// there is no <see cref="LackFor"/>. Throws a transient <see cref="DiskException"/> if the disk is full.
     /// </summary>
     public void Upgrade(short kraftVersion)
     {

@@ -14,5 +14,5 @@ public interface IQuorumMembership
     short KRaftVersion { get; }
 
     /// <summary>Why the quorum cannot be upgraded to a level of <c>kraft.version</c>; null if it can.</summary>
-    string? UnavailableReason(short kraftVersion);
+    string? LackFor(short kraftVersion);
 }

@@ -7,7 +7,7 @@ namespace Barnabas.Replication;
 /// The log of a partition while another broker leads it. Each change names the leader epoch that it is based on, and
 /// fails with NOT_LEADER_OR_FOLLOWER if there is a new one.
 /// </summary>
-public sealed class FollowerReplica
+public sealed partial class FollowerReplica
 {
     private readonly Replica _replica;
     private volatile bool _hasCaughtUp;
@@ -83,14 +83,14 @@ public sealed class FollowerReplica
     /// retention is paused all are, because the leader may be stale and the high watermark old. Blocks on the device.
     /// </summary>
     /// <param name="leaderEnd">Where the leader's log diverges from this one.</param>
-    /// <param name="requested">The position that the leader has compared with its log.</param>
-    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition requested, long nowMs)
+    /// <param name="asked">The position that the leader has compared with its log.</param>
+    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs)
     {
         PartitionLog log = _replica.Log;
         Offset end = Divergence.TruncationPoint(log, leaderEnd);
         Offset from = Offset.Max(end, log.Local.Start);
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
-        bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, requested);
+        bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(from, nowMs) : ErrorCode.None;
         if (error != ErrorCode.None)
         {
@@ -100,9 +100,9 @@ public sealed class FollowerReplica
         // The monitor keeps other truncations from shortening the files that the preparation reads.
         lock (this)
         {
-            PreparedTruncation? prepared = IsCurrent(log, requested) ? log.PrepareTruncation(end) : null;
+            PreparedTruncation? prepared = IsCurrent(log, asked) ? log.PrepareTruncation(end) : null;
             return Change(
-                requested,
+                asked,
                 current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs, prepared));
         }
     }
@@ -111,10 +111,10 @@ public sealed class FollowerReplica
     /// Deletes the whole log and continues at <paramref name="leaderStart"/>, because the leader has nothing before it.
     /// While retention is paused, the records are copied first. Blocks on the device.
     /// </summary>
-    public ErrorCode Restart(Offset leaderStart, in FetchPosition requested, long nowMs)
+    public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs)
     {
         PartitionLog log = _replica.Log;
-        bool keepsCopy = log.IsRetentionPaused && log.LogStartOffset < KeptEnd(log) && IsCurrent(log, requested);
+        bool keepsCopy = log.IsRetentionPaused && log.LogStartOffset < KeptEnd(log) && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(log.LogStartOffset, nowMs) : ErrorCode.None;
         if (error != ErrorCode.None)
         {
@@ -123,7 +123,7 @@ public sealed class FollowerReplica
 
         lock (this)
         {
-            return Change(requested, current => current.TruncateFullyAndStartAt(leaderStart, nowMs));
+            return Change(asked, current => current.TruncateFullyAndStartAt(leaderStart, nowMs));
         }
     }
 

@@ -7,7 +7,7 @@ namespace Barnabas.Replication;
 /// A truncation that a follower must perform before it can continue fetching. <see cref="Run"/> blocks on the device
 /// and must be called on a blocking mailbox.
 /// </summary>
-/// <param name="Requested">
+/// <param name="Asked">
 /// The position to which the leader's response refers. In another epoch, and for a log that has changed since, it is
 /// obsolete (I-13).
 /// </param>
@@ -17,10 +17,12 @@ namespace Barnabas.Replication;
 /// <param name="RestartAt">The offset at which an empty log begins; null to truncate only the end.</param>
 public sealed record LogRepair(
     FollowedPartition Followed,
-    FetchPosition Requested,
+    FetchPosition Asked,
     EpochEndOffset? LeaderEnd,
     Offset? RestartAt)
 {
+    public FetchPosition Requested => Asked;
+
     /// <summary>The fetch offset is out of range at the leader: its start and end offsets decide what to do.</summary>
     public bool NeedsLeaderBounds => LeaderEnd is null && RestartAt is null;
 

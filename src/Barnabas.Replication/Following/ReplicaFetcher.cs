@@ -14,7 +14,7 @@ namespace Barnabas.Replication;
 /// requests only while it is fetching. A response is compared with the position in its request: if the log or the epoch
 /// has changed since, it is ignored.
 /// </remarks>
-public sealed class ReplicaFetcher(
+public sealed partial class ReplicaFetcher(
     TimeSpan pauseMax, TransferQuota quota, BrokerId self, ReplicationCounters counters)
 {
     /// <summary>
@@ -246,7 +246,7 @@ public sealed class ReplicaFetcher(
     }
 
     /// <summary>
-    /// The result of an append. The driver may append on another thread instead of calling <see cref="OnRecords"/>, if
+    /// The result of an append. The driver may append on another thread instead of calling <c>OnRecords</c>, if
     /// it prepares no request meanwhile.
     /// </summary>
     public void OnAppended(
@@ -285,28 +285,28 @@ public sealed class ReplicaFetcher(
     /// <summary>
     /// The start and end of the leader's log, requested because of <see cref="LogRepair.NeedsLeaderBounds"/>.
     /// </summary>
-    public void OnLeaderBounds(LogRepair requested, Offset leaderStart, Offset leaderEnd)
+    public void OnLeaderBounds(LogRepair asked, Offset leaderStart, Offset leaderEnd)
     {
-        if (!IsCurrent(requested))
+        if (!IsCurrent(asked))
         {
             return;
         }
 
-        PartitionLog log = requested.Followed.Partition.Log;
+        PartitionLog log = asked.Followed.Partition.Log;
         if (leaderEnd < log.LogEndOffset)
         {
             // The leader was elected without being in sync and has fewer records: its log is authoritative.
             EpochEndOffset end = new(log.LeaderEpochs.Latest, leaderEnd);
-            _repairs.Enqueue(requested with { LeaderEnd = end });
+            _repairs.Enqueue(asked with { LeaderEnd = end });
         }
         else if (leaderStart > log.LogEndOffset)
         {
-            _repairs.Enqueue(requested with { RestartAt = leaderStart });
+            _repairs.Enqueue(asked with { RestartAt = leaderStart });
         }
         else
         {
             // The missing records have arrived in the meantime.
-            GoOn(requested.Followed);
+            GoOn(asked.Followed);
         }
     }
 

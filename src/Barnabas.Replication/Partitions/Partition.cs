@@ -12,7 +12,7 @@ namespace Barnabas.Replication;
 /// Invariants, under the lock: log start offset &lt;= high watermark &lt;= log end offset; the high watermark decreases
 /// only if the log is truncated below it.
 /// </remarks>
-public sealed class Partition
+public sealed partial class Partition
 {
     private readonly BrokerStandings _brokers;
     private readonly Replica _replica;
@@ -164,7 +164,7 @@ public sealed class Partition
         Append(records, null, origin, needsMinInSync, nowMs, claim, budget, inspector, caller);
 
     /// <summary>
-    /// Like <see cref="AppendAsLeader"/>, but fails unless <paramref name="epoch"/> is the current one: a coordinator
+    /// Like <c>AppendAsLeader</c>, but fails unless <paramref name="epoch"/> is the current one: a coordinator
     /// must not write state of an earlier leadership.
     /// </summary>
     public AppendResult AppendInEpoch(

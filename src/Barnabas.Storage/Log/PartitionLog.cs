@@ -17,7 +17,7 @@ namespace Barnabas.Storage;
 /// failure takes the log and its directory offline. A failed sync is never retried.
 /// </para>
 /// </remarks>
-public sealed class PartitionLog
+public sealed partial class PartitionLog
 {
     private readonly LogServices _services;
     private readonly LogState _state;

@@ -124,7 +124,7 @@ public sealed class UpdateFeaturesCommand(UpdateFeaturesRequest request)
 
         if (update.MaxVersionLevel > current)
         {
-            step.KRaftVersion = step.Quorum.UnavailableReason(update.MaxVersionLevel) is { } problem
+            step.KRaftVersion = step.Quorum.LackFor(update.MaxVersionLevel) is { } problem
                 ? throw Refuse(update, problem)
                 : update.MaxVersionLevel;
         }

@@ -189,6 +189,6 @@ public sealed class TreeObserver
 
         public short KRaftVersion => 0;
 
-        public string UnavailableReason(short kraftVersion) => "The cluster runs in ZooKeeper mode.";
+        public string LackFor(short kraftVersion) => "The cluster runs in ZooKeeper mode.";
     }
 }

@@ -10,7 +10,7 @@ namespace Barnabas.ZooKeeper;
 /// what has changed in the tree, <see cref="Execute"/> for each command, and <see cref="End"/>, which returns the
 /// writes. Unless all of them succeed, this object and the copy are useless, and the tree is loaded again.
 /// </summary>
-public sealed class ControlledTree
+public sealed partial class ControlledTree
 {
     /// <summary>Data of this size fit into a multi, whatever the path. Others may have written a little more.</summary>
     internal const int ZnodeBytesMax = ZnodeOperation.MultiBytesMax - 2048;
