@@ -58,6 +58,11 @@ internal sealed class MessageEmitter
     private string Interfaces()
     {
         string own = $"IMessage<{_message.Name}>";
+        if (ShareStateInterfaces.Of(_message, _message.Body, _types) is { } shared)
+        {
+            own += ", " + shared;
+        }
+
         return _message.Kind switch
         {
             "response" when _message.Body.Fields.Exists(static field => field.Name == "ThrottleTimeMs") =>
@@ -154,7 +159,8 @@ internal sealed class MessageEmitter
         VersionRange known = nested.Versions.Intersect(_message.Versions);
         _code.Line();
         _code.Summary($"{nested.Name}, versions {nested.Versions} of {_message.Name}.");
-        _code.Open($"public sealed class {_types.ClassName(nested.Name)}");
+        string bases = ShareStateInterfaces.Of(_message, nested, _types) is { } shared ? " : " + shared : "";
+        _code.Open($"public sealed class {_types.ClassName(nested.Name)}{bases}");
         EmitProperties(nested);
         EmitIsDefault(nested);
         _code.Line();

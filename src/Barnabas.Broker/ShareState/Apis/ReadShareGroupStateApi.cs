@@ -1,53 +1,43 @@
 using Barnabas.Coordination;
-using Barnabas.Kernel;
+using Barnabas.Protocol;
 
-using StateRequest = Barnabas.Protocol.ReadShareGroupStateRequest;
-using StateResponse = Barnabas.Protocol.ReadShareGroupStateResponse;
+using static Barnabas.Protocol.ReadShareGroupStateRequest;
+using static Barnabas.Protocol.ReadShareGroupStateResponse;
 
 namespace Barnabas.Broker;
 
 /// <summary>ReadShareGroupState (84). Sent by the leader of a partition.</summary>
-internal sealed class ReadShareGroupStateApi
-    : ShareStateMapping<StateRequest, StateResponse, StateRequest.PartitionData, StateResponse.PartitionResult>
+internal sealed class ReadShareGroupStateApi : ShareStateMapping<
+    ReadShareGroupStateRequest, ReadStateData, PartitionData,
+    ReadShareGroupStateResponse, ReadStateResult, PartitionResult>
 {
     public override ShareStateOperationKind Kind => ShareStateOperationKind.Read;
 
-    protected override StateRequest NewRequest(string groupId) => new() { GroupId = groupId };
-
-    protected override void AddTopic(StateRequest request, Uuid id, List<StateRequest.PartitionData> partitions) =>
-        request.Topics.Add(new() { TopicId = id, Partitions = partitions });
-
-    protected override void AddTopic(StateResponse response, Uuid id, List<StateResponse.PartitionResult> partitions) =>
-        response.Results.Add(new() { TopicId = id, Partitions = partitions });
-
-    protected override IEnumerable<(string, Uuid, List<StateRequest.PartitionData>)> TopicsOf(StateRequest request) =>
-        request.Topics.Select(topic => (request.GroupId, topic.TopicId, topic.Partitions));
-
-    protected override IEnumerable<(Uuid, List<StateResponse.PartitionResult>)> TopicsOf(StateResponse response) =>
-        response.Results.Select(static topic => (topic.TopicId, topic.Partitions));
-
-    protected override StateRequest.PartitionData Write(int partition, ShareStateUpdate arguments) => new()
+    protected override PartitionData WriteArguments(ShareStateUpdate arguments) => new()
     {
-        Partition = partition,
         LeaderEpoch = arguments.LeaderEpoch,
         LogEpochs =
         [
             .. (arguments.History?.Epochs ?? []).Select(static epoch =>
-                new StateRequest.LogEpoch { Epoch = epoch.Epoch, StartOffset = epoch.StartOffset }),
+                new ReadShareGroupStateRequest.LogEpoch { Epoch = epoch.Epoch, StartOffset = epoch.StartOffset }),
         ],
     };
 
-    protected override StateResponse.PartitionResult Write(int partition, ShareStateResult result) => new()
+    protected override ShareStateUpdate ReadArguments(PartitionData data) => ShareStateUpdate.None with
     {
-        Partition = partition,
-        ErrorCode = (short)result.Error,
-        ErrorMessage = result.Message,
+        LeaderEpoch = data.LeaderEpoch,
+        History = LogHistory.Of(
+            data.LogEpochs.Select(static epoch => new Coordination.LogEpoch(epoch.Epoch, epoch.StartOffset))),
+    };
+
+    protected override PartitionResult WriteResult(ShareStateResult result) => new()
+    {
         StateEpoch = result.StateEpoch,
         StartOffset = result.StartOffset,
         TruncatedAt = result.TruncatedAt,
         StateBatches =
         [
-            .. result.Batches.Select(static batch => new StateResponse.StateBatch
+            .. result.Batches.Select(static batch => new StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
@@ -57,24 +47,15 @@ internal sealed class ReadShareGroupStateApi
         ],
     };
 
-    protected override (int Partition, ShareStateUpdate Arguments) Read(StateRequest.PartitionData data) =>
-        (data.Partition, ShareStateUpdate.None with
-        {
-            LeaderEpoch = data.LeaderEpoch,
-            History =
-                LogHistory.Of(data.LogEpochs.Select(static epoch => new LogEpoch(epoch.Epoch, epoch.StartOffset))),
-        });
-
-    protected override (int Partition, ShareStateResult Result) Read(StateResponse.PartitionResult result) =>
-        (result.Partition, ResultOf(result.ErrorCode, result.ErrorMessage) with
-        {
-            StateEpoch = result.StateEpoch,
-            StartOffset = result.StartOffset,
-            TruncatedAt = result.TruncatedAt,
-            Batches =
-            [
-                .. result.StateBatches.Select(static batch => new ShareStateBatch(
-                    batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
-            ],
-        });
+    protected override ShareStateResult ReadResult(PartitionResult result, ShareStateResult outcome) => outcome with
+    {
+        StateEpoch = result.StateEpoch,
+        StartOffset = result.StartOffset,
+        TruncatedAt = result.TruncatedAt,
+        Batches =
+        [
+            .. result.StateBatches.Select(static batch => new ShareStateBatch(
+                batch.FirstOffset, batch.LastOffset, (DeliveryState)batch.DeliveryState, batch.DeliveryCount)),
+        ],
+    };
 }

@@ -6,27 +6,32 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Maps share partitions to and from the layout that all APIs of the share coordinator have: a group, its topics and
-/// their partitions. The generated messages have no common type, so each API supplies the access to its fields.
+/// their partitions, with an error in each result. An API overrides a method if it has further fields there.
 /// </summary>
 /// <remarks><c>TData</c> is a partition of the request, and <c>TResult</c> one of the response.</remarks>
-internal abstract class ShareStateMapping<TRequest, TResponse, TData, TResult> : ShareStateApi<TRequest, TResponse>
-    where TRequest : class, IApiMessage, new()
-    where TResponse : class, IApiMessage, IMessage<TResponse>, new()
+internal abstract class ShareStateMapping<TRequest, TTopicData, TData, TResponse, TTopicResult, TResult>
+    : ShareStateApi<TRequest, TResponse>
+    where TRequest : class, IApiMessage, IShareStateRequest<TTopicData>, new()
+    where TTopicData : class, IShareStateTopic<TData>, new()
+    where TData : class, IShareStatePartition, new()
+    where TResponse : class, IApiMessage, IMessage<TResponse>, IShareStateResponse<TTopicResult>, new()
+    where TTopicResult : class, IShareStateTopic<TResult>, new()
+    where TResult : class, IShareStatePartitionResult, new()
 {
     public sealed override ShareStateEntry[] EntriesOf(TRequest request)
     {
-        List<ShareStateEntry> entries = [];
-        foreach ((string groupId, Uuid topicId, List<TData> partitions) in TopicsOf(request))
+        if (request.GroupId.Length == 0 || request.Topics.Exists(static topic => topic.Partitions.Count == 0))
         {
-            if (groupId.Length == 0 || partitions.Count == 0)
-            {
-                return [];
-            }
+            return [];
+        }
 
-            foreach (TData data in partitions)
+        List<ShareStateEntry> entries = [];
+        foreach (TTopicData topic in request.Topics)
+        {
+            foreach (TData data in topic.Partitions)
             {
-                (int partition, ShareStateUpdate arguments) = Read(data);
-                entries.Add(new ShareStateEntry(new SharePartitionKey(groupId, topicId, partition), arguments));
+                SharePartitionKey key = new(request.GroupId, topic.TopicId, data.Partition);
+                entries.Add(new ShareStateEntry(key, ReadArguments(data)));
             }
         }
 
@@ -38,21 +43,18 @@ internal abstract class ShareStateMapping<TRequest, TResponse, TData, TResult> :
         TResponse response = new();
         foreach (IGrouping<Uuid, SharePartitionResult> topic in results.GroupBy(static result => result.TopicId))
         {
-            AddTopic(response, topic.Key, [.. topic.Select(result => Write(result.Partition, result.Result))]);
+            response.Results.Add(new TTopicResult { TopicId = topic.Key, Partitions = [.. topic.Select(Encode)] });
         }
 
         return response;
     }
 
-    protected static ShareStateResult ResultOf(short error, string? message) =>
-        error == 0 ? ShareStateResult.Success : new ShareStateResult((ErrorCode)error, message);
-
     protected sealed override TRequest RequestOf(IReadOnlyList<ShareStateEntry> entries)
     {
-        TRequest request = NewRequest(entries[0].Key.GroupId);
+        TRequest request = new() { GroupId = entries[0].Key.GroupId };
         foreach (IGrouping<Uuid, ShareStateEntry> topic in entries.GroupBy(static entry => entry.Key.TopicId))
         {
-            AddTopic(request, topic.Key, [.. topic.Select(entry => Write(entry.Key.Partition, entry.Arguments))]);
+            request.Topics.Add(new TTopicData { TopicId = topic.Key, Partitions = [.. topic.Select(Encode)] });
         }
 
         return request;
@@ -60,32 +62,40 @@ internal abstract class ShareStateMapping<TRequest, TResponse, TData, TResult> :
 
     protected sealed override IEnumerable<SharePartitionResult> ResultsOf(TResponse response)
     {
-        foreach ((Uuid topicId, List<TResult> partitions) in TopicsOf(response))
+        foreach (TTopicResult topic in response.Results)
         {
-            foreach (TResult received in partitions)
+            foreach (TResult received in topic.Partitions)
             {
-                (int partition, ShareStateResult result) = Read(received);
-                yield return new SharePartitionResult(topicId, partition, result);
+                ShareStateResult outcome = received.ErrorCode == 0
+                    ? ShareStateResult.Success
+                    : new ShareStateResult((ErrorCode)received.ErrorCode, received.ErrorMessage);
+                yield return new SharePartitionResult(topic.TopicId, received.Partition, ReadResult(received, outcome));
             }
         }
     }
 
-    protected abstract TRequest NewRequest(string groupId);
+    protected virtual TData WriteArguments(ShareStateUpdate arguments) => new();
 
-    protected abstract void AddTopic(TRequest request, Uuid id, List<TData> partitions);
+    protected virtual ShareStateUpdate ReadArguments(TData data) => ShareStateUpdate.None;
 
-    protected abstract void AddTopic(TResponse response, Uuid id, List<TResult> partitions);
+    protected virtual TResult WriteResult(ShareStateResult result) => new();
 
-    /// <summary>The group id, the id and the partitions of each topic.</summary>
-    protected abstract IEnumerable<(string, Uuid, List<TData>)> TopicsOf(TRequest request);
+    /// <param name="outcome">Success, or the error that was received.</param>
+    protected virtual ShareStateResult ReadResult(TResult result, ShareStateResult outcome) => outcome;
 
-    protected abstract IEnumerable<(Uuid, List<TResult>)> TopicsOf(TResponse response);
+    private TData Encode(ShareStateEntry entry)
+    {
+        TData data = WriteArguments(entry.Arguments);
+        data.Partition = entry.Key.Partition;
+        return data;
+    }
 
-    protected abstract TData Write(int partition, ShareStateUpdate arguments);
-
-    protected abstract TResult Write(int partition, ShareStateResult result);
-
-    protected abstract (int Partition, ShareStateUpdate Arguments) Read(TData data);
-
-    protected abstract (int Partition, ShareStateResult Result) Read(TResult result);
+    private TResult Encode(SharePartitionResult result)
+    {
+        TResult encoded = WriteResult(result.Result);
+        encoded.Partition = result.Partition;
+        encoded.ErrorCode = (short)result.Result.Error;
+        encoded.ErrorMessage = result.Result.Message;
+        return encoded;
+    }
 }
