@@ -1,5 +1,4 @@
 using Barnabas.Kernel;
-using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Platform;
 
@@ -9,7 +8,6 @@ namespace Barnabas.Platform;
 /// </summary>
 public sealed class PortableDisk : IDisk
 {
-    private const string LockName = ".lock";
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
 
     /// <summary>The pauses double up to this one, so a file may be in use for about two seconds.</summary>
@@ -67,7 +65,7 @@ public sealed class PortableDisk : IDisk
     });
 
     public void SyncDirectory(string path) =>
-        Change("sync", path, OperatingSystem.IsWindows() ? WindowsFiles.SyncDirectory : SyncUnixDirectory);
+        Change("sync", path, OperatingSystem.IsWindows() ? WindowsFiles.SyncDirectory : UnixFiles.SyncDirectory);
 
     public IReadOnlyList<string> List(string path) => Call("listing", path, static name =>
     {
@@ -89,7 +87,7 @@ public sealed class PortableDisk : IDisk
             return new LinuxDisk().TryLock(path);
         }
 
-        return Call("locking", Path.Combine(path, LockName), name =>
+        return Call("locking", Path.Combine(path, PortableLock.FileName), name =>
         {
             try
             {
@@ -109,16 +107,6 @@ public sealed class PortableDisk : IDisk
     private static DriveInfo DriveOf(string path) => OperatingSystem.IsWindows() && path is not [_, ':', ..]
         ? throw new DriveNotFoundException("the path has no drive letter")
         : new DriveInfo(path);
-
-    private static void SyncUnixDirectory(string path)
-    {
-        // The class library does not open directories.
-        int descriptor = Libc.Open(path, flags: 0, mode: 0);
-        using SafeFileHandle directory = descriptor >= 0
-            ? new(descriptor, ownsHandle: true)
-            : throw DiskFailure.FromErrno(Errno.Last, "open", path);
-        RandomAccess.FlushToDisk(directory);
-    }
 
     private static void Change(string action, string path, Action<string> change) => Call(action, path, name =>
     {
@@ -144,38 +132,5 @@ public sealed class PortableDisk : IDisk
 
             Thread.Sleep(pauseMs);
         }
-    }
-
-    /// <summary>These systems can only sync single files.</summary>
-    private void SyncTree(string directory)
-    {
-        foreach (string name in List(directory).Where(static name => name != LockName))
-        {
-            string path = $"{directory}/{name}";
-            try
-            {
-                if (DirectoryExists(path))
-                {
-                    SyncTree(path);
-                    continue;
-                }
-
-                using IDiskFile file = Open(path, FileOpening.ReadWrite);
-                file.Sync();
-            }
-            catch (DiskException failure) when (failure.Error == DiskError.NotFound)
-            {
-                // Another thread has deleted or renamed it.
-            }
-        }
-
-        SyncDirectory(directory);
-    }
-
-    private sealed class PortableLock(PortableDisk disk, string path, SafeFileHandle file) : IDirectoryLock
-    {
-        public void SyncAll() => disk.SyncTree(path);
-
-        public void Dispose() => file.Dispose();
     }
 }

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Platform;
 
-/// <summary>An open file through the class library alone.</summary>
+/// <summary>An open file of <see cref="PortableDisk"/>.</summary>
 internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFile
 {
     public string Path { get; } = path;
@@ -64,6 +64,12 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
 
     public void Sync()
     {
+        if (!OperatingSystem.IsWindows())
+        {
+            UnixFiles.Sync(handle, Path);
+            return;
+        }
+
         try
         {
             RandomAccess.FlushToDisk(handle);

@@ -11,4 +11,12 @@ public sealed class PortableDiskTests : DiskContract, IDisposable
     protected override string Root => _directory.Path;
 
     public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    [Trait("Needs", "Linux")]
+    public void A_failed_sync_is_reported()
+    {
+        using IDiskFile file = Disk.Open("/dev/null", FileOpening.ReadWrite);
+        Assert.Equal(DiskError.Failed, Fails(file.Sync));
+    }
 }
