@@ -101,6 +101,18 @@ public sealed class LayoutTests
     }
 
     [Fact]
+    public void Checkpoints_that_Kafka_has_written_on_Windows_are_read()
+    {
+        Assert.Equal(
+            new Dictionary<TopicPartition, Offset> { [new("a", 0)] = new(3), [new("b", 1)] = new(7) },
+            OffsetCheckpoint.Parse("0\r\n2\r\na 0 3\r\nb 1 7\r\n"u8, "f"));
+        Assert.Empty(OffsetCheckpoint.Parse("0\r\n0\r\n"u8, "f"));
+        Assert.Equal(
+            LeaderEpochCheckpoint.Parse("0\n2\n2 10\n4 20\n"u8, "f"),
+            LeaderEpochCheckpoint.Parse("0\r\n2\r\n2 10\r\n4 20\r\n"u8, "f"));
+    }
+
+    [Fact]
     public void Validated_positions_read_back_and_any_flipped_bit_makes_them_void()
     {
         var position = new ValidatedPosition(new Offset(5), 100, new Offset(9), 40, 0xFFFF_FFFF, HasProducers: true);

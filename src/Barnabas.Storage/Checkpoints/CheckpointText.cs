@@ -8,7 +8,7 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// The common format of Kafka's checkpoint files: a line with the version 0, a line with the number of entries, then
-/// one line per entry.
+/// one line per entry. On Windows, Kafka ends the lines with CR LF.
 /// </summary>
 internal static class CheckpointText
 {
@@ -64,7 +64,7 @@ internal static class CheckpointText
         }
 
         ReadOnlySpan<byte> line = TakeLine(ref content);
-        if (line.TrimEnd((byte)'\r') is not ([(byte)'0'] or [(byte)'0', (byte)'0']))
+        if (line is not ([(byte)'0'] or [(byte)'0', (byte)'0']))
         {
             throw new CheckpointFormatException($"{name}: unsupported version {Quote(Encoding.UTF8.GetString(line))}");
         }
@@ -81,7 +81,7 @@ internal static class CheckpointText
                 $"{name}: {Quote(Encoding.UTF8.GetString(line))} is not a number of entries");
         }
 
-        content = content.TrimEnd((byte)'\n');
+        content = content.TrimEnd("\r\n"u8);
         int found = content.IsEmpty ? 0 : content.Count((byte)'\n') + 1;
         return found == count
             ? content
@@ -94,6 +94,6 @@ internal static class CheckpointText
         int end = text.IndexOf((byte)'\n');
         ReadOnlySpan<byte> line = end < 0 ? text : text[..end];
         text = end < 0 ? [] : text[(end + 1)..];
-        return line;
+        return line.TrimEnd((byte)'\r');
     }
 }
