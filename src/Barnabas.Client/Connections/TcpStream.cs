@@ -39,9 +39,8 @@ internal sealed class TcpStream : NetworkStream
 
     public static async ValueTask<Stream> OpenAsync(BrokerAddress address, CancellationToken cancellation)
     {
-        // Dns refuses 0.0.0.0 and ::, which reach this machine.
         IPAddress[] addresses = IPAddress.TryParse(address.Host, out IPAddress? literal)
-            ? [literal]
+            ? [Reachable(literal)]
             : await Dns.GetHostAddressesAsync(address.Host, cancellation).ConfigureAwait(false);
         return await OpenAsync(addresses, address.Port, cancellation).ConfigureAwait(false);
     }
@@ -104,6 +103,12 @@ internal sealed class TcpStream : NetworkStream
             _wakeBytes = wake;
         }
     }
+
+    /// <summary>Linux and Java take the address of all interfaces for this machine; Windows refuses it.</summary>
+    private static IPAddress Reachable(IPAddress address) =>
+        address.Equals(IPAddress.Any) ? IPAddress.Loopback
+        : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
+        : address;
 
     private static async Task<Socket> ConnectAsync(IPEndPoint address, CancellationToken cancellation)
     {

@@ -32,10 +32,26 @@ internal sealed class SocketConnecting(
         _connect?.Dispose();
     }
 
+    /// <summary>Linux and Java take the address of all interfaces for this machine; Windows refuses it.</summary>
+    private static IPEndPoint Reachable(IPEndPoint point) =>
+        point.Address.Equals(IPAddress.Any) ? new IPEndPoint(IPAddress.Loopback, point.Port)
+        : point.Address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.IPv6Loopback, point.Port)
+        : point;
+
     private void Begin()
     {
-        _socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        _connect = new SocketAsyncEventArgs { RemoteEndPoint = remote };
+        try
+        {
+            _socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        }
+        catch (SocketException failure)
+        {
+            // There is no free descriptor, or no IPv6.
+            acceptor.ConnectFailed(new ConnectFailure(false, failure.Message));
+            return;
+        }
+
+        _connect = new SocketAsyncEventArgs { RemoteEndPoint = Reachable(remote) };
         _connect.Completed += (_, _) => reactor.Post(this);
         _limit = new LimitTimer(_socket);
         reactor.Arm(_limit, options.ConnectTimeout);

@@ -13,7 +13,8 @@ internal sealed class SocketReactor : IReactor, IThreadPoolWorkItem, IDisposable
     private readonly MailboxTurns _turns;
     private readonly TransportOptions _options;
     private readonly SocketNetwork _network;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
+    private readonly WakeItem _wake = new();
     private readonly Queue<SocketConnection> _attention = new();
     private readonly HashSet<SocketConnection> _connections = [];
     private readonly ManualResetEventSlim _ended = new();
@@ -27,8 +28,9 @@ internal sealed class SocketReactor : IReactor, IThreadPoolWorkItem, IDisposable
         _options = options;
         Name = name;
         _turns = new MailboxTurns(name, options.Time, options.OnFault);
-        _timer = new Timer(
-            static state => ((SocketReactor)state!).RunIfIdle(), this, Timeout.Infinite, Timeout.Infinite);
+        // By a post: the timer may fire while the thread that has set it still holds the claim.
+        _timer = options.Time.CreateTimer(
+            _ => PostFromCompletion(_wake), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public string Name { get; }
@@ -144,7 +146,7 @@ internal sealed class SocketReactor : IReactor, IThreadPoolWorkItem, IDisposable
     {
         if (!Volatile.Read(ref _stopping))
         {
-            _timer.Change(_turns.SleepMilliseconds(), Timeout.Infinite);
+            _timer.Change(TimeSpan.FromMilliseconds(_turns.SleepMilliseconds()), Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -160,6 +162,14 @@ internal sealed class SocketReactor : IReactor, IThreadPoolWorkItem, IDisposable
             {
                 Report(fault);
             }
+        }
+    }
+
+    /// <summary>Only causes a turn, which fires the timers that are due.</summary>
+    private sealed class WakeItem : WorkItem
+    {
+        public override void Run()
+        {
         }
     }
 

@@ -1,0 +1,80 @@
+using System.Net;
+using Barnabas.Kernel;
+
+namespace Barnabas.Platform.Tests;
+
+public sealed class SocketReactorTests
+{
+    [Fact]
+    public void A_timer_fires_although_it_became_due_before_the_turn_had_ended()
+    {
+        using RealStage stage = new(static options =>
+            PlatformSeams.CreatePortable(options with { Time = new PreemptingTime() }));
+        IReactor reactor = stage.Seams.Network.Reactors[0];
+        using ManualResetEventSlim fired = new();
+
+        reactor.Post(new TestItem(() => reactor.Arm(new TestTimer(fired.Set), TimeSpan.FromMilliseconds(20))));
+
+        stage.Until(() => fired.IsSet);
+    }
+
+    [Fact]
+    public void A_socket_that_cannot_be_created_fails_its_connection()
+    {
+        using RealStage stage = new(PlatformSeams.CreatePortable);
+        TestAcceptor acceptor = new();
+
+        stage.Seams.Network.Reactors[0].Connect(new AbsentFamily(), acceptor);
+
+        stage.Until(() => !acceptor.Failures.IsEmpty);
+        Assert.Empty(stage.Faults);
+    }
+
+    [Fact]
+    public void The_address_of_all_interfaces_reaches_this_machine()
+    {
+        using RealStage stage = new(PlatformSeams.CreatePortable);
+        using IListener listener = stage.Seams.Network.Listen(stage.Anywhere, new TestAcceptor());
+        TestAcceptor acceptor = new();
+
+        stage.Seams.Network.Reactors[0].Connect(new IPEndPoint(IPAddress.Any, listener.Local.Port), acceptor);
+
+        stage.Until(() => !acceptor.Peers.IsEmpty);
+        Assert.Equal(listener.Local, acceptor.Only.Connection.Remote);
+    }
+
+    /// <summary>Like an IPv6 address on a machine without IPv6.</summary>
+    private sealed class AbsentFamily() : IPEndPoint(IPAddress.Loopback, 1)
+    {
+        public override System.Net.Sockets.AddressFamily AddressFamily => System.Net.Sockets.AddressFamily.Unix;
+    }
+
+    /// <summary>Whoever sets a timer loses the processor until that has fired.</summary>
+    private sealed class PreemptingTime : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new PreemptingTimer(() => callback(state));
+    }
+
+    private sealed class PreemptingTimer(Action fire) : ITimer
+    {
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime != Timeout.InfiniteTimeSpan)
+            {
+                Thread.Sleep(dueTime);
+                Thread other = new(fire.Invoke);
+                other.Start();
+                other.Join();
+            }
+
+            return true;
+        }
+
+        public void Dispose()
+        {
+        }
+
+        public ValueTask DisposeAsync() => default;
+    }
+}
