@@ -56,8 +56,11 @@ internal sealed partial class RegistryConnection : IDisposable
             }
 
             string? pair = uri.UserInfo == "" ? Setting("basic.auth.user.info") : Uri.UnescapeDataString(uri.UserInfo);
+            // Uri removes the dot of "/contexts/.", the default context.
+            string path = uri.AbsolutePath.TrimEnd('/');
+            path += item.TrimEnd('/').EndsWith("/contexts/.", StringComparison.Ordinal) ? "/:.:" : "";
             _servers.Add((
-                $"{uri.Scheme}://{uri.Authority}{uri.AbsolutePath.TrimEnd('/')}",
+                $"{uri.Scheme}://{uri.Authority}{path}",
                 pair is not null ? new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(pair)))
                 : Setting("bearer.auth.token") is { } token ? new("Bearer", token)
                 : null));
@@ -96,6 +99,10 @@ internal sealed partial class RegistryConnection : IDisposable
     /// <summary>True for the keys that say where a registry is and how to log in.</summary>
     public static bool IsSetting(string key) =>
         key == $"{Prefix}url" || Array.Exists(Settings, name => key == name || key == Prefix + name);
+
+    /// <summary>True if both have a server with the same URL.</summary>
+    public bool SharesServerWith(RegistryConnection other) =>
+        _servers.Exists(own => other._servers.Exists(server => server.Address == own.Address));
 
     /// <summary>The path of a subject.</summary>
     public static string PathOf(string subject) => subject is "" or "." or ".."

@@ -21,7 +21,13 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
     public async Task<(int Subjects, int Versions)> RunAsync(bool force)
     {
         string? only = source.Context;
+        RequireUsableTarget();
         string[] subjects = [.. await ListSubjectsAsync(only)];
+        if (subjects is [] && only is not null)
+        {
+            throw new CommandFailure($"{source} has no subjects that you may read. Check the name of the context.");
+        }
+
         string[] contexts = [.. subjects.Select(ContextOf).Prepend(only ?? "").Distinct()];
         await ReadConfigsAsync(contexts.Concat(subjects));
         await ReadVersionsAsync(subjects);
@@ -31,6 +37,8 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
             throw new CommandFailure($"{target} has {present.Length} subjects. To import beside them, add --force.");
         }
 
+        await new OutsideReferences(source, target)
+            .RequireSameAsync([.. _pending.Values.Select(static entry => (entry.Subject, (JsonNode)entry.Json))]);
         int versions = _pending.Count;
         await SetModeAsync(contexts, "IMPORT", maxIds);
         try
@@ -63,6 +71,19 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
 
     private static string SettingPath(string kind, string scope) =>
         scope == "" ? kind : $"{kind}/{Uri.EscapeDataString(scope)}";
+
+    private void RequireUsableTarget()
+    {
+        if (source.SharesServerWith(target))
+        {
+            throw new CommandFailure($"{source} is both the source and the target. Name the target with --url.");
+        }
+
+        if (source.Context is { Length: > 0 } from && target.Context is { } to && from != to)
+        {
+            throw new CommandFailure($"The context {from} keeps its name. Remove /contexts from the target's URL.");
+        }
+    }
 
     /// <param name="context">Null for all contexts.</param>
     private async Task<IEnumerable<string>> ListSubjectsAsync(string? context)
