@@ -172,6 +172,25 @@ public class ValidationTests
     }
 
     [Fact]
+    public void A_body_with_a_duplicate_id_must_fit_the_schema_of_its_own_subject()
+    {
+        RecordBatchBuilder foreign = new(SimulatedRegistry.Codecs, 1 << 20);
+        foreign.Reset(new RecordBatchTemplate());
+        foreach ((string subject, string schema) in new[] { ("t-value", "'boolean'"), ("u-value", "'string'") })
+        {
+            foreign.TryAppend(
+                0,
+                Bytes($"{{'keytype':'SCHEMA','subject':'{subject}','version':1,'magic':1}}"),
+                Bytes(Body(schema, "'id':7,")));
+        }
+
+        Assert.Equal(0, Produce(foreign.Build(), "_schemas", node: 3).ErrorCode);
+        Create("t", 2, $"{Bodies}=true");
+        Assert.Equal(
+            (ErrorCode.None, ErrorCode.InvalidRecord), (ErrorOf(Value(7, [1])), ErrorOf(Value(7, [2, (byte)'x']))));
+    }
+
+    [Fact]
     public void A_header_counts_also_after_a_valid_record_with_the_same_id()
     {
         Create("t", 2, $"{Ids}=true");
@@ -234,10 +253,12 @@ public class ValidationTests
 
     private ErrorCode ErrorOf(byte[] value) => (ErrorCode)Produce(Batch(CompressionType.None, [value])).ErrorCode;
 
-    private Result Produce(Memory<byte> batch) => _nodes[1].Send<ProduceResponse>(new ProduceRequest
-    {
-        Acks = -1,
-        TimeoutMs = 3000,
-        TopicData = [new() { Name = "t", TopicId = _topicId, PartitionData = [new() { Records = batch }] }],
-    }).Responses.First().PartitionResponses[0];
+    /// <summary>The topic must be the one that was created last.</summary>
+    private Result Produce(Memory<byte> batch, string topic = "t", int node = 2) =>
+        _nodes[node - 1].Send<ProduceResponse>(new ProduceRequest
+        {
+            Acks = -1,
+            TimeoutMs = 3000,
+            TopicData = [new() { Name = topic, TopicId = _topicId, PartitionData = [new() { Records = batch }] }],
+        }).Responses.First().PartitionResponses[0];
 }

@@ -9,4 +9,7 @@ internal sealed record KnownSchema(HashSet<string> Subjects)
 
     /// <summary>Why the schema cannot be parsed.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>By subject, other schemas to which a former registry gave this id. Usually null.</summary>
+    public Dictionary<string, KnownSchema>? Duplicates { get; init; }
 }

@@ -50,11 +50,30 @@ internal sealed class KnownSchemas(RegistryState state)
                 [.. versions.SelectMany(version => aliases[version.Subject].Append(version.Subject.Name))];
             KnownSchema schema = before is null ? new(subjects) : before with { Subjects = subjects };
             _size += EntrySize * (subjects.Count - (before?.Subjects.Count ?? 0L));
-            found[tag] = _schemas[tag] =
-                parses && schema is { Codec: null, Problem: null } ? Parse(schema, versions[0], deadline) : schema;
+            found[tag] = _schemas[tag] = parses && schema is { Codec: null, Problem: null }
+                ? Parse(schema, versions[0], deadline) with { Duplicates = ParseDuplicates(schema, versions, deadline) }
+                : schema;
         }
 
         return found;
+    }
+
+    /// <summary>Deserializers name the subject when they look an id up, and get the schema that it has.</summary>
+    private Dictionary<string, KnownSchema>? ParseDuplicates(
+        KnownSchema schema, List<SchemaVersion> versions, Deadline deadline)
+    {
+        Guid winner = versions[0].ReadContent().ComputeGuid();
+        Dictionary<string, KnownSchema>? duplicates = null;
+        foreach (SchemaVersion version in versions.DistinctBy(static version => version.Subject).Skip(1))
+        {
+            deadline.ThrowIfExpired();
+            if (version.ReadContent().ComputeGuid() != winner)
+            {
+                (duplicates ??= [])[version.Subject.Name] = Parse(schema, version, deadline);
+            }
+        }
+
+        return duplicates;
     }
 
     private KnownSchema Parse(KnownSchema schema, SchemaVersion version, Deadline deadline)

@@ -99,6 +99,11 @@ internal struct RecordCheck(
         }
 
         deadline!.ThrowIfExpired();
+        if (isByTopic && schema.Duplicates?.GetValueOrDefault(SubjectOf(Part)) is { } own)
+        {
+            schema = own;
+        }
+
         schema.Codec?.Validate(data, BudgetFor(data));
         return schema.Codec is null ? $"the {Part} has schema {tag}, which cannot be read: {schema.Problem}" : null;
     }
