@@ -31,6 +31,9 @@ public abstract class ParsedSchema
     /// </summary>
     public string Numbering { get; private protected set; } = "";
 
+    /// <summary>Several imports define a name that the schema uses, so their order decides its meaning.</summary>
+    public bool DependsOnImportOrder { get; private protected set; }
+
     /// <exception cref="InvalidSchemaException">The text is no valid schema, or exceeds a limit.</exception>
     public static ParsedSchema Parse(
         SchemaFormat format, string text, IReadOnlyList<SchemaImport>? imports = null, WorkBudget? budget = null)

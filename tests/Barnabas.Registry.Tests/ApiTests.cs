@@ -88,6 +88,33 @@ public class ApiTests
         _registry.Refuses(40403, "POST /subjects/c", Body(Map, Proto));
     }
 
+    [Theory]
+    [InlineData("G", "3")]
+    [InlineData("F", "4")]
+    public void The_order_of_references_counts_only_if_they_define_the_same_name(string name, string id)
+    {
+        const string F = "{'name':'f','subject':'f','version':1}";
+        const string G = "{'name':'g','subject':'g','version':1}";
+        _registry.Register("f", Named);
+        _registry.Register("g", $"{{'type':'fixed','name':'{name}','size':2}}");
+        Assert.Equal("3", _registry.Register("a", "['F']", $"'references':[{F},{G}],"));
+        Assert.Equal(id, _registry.Register("b", "['F']", $"'references':[{G},{F}],"));
+    }
+
+    [Theory]
+    [InlineData("g", "3")]
+    [InlineData("./f", "4")]
+    public void The_order_of_references_counts_only_if_a_ref_matches_several(string name, string id)
+    {
+        const string Json = "'schemaType':'JSON',";
+        const string F = "{'name':'f','subject':'f','version':1}";
+        string other = $"{{'name':'{name}','subject':'g','version':1}}";
+        _registry.Register("f", "{'type':'string'}", Json);
+        _registry.Register("g", "{'type':'number'}", Json);
+        Assert.Equal("3", _registry.Register("a", "{'$ref':'./f'}", $"{Json}'references':[{F},{other}],"));
+        Assert.Equal(id, _registry.Register("b", "{'$ref':'./f'}", $"{Json}'references':[{other},{F}],"));
+    }
+
     [Fact]
     public void The_registration_of_a_descriptor_is_answered_with_it()
     {

@@ -28,13 +28,13 @@ internal sealed class Candidate
         try
         {
             ParsedSchema parsed = _loader.Parse(Sent, subject.Context);
-            Fingerprint = Sent.Fingerprint(subject.Context, parsed.NormalizedText);
+            Fingerprint = Sent.Fingerprint(subject.Context, parsed);
             _parsed = parsed;
         }
         catch (InvalidSchemaException failure)
         {
             // It can still be found, if another registry has stored it.
-            Fingerprint = Sent.Fingerprint(subject.Context, Sent.Text);
+            Fingerprint = Sent.Fingerprint(subject.Context, parsed: null);
             _failure = failure;
         }
 
@@ -69,6 +69,7 @@ internal sealed class Candidate
 
         string? cause = versions.FindLast(IsRenumberedBy) is { } other
             ? $"version {other.Version} has other message indexes, because of where the entry types of maps are"
+                + (Read(other).Text.Contains("map_entry", StringComparison.Ordinal) ? "" : "; normalize=true finds it")
             : _failure?.Message;
         throw new RegistryException(
             RegistryError.SchemaNotFound, cause is null ? "Schema not found" : $"Schema not found: {cause}");

@@ -61,11 +61,14 @@ internal sealed record SchemaContent(
     }
 
     /// <summary>Equal for the same schema in the same context, whatever its metadata and rules.</summary>
-    public string Fingerprint(string context, string normalizedText)
+    /// <param name="parsed">Null if it cannot be parsed; then the text identifies it.</param>
+    public string Fingerprint(string context, ParsedSchema? parsed)
     {
-        IEnumerable<string> references = References.OrderBy(static reference => reference.Name, StringComparer.Ordinal)
+        bool keepsOrder = parsed is { DependsOnImportOrder: true };
+        IEnumerable<string> references = References
+            .OrderBy(reference => keepsOrder ? "" : reference.Name, StringComparer.Ordinal)
             .SelectMany(reference => new[] { reference.Name, reference.KeyIn(context).ToString() });
-        string[] parts = [context, Type, normalizedText, .. references];
+        string[] parts = [context, Type, parsed?.NormalizedText ?? Text, .. references];
         return Convert.ToBase64String(SHA256.HashData(parts.ToJson().ToBytes()));
     }
 

@@ -59,7 +59,7 @@ internal sealed class SchemaIndex(Func<VersionKey, SchemaVersion?> find)
         }
 
         SchemaContent content = version.ReadContent();
-        version.Fingerprint = content.Fingerprint(version.Subject.Context, content.Text);
+        version.Fingerprint = content.Fingerprint(version.Subject.Context, parsed: null);
         return version;
     }
 
@@ -84,11 +84,11 @@ internal sealed class SchemaIndex(Func<VersionKey, SchemaVersion?> find)
             try
             {
                 ParsedSchema parsed = new SchemaLoader(find, checkpoint).Parse(content, context);
-                version.Fingerprint = content.Fingerprint(context, parsed.NormalizedText);
+                version.Fingerprint = content.Fingerprint(context, parsed);
             }
             catch (InvalidSchemaException)
             {
-                version.Fingerprint = content.Fingerprint(context, content.Text);
+                version.Fingerprint = content.Fingerprint(context, parsed: null);
             }
         }
 

@@ -108,9 +108,18 @@ internal sealed class AvroSchema : ParsedSchema
     private AvroType? Find(string name)
     {
         _budget.Spend((_visible.Count + 1L) * (WorkBudget.NodeSteps + (name.Length / 8)));
-        return _defined.GetValueOrDefault(name) ?? _visible
-            .Select(import => ((AvroSchema)import.Schema)._defined.GetValueOrDefault(name))
-            .FirstOrDefault(static type => type is not null);
+        if (_defined.TryGetValue(name, out AvroType? own))
+        {
+            return own;
+        }
+
+        List<AvroType> imported =
+        [
+            .. _visible.Select(import => ((AvroSchema)import.Schema)._defined.GetValueOrDefault(name))
+                .OfType<AvroType>(),
+        ];
+        DependsOnImportOrder |= imported.Exists(type => type != imported[0]);
+        return imported.FirstOrDefault();
     }
 
     private AvroType ReadUnion(JsonElement source, string space)

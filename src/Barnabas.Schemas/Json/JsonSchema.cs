@@ -314,9 +314,11 @@ internal sealed class JsonSchema : ParsedSchema
             return Find("#", fragment);
         }
 
-        if (_visible.Find(import => import.Name == address || import.Name == relative || import.Name == absolute)
-            is { Schema: JsonSchema imported })
+        List<SchemaImport> matches =
+            _visible.FindAll(import => import.Name == address || import.Name == relative || import.Name == absolute);
+        if (matches is [{ Schema: JsonSchema imported }, ..])
         {
+            DependsOnImportOrder |= matches.Exists(other => other.Schema != imported);
             JsonSchemaNode? node = imported.Find("#", fragment);
             imported.ResolveLinks();
             return node;

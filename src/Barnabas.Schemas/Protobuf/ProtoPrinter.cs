@@ -123,7 +123,12 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoNames? names)
         }
 
         WireMessage known = new OptionEncoder(names, scope.FullName).Encode(kind, options, out List<string> unknown);
-        return [.. new OptionDecoder(names).Decode(kind, known), .. unknown.Order(StringComparer.Ordinal)];
+        // By name only: the values of a repeated option keep their order.
+        return
+        [
+            .. new OptionDecoder(names).Decode(kind, known),
+            .. unknown.OrderBy(static option => option.Split('=', 2)[0], StringComparer.Ordinal),
+        ];
     }
 
     private void Block(string head, Action writeBody)
