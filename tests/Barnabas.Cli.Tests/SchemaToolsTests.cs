@@ -83,6 +83,25 @@ public sealed class SchemaToolsTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_property_selects_the_numbering_on_which_readers_disagree()
+    {
+        string[] schema =
+        [
+            "value.schema=syntax = 'proto3'; message O { repeated MEntry m = 1; "
+            + "message MEntry { option map_entry = true; string key = 1; string value = 2; } "
+            + "message A { int32 a = 1; } message B { int32 b = 1; } }",
+            "value.schema.full.name=O.B",
+        ];
+        Assert.Contains("readers disagree on the index of O.B", Produce("{'b':1}\n", schema).Error);
+        Assert.Contains("must be declared", Produce("{'b':1}\n", [.. schema, "protobuf.map.entries=java"]).Error);
+        AssertProduced("{'b':1}", [.. schema, "protobuf.map.entries=none"]);
+        ToolResult read =
+            Consume("--decode", "--property", Urls, "--property", "protobuf.map.entries=none", "--max-messages", "1");
+        Assert.Equal("{'b':1}\n", read.Output.Replace('"', '\''));
+        Assert.DoesNotContain("ambiguous", read.Error);
+    }
+
+    [Fact]
     public void Mistakes_are_named_and_register_nothing()
     {
         AssertRefused("Set value.schema, value.schema.file");

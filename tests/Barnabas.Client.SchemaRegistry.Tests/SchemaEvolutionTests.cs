@@ -34,20 +34,6 @@ public sealed class SchemaEvolutionTests : IDisposable
     }
 
     [Fact]
-    public async Task The_index_counts_the_map_entries_that_the_latest_version_declares()
-    {
-        await _registry.RegisterAsync("baskets-value", new Schema(SchemaType.Protobuf, """
-            package shop;
-            message Basket { repeated CountsEntry counts = 1;
-              message CountsEntry { option map_entry = true; string key = 1; int32 value = 2; } message Gift {} }
-            """));
-        byte[] written = await SchemaSerdes
-            .Protobuf<Basket.Types.Gift>(_registry, new SchemaSerdeOptions { UseLatestVersion = true })
-            .WriteAsync("baskets", new Basket.Types.Gift());
-        Assert.Equal([4, 0, 2], written[5..]);
-    }
-
-    [Fact]
     public async Task Map_entries_are_registered_last_if_they_would_shift_the_index()
     {
         await SchemaSerdes.Protobuf<Basket.Types.Gift>(_registry).WriteAsync("gifts", new Basket.Types.Gift());

@@ -38,6 +38,21 @@ public class ParsingTests
     public void Size_and_nesting_are_limited(SchemaFormat format, string part, int count, string cause) =>
         A_malformed_schema_is_refused_with_the_cause(format, string.Concat(Enumerable.Repeat(part, count)), cause);
 
+    [Theory]
+    [InlineData("string k = 1; string v = 2;")]
+    [InlineData("string key = 1; repeated string value = 2;")]
+    [InlineData("string key = 1; string value = 2; message Inner {}")]
+    public void An_entry_type_that_no_map_has_is_not_taken_for_one(string body) =>
+        A_malformed_schema_is_refused_with_the_cause(
+            SchemaFormat.Protobuf,
+            $"message M {{ repeated MEntry m = 1; message MEntry {{ option map_entry = true; {body} }} }}",
+            "is not that map");
+
+    [Fact]
+    public void The_values_of_an_unknown_option_keep_their_order() => Assert.Contains(
+        "[(a) = 2, (a) = 1, (b) = 0]",
+        Parse(SchemaFormat.Protobuf, "message M { int32 f = 1 [(b) = 0, (a) = 2, (a) = 1]; }").NormalizedText);
+
     [Fact]
     public void The_order_of_extensions_makes_no_difference()
     {

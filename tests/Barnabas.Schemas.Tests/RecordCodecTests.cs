@@ -254,6 +254,35 @@ public class RecordCodecTests
     }
 
     [Theory]
+    [InlineData(MapEntryCounting.None, "0400000807")]
+    [InlineData(MapEntryCounting.Declared, "0400020807")]
+    [InlineData(MapEntryCounting.All, "0400040807")]
+    public void An_ambiguous_index_is_written_only_by_a_chosen_numbering(MapEntryCounting counting, string hex)
+    {
+        RecordCodec open = Samples.Codec(Protobuf, """
+            syntax = 'proto3';
+            message O { repeated KEntry k = 1; map<int32, int32> m = 2;
+              message KEntry { option map_entry = true; int32 key = 1; int32 value = 2; }
+              message A { int32 a = 1; } message B { int32 b = 1; } }
+            """);
+        Assert.Contains("readers disagree on the index of O.A", Refusal(() => Encode(open, "{'a':7}", "O.A")));
+        RecordCodec codec = open.With(counting);
+        byte[] data = Encode(codec, "{'a':7}", "O.A");
+        Assert.Equal((hex, "{'a':7}", null), (Convert.ToHexString(data), Decode(codec, data), codec.AmbiguityOf(data)));
+        Assert.Contains("no message O.KEntry", Refusal(() => Encode(codec, "{}", "O.KEntry")));
+    }
+
+    [Fact]
+    public void A_schema_that_is_stored_as_a_descriptor_reads_records()
+    {
+        RecordCodec codec = Samples.Codec(
+            Protobuf, Samples.Parse(Protobuf, "message M { map<string, int32> m = 1; }").SerializedText);
+        byte[] data = Encode(codec, "{'m':{'a':1}}");
+        Validate(codec, data);
+        Assert.Equal("{'m':{'a':1}}", Decode(codec, data));
+    }
+
+    [Theory]
     [InlineData("001A0208011A021002", "{'m':{'a':1,'b':2}}")]
     [InlineData("001A0208012007", "{'n':7}")]
     [InlineData("001A02080120071A021002", "{'m':{'b':2}}")]

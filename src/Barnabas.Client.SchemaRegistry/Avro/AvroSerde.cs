@@ -67,10 +67,10 @@ internal abstract class AvroSerde<T>(SchemaRegistryClient registry, SchemaSerdeO
             AvroSchema.Parse(type.Schema.Text), await ParseAsync(registered, cancellation).ConfigureAwait(false));
 
     protected override async ValueTask<byte[]?> SelectorAsync(
-        TypeSchema type, Schema registered, CancellationToken cancellation)
+        TypeSchema type, RegisteredSchema registered, CancellationToken cancellation)
     {
-        if (registered.Type != SchemaType.Avro
-            || await ParseAsync(registered, cancellation).ConfigureAwait(false) is not UnionSchema union)
+        if (registered.Schema.Type != SchemaType.Avro
+            || await ParseAsync(registered.Schema, cancellation).ConfigureAwait(false) is not UnionSchema union)
         {
             return null;
         }

@@ -19,14 +19,13 @@ internal static class MessageIndexes
     /// The file to register. Some readers count the entry types of maps and others do not, so these are moved last if
     /// that makes a difference for this message.
     /// </summary>
-    public static ByteString FileOf(MessageDescriptor descriptor)
-    {
-        if (PathTo(descriptor).Sum(EntriesBefore) == 0)
-        {
-            return descriptor.File.SerializedData;
-        }
+    public static ByteString FileOf(MessageDescriptor descriptor) =>
+        PathTo(descriptor).Sum(EntriesBefore) == 0 ? descriptor.File.SerializedData : WithEntriesLast(descriptor.File);
 
-        FileDescriptorProto file = FileDescriptorProto.Parser.ParseFrom(descriptor.File.SerializedData);
+    /// <summary>This form has the indexes of the .proto text, so a registry can find that text by it.</summary>
+    public static ByteString WithEntriesLast(FileDescriptor descriptor)
+    {
+        FileDescriptorProto file = FileDescriptorProto.Parser.ParseFrom(descriptor.SerializedData);
         MoveEntriesLast(file.MessageType);
         return file.ToByteString();
     }

@@ -1,4 +1,6 @@
 using System.Buffers.Text;
+using System.Globalization;
+using Barnabas.Schemas;
 using Google.Protobuf.Reflection;
 
 namespace Barnabas.Client.SchemaRegistry;
@@ -11,56 +13,42 @@ namespace Barnabas.Client.SchemaRegistry;
 internal static class MessagePositions
 {
     /// <summary>Returns the position of each message type by its full name.</summary>
-    public static Dictionary<string, string> Of(string schema)
+    /// <param name="counting">Null for the entry types that a text declares, and none of a descriptor.</param>
+    public static Dictionary<string, string> Of(string schema, MapEntryCounting? counting = null)
     {
         byte[] descriptor = new byte[schema.Length];
         return Convert.TryFromBase64String(schema, descriptor, out int length)
-            ? OfDescriptor(FileDescriptorProto.Parser.ParseFrom(descriptor, 0, length))
-            : OfText(schema);
+            ? OfDescriptor(
+                FileDescriptorProto.Parser.ParseFrom(descriptor, 0, length), counting ?? MapEntryCounting.None)
+            : OfText(schema, counting ?? MapEntryCounting.Declared);
     }
 
-    /// <summary>
-    /// Returns the indexes of a message in a valid text, counting the map entries that it declares. Null if the message
-    /// is missing or has moved among the other messages, and for a descriptor.
-    /// </summary>
-    public static List<int>? WithEntries(string schema, MessageDescriptor message)
-    {
-        if (Base64.IsValid(schema))
-        {
-            return null;
-        }
+    /// <summary>Returns the indexes of a message type; empty if the schema lacks it.</summary>
+    public static List<int> IndexesOf(string name, string schema, MapEntryCounting counting) =>
+        Of(schema, counting).TryGetValue(name, out string? position)
+            ? [.. position.Split('.').Select(static index => int.Parse(index, CultureInfo.InvariantCulture))]
+            : [];
 
-        Schemas.ProtoType scope = Schemas.ProtoFile.Parse(schema).Root;
-        List<int> indexes = [];
-        foreach (int index in MessageIndexes.Of(message))
-        {
-            List<Schemas.ProtoType> declared = scope.Types.FindAll(static type => !type.IsEnum);
-            if (declared.Where(static type => !type.IsMapEntry).ElementAtOrDefault(index) is not { } inner)
-            {
-                return null;
-            }
+    /// <summary>True if the entry types of maps that the schema declares shift the indexes of a message type.</summary>
+    public static bool IsAmbiguous(string name, string schema) =>
+        (Base64.IsValid(schema) || schema.Contains("map_entry", StringComparison.Ordinal))
+        && !IndexesOf(name, schema, MapEntryCounting.Declared)
+            .SequenceEqual(IndexesOf(name, schema, MapEntryCounting.None));
 
-            indexes.Add(declared.IndexOf(inner));
-            scope = inner;
-        }
-
-        return scope.FullName == $".{message.FullName}" ? indexes : null;
-    }
-
-    private static Dictionary<string, string> OfText(string text)
+    private static Dictionary<string, string> OfText(string text, MapEntryCounting counting)
     {
         try
         {
-            return Schemas.ProtoFile.Parse(text).MessagePaths().DistinctBy(static path => path.Message.FullName)
+            return ProtoFile.Parse(text).MessagePaths(counting).DistinctBy(static path => path.Message.FullName)
                 .ToDictionary(static path => path.Message.FullName[1..], static path => string.Join('.', path.Path));
         }
-        catch (Schemas.InvalidSchemaException failure)
+        catch (InvalidSchemaException failure)
         {
             throw new FormatException($"The registered schema cannot be read: {failure.Message}", failure);
         }
     }
 
-    private static Dictionary<string, string> OfDescriptor(FileDescriptorProto file)
+    private static Dictionary<string, string> OfDescriptor(FileDescriptorProto file, MapEntryCounting counting)
     {
         Dictionary<string, string> positions = new(StringComparer.Ordinal);
         Add(file.MessageType, file.Package.Length > 0 ? file.Package + "." : "", "");
@@ -68,9 +56,9 @@ internal static class MessagePositions
 
         void Add(IEnumerable<DescriptorProto> messages, string outer, string position)
         {
-            // Map fields have a message type that the text of the file does not mention.
             int index = 0;
-            foreach (DescriptorProto message in messages.Where(static proto => proto.Options?.MapEntry != true))
+            foreach (DescriptorProto message in messages.Where(proto =>
+                counting != MapEntryCounting.None || proto.Options?.MapEntry != true))
             {
                 positions[outer + message.Name] = $"{position}{index}";
                 Add(message.NestedType, $"{outer}{message.Name}.", $"{position}{index}.");

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Barnabas.Schemas;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
@@ -11,6 +12,10 @@ namespace Barnabas.Client.SchemaRegistry;
 internal sealed class ProtobufSerde<T> : SchemaSerde<T>
     where T : class, IMessage<T>, new()
 {
+    private const string Remedies =
+        "Register the schema normalized, or set SchemaSerdeOptions.ProtobufMapEntries: Declared for readers in Java "
+        + "and Python, None for JavaScript. Readers in .NET accept both.";
+
     private readonly MessageParser<T> _parser = new(static () => new T());
     private readonly MessageDescriptor _descriptor = new T().Descriptor;
     private readonly TypeSchema _schema;
@@ -21,6 +26,7 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
         _schema = new TypeSchema(
             _descriptor.FullName, new Schema(SchemaType.Protobuf, MessageIndexes.FileOf(_descriptor).ToBase64()));
         OwnSelector = MessageIndexes.Encode(MessageIndexes.Of(_descriptor));
+        SelectorNeedsStoredSchema = Options.ProtobufMapEntries is not null && _descriptor.ContainingType is not null;
     }
 
     public override T Deserialize(ReadOnlySpan<byte> data, in SerializationContext context)
@@ -37,10 +43,10 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
         TypeSchema type, string subject, CancellationToken cancellation) =>
         await FormAsync(type.Schema.Text, WellKnownImports.Contains, cancellation).ConfigureAwait(false);
 
-    // Other serializers leave map entries in place, and some register well-known files like any other.
+    // Map entries may be in place or last, and some serializers register well-known files like any other.
     protected override IEnumerable<Func<Task<Schema>>> OtherForms(CancellationToken cancellation)
     {
-        foreach (string text in new[] { _schema.Schema.Text, _descriptor.File.SerializedData.ToBase64() }.Distinct())
+        foreach (string text in TextsOf(_descriptor.File).Prepend(_schema.Schema.Text).Distinct())
         {
             if (text != _schema.Schema.Text)
             {
@@ -61,20 +67,58 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
             && MessagePositions.Of(registered.Text).GetValueOrDefault(type.Name)
                 == MessagePositions.Of(type.Schema.Text)[type.Name]);
 
-    // Map entries that the registered text declares count in the indexes.
+    protected override byte[] SelectorIn(RegisteredSchema registered)
+    {
+        if (_descriptor.ContainingType is null)
+        {
+            return OwnSelector;
+        }
+
+        if (Options.ProtobufMapEntries is { } counting)
+        {
+            return MessageIndexes.Encode(IndexesIn(registered, counting));
+        }
+
+        // Not refused, because existing programs rely on it, and it is right for some readers.
+        if (MessagePositions.IsAmbiguous(_descriptor.FullName, registered.Schema.Text))
+        {
+            Console.Error.WriteLine($"Warning: {AmbiguityIn(registered)} Some will misread the records. {Remedies}");
+        }
+
+        return OwnSelector;
+    }
+
+    // The message has its own position, apart from map entries that the registered text declares.
     protected override ValueTask<byte[]?> SelectorAsync(
-        TypeSchema type, Schema registered, CancellationToken cancellation) =>
-        new(registered.Type == SchemaType.Protobuf
-            && MessagePositions.WithEntries(registered.Text, _descriptor) is { } indexes
-                ? MessageIndexes.Encode(indexes)
-                : null);
+        TypeSchema type, RegisteredSchema registered, CancellationToken cancellation)
+    {
+        if (registered.Schema.Type != SchemaType.Protobuf
+            || !IndexesIn(registered, MapEntryCounting.None).SequenceEqual(MessageIndexes.Of(_descriptor)))
+        {
+            return default;
+        }
+
+        return Options.ProtobufMapEntries is { } counting
+            ? new(MessageIndexes.Encode(IndexesIn(registered, counting)))
+            : throw new InvalidOperationException($"{AmbiguityIn(registered)} {Remedies}");
+    }
 
     private static Schema TextOf(FileDescriptor file, IReadOnlyList<SchemaReference> references) =>
         new(SchemaType.Protobuf, file.SerializedData.ToBase64()) { References = references };
 
+    private static IEnumerable<string> TextsOf(FileDescriptor file) =>
+        new[] { file.SerializedData.ToBase64(), MessageIndexes.WithEntriesLast(file).ToBase64() }.Distinct();
+
     private static bool HasOptionalImports(FileDescriptor file) => file.Dependencies.Any(static import =>
         !WellKnownImports.IsOfProtobuf(import.Name)
         && (WellKnownImports.Contains(import.Name) || HasOptionalImports(import)));
+
+    private List<int> IndexesIn(RegisteredSchema registered, MapEntryCounting counting) =>
+        MessagePositions.IndexesOf(_descriptor.FullName, registered.Schema.Text, counting);
+
+    private string AmbiguityIn(RegisteredSchema registered) =>
+        $"Readers disagree on the index of {_descriptor.FullName} in version {registered.Version} of "
+        + $"{registered.Subject}, which declares the entry type of a map before it.";
 
     private async Task<Schema> FormAsync(string text, Func<string, bool> isBuiltIn, CancellationToken cancellation) =>
         await WithImportsAsync(_descriptor.File, isBuiltIn, cancellation).ConfigureAwait(false) with { Text = text };
@@ -98,8 +142,10 @@ internal sealed class ProtobufSerde<T> : SchemaSerde<T>
                 await Registry.RegisterAsync(import.Name, schema, cancellation).ConfigureAwait(false);
             }
 
+            IEnumerable<Func<Task<Schema>>> otherForms = TextsOf(import).Skip(1)
+                .Select(text => new Func<Task<Schema>>(() => Task.FromResult(schema with { Text = text })));
             RegisteredSchema registered =
-                await Registry.FindAsync(import.Name, schema, cancellation).ConfigureAwait(false);
+                await FindAsync(import.Name, schema, otherForms, cancellation).ConfigureAwait(false);
             references.Add(new SchemaReference(import.Name, import.Name, registered.Version));
         }
 

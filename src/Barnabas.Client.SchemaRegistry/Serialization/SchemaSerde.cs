@@ -24,6 +24,9 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
     /// <summary>The bytes after the id that select the type within its own schema.</summary>
     protected byte[] OwnSelector { get; init; } = [];
 
+    /// <summary>True if <see cref="SelectorIn"/> is also needed for a schema that this serde has registered.</summary>
+    protected bool SelectorNeedsStoredSchema { get; init; }
+
     public bool IsReady(T value, in SerializationContext context) => TryGetHeader(SchemaOf(value), context, out _);
 
     public async ValueTask PrepareAsync(T value, SerializationContext context, CancellationToken cancellation) =>
@@ -70,11 +73,36 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         TypeSchema type, Schema registered, CancellationToken cancellation) =>
         new(registered.Type == type.Schema.Type);
 
+    /// <summary>Returns the bytes that select the type in a registered schema that equals its own, or fits.</summary>
+    protected virtual byte[] SelectorIn(RegisteredSchema registered) => OwnSelector;
+
     /// <summary>
     /// Returns the bytes that select a type in a schema that does not fit as it is, such as a union; null if none do.
     /// </summary>
     protected virtual ValueTask<byte[]?> SelectorAsync(
-        TypeSchema type, Schema registered, CancellationToken cancellation) => default;
+        TypeSchema type, RegisteredSchema registered, CancellationToken cancellation) => default;
+
+    /// <summary>Looks a schema up, and if it is not found, its other forms.</summary>
+    protected async Task<RegisteredSchema> FindAsync(
+        string subject, Schema schema, IEnumerable<Func<Task<Schema>>> otherForms, CancellationToken cancellation)
+    {
+        try
+        {
+            return await Registry.FindAsync(subject, schema, cancellation).ConfigureAwait(false);
+        }
+        catch (SchemaRegistryException error) when (error.ErrorCode == SchemaNotFound)
+        {
+            foreach (Func<Task<Schema>> form in otherForms)
+            {
+                if (await TryFindAsync(subject, form, cancellation).ConfigureAwait(false) is { } found)
+                {
+                    return found;
+                }
+            }
+
+            throw;
+        }
+    }
 
     private bool TryGetHeader(
         TypeSchema type, in SerializationContext context, [NotNullWhen(true)] out Header? header) =>
@@ -91,42 +119,35 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
         int deletions = Registry.Deletions;
         (int id, byte[] selector) = Options.UseLatestVersion
             ? await LatestAsync(subject, type, cancellation).ConfigureAwait(false)
-            : (await OwnIdAsync(subject, type, cancellation).ConfigureAwait(false), OwnSelector);
+            : await OwnAsync(subject, type, cancellation).ConfigureAwait(false);
         return _headers[(context.Topic, context.IsKey, type)] = new Header(id, selector, deletions);
     }
 
-    private async Task<int> OwnIdAsync(string subject, TypeSchema type, CancellationToken cancellation)
+    private async Task<(int Id, byte[] Selector)> OwnAsync(
+        string subject, TypeSchema type, CancellationToken cancellation)
     {
         Schema schema = await ResolveAsync(type, subject, cancellation).ConfigureAwait(false);
         if (Options.AutoRegister)
         {
-            return await Registry.RegisterAsync(subject, schema, cancellation).ConfigureAwait(false);
-        }
-
-        try
-        {
-            return (await Registry.FindAsync(subject, schema, cancellation).ConfigureAwait(false)).Id;
-        }
-        catch (SchemaRegistryException error) when (error.ErrorCode == SchemaNotFound)
-        {
-            foreach (Func<Task<Schema>> form in OtherForms(cancellation))
+            int id = await Registry.RegisterAsync(subject, schema, cancellation).ConfigureAwait(false);
+            if (!SelectorNeedsStoredSchema)
             {
-                if (await OtherIdAsync(subject, form, cancellation).ConfigureAwait(false) is { } id)
-                {
-                    return id;
-                }
+                return (id, OwnSelector);
             }
-
-            throw;
         }
+
+        RegisteredSchema found =
+            await FindAsync(subject, schema, OtherForms(cancellation), cancellation).ConfigureAwait(false);
+        return (found.Id, SelectorIn(found));
     }
 
-    private async Task<int?> OtherIdAsync(string subject, Func<Task<Schema>> form, CancellationToken cancellation)
+    private async Task<RegisteredSchema?> TryFindAsync(
+        string subject, Func<Task<Schema>> form, CancellationToken cancellation)
     {
         try
         {
             Schema other = await form().ConfigureAwait(false);
-            return (await Registry.FindAsync(subject, other, cancellation).ConfigureAwait(false)).Id;
+            return await Registry.FindAsync(subject, other, cancellation).ConfigureAwait(false);
         }
         catch (SchemaRegistryException error) when (error.Status == HttpStatusCode.NotFound)
         {
@@ -141,10 +162,10 @@ internal abstract class SchemaSerde<T>(SchemaRegistryClient registry, SchemaSerd
             await Registry.GetVersionAsync(subject, cancellation: cancellation).ConfigureAwait(false);
         if (await FitsAsync(type, latest.Schema, cancellation).ConfigureAwait(false))
         {
-            return (latest.Id, OwnSelector);
+            return (latest.Id, SelectorIn(latest));
         }
 
-        return await SelectorAsync(type, latest.Schema, cancellation).ConfigureAwait(false) is { } selector
+        return await SelectorAsync(type, latest, cancellation).ConfigureAwait(false) is { } selector
             ? (latest.Id, selector)
             : throw new InvalidOperationException(
                 $"Values of {type.Name} cannot be written with the latest schema of {subject}, version "

@@ -1,3 +1,5 @@
+using Barnabas.Schemas;
+
 namespace Barnabas.Client.SchemaRegistry;
 
 /// <summary>Options for registering schemas; the defaults are Confluent's.</summary>
@@ -22,6 +24,13 @@ public sealed record SchemaSerdeOptions
     /// with such a type; with Protobuf it must have the message type at the same position.
     /// </summary>
     public bool UseLatestVersion { get; init; }
+
+    /// <summary>
+    /// Whose numbering to write for a Protobuf message that is nested beside a map. With null, the default, a latest
+    /// version is refused if its readers disagree on the index. A schema that is found by its content gets the
+    /// numbering <see cref="MapEntryCounting.None"/> then, with a warning on standard error.
+    /// </summary>
+    public MapEntryCounting? ProtobufMapEntries { get; init; }
 
     /// <summary>
     /// Whether generated JSON schemas allow other properties. A closed schema can gain a property under BACKWARD

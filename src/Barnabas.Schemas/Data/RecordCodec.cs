@@ -48,6 +48,12 @@ public abstract class RecordCodec
     /// <summary>What the data of this size may take to be checked.</summary>
     public static long StepsFor(long bytes) => StepsMin + (StepsPerByte * bytes);
 
+    /// <summary>
+    /// A codec that reads and writes the indexes of Protobuf messages by one numbering. Without one, all are tried in
+    /// reading, and a message is not written if the entry types that its schema declares make its index ambiguous.
+    /// </summary>
+    public virtual RecordCodec With(MapEntryCounting counting) => this;
+
     /// <summary>The full name of the record or message, or the title of a JSON Schema; null if there is none.</summary>
     public abstract string? NameOf(ReadOnlySpan<byte> data);
 

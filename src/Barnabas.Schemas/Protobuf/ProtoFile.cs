@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+
 namespace Barnabas.Schemas;
 
 /// <summary>The declarations of a .proto file.</summary>
@@ -17,11 +19,23 @@ public sealed record ProtoFile(
     /// All messages in the order of declaration, each with the indexes by which records name it: its place among the
     /// messages of the file, then among those inside that one, and so on.
     /// </summary>
-    public IEnumerable<(ProtoType Message, int[] Path)> MessagePaths() => MessagePaths(Root, []);
+    public IEnumerable<(ProtoType Message, int[] Path)> MessagePaths() => MessagePaths(MapEntryCounting.Declared);
 
-    private static IEnumerable<(ProtoType Message, int[] Path)> MessagePaths(ProtoType scope, int[] outer) =>
-        scope.Types.Where(static type => !type.IsEnum).SelectMany((type, index) =>
-            MessagePaths(type, [.. outer, index]).Prepend((type, [.. outer, index])));
+    /// <inheritdoc cref="MessagePaths()"/>
+    public IEnumerable<(ProtoType Message, int[] Path)> MessagePaths(MapEntryCounting counting) =>
+        MessagePaths(Root, [], counting);
+
+    /// <summary>True for a descriptor in base64. No declaration is valid base64.</summary>
+    internal static bool IsDescriptor(string schema) => !schema.Contains(' ') && Base64.IsValid(schema);
+
+    /// <summary>The .proto text of a descriptor in base64, with the custom options that the names declare.</summary>
+    internal static string TextOfDescriptor(string schema, ProtoNames names) => new ProtoPrinter(
+        new DescriptorReader(WireMessage.Parse(Convert.FromBase64String(schema)), names).Read(), names: null).Print();
+
+    private static IEnumerable<(ProtoType Message, int[] Path)> MessagePaths(
+        ProtoType scope, int[] outer, MapEntryCounting counting) =>
+        scope.MessagesByIndex(counting).SelectMany((type, index) =>
+            type is null ? [] : MessagePaths(type, [.. outer, index], counting).Prepend((type, [.. outer, index])));
 
     /// <param name="Modifier">Empty, or a word and a space.</param>
     public sealed record Import(string Path, string Modifier);

@@ -43,6 +43,12 @@ public sealed class ProtoType(string fullName, bool isEnum = false)
     /// <summary>The types inside this one, at any depth.</summary>
     public IEnumerable<ProtoType> Descendants() => Types.SelectMany(static type => type.Descendants().Prepend(type));
 
+    /// <summary>The messages directly inside this type, by index; null for the entry type of a map field.</summary>
+    internal IEnumerable<ProtoType?> MessagesByIndex(MapEntryCounting counting) => Enumerable
+        .Repeat<ProtoType?>(
+            null, counting == MapEntryCounting.All ? Fields.Count(static map => map.KeyType is not null) : 0)
+        .Concat(Types.Where(type => !type.IsEnum && !(type.IsMapEntry && counting == MapEntryCounting.None)));
+
     public sealed record NumberRange(int First, int Last)
     {
         public List<string> Options { get; init; } = [];

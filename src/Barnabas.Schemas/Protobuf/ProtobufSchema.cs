@@ -1,5 +1,3 @@
-using System.Buffers.Text;
-
 namespace Barnabas.Schemas;
 
 /// <summary>A .proto file whose declarations are checked and whose type names are resolved.</summary>
@@ -54,20 +52,18 @@ internal sealed class ProtobufSchema : ParsedSchema
     /// <summary>The own names and those of public imports.</summary>
     public ProtoNames Exported { get; }
 
-    /// <summary>Reads a .proto file or a descriptor in base64. No declaration is valid base64.</summary>
+    /// <summary>Reads a .proto file or a descriptor in base64.</summary>
     public static ProtobufSchema Read(string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget)
     {
-        if (text.Contains(' ') || !Base64.IsValid(text))
+        if (!ProtoFile.IsDescriptor(text))
         {
             return new ProtobufSchema(text, imports, budget);
         }
 
         // Custom options can only be named once the imports and the file's own extensions are known.
-        WireMessage descriptor = WireMessage.Parse(Convert.FromBase64String(text));
         return With(With(new ProtoNames(budget))._visible);
 
-        ProtobufSchema With(ProtoNames names) => new(
-            new ProtoPrinter(new DescriptorReader(descriptor, names).Read(), names: null).Print(), imports, budget);
+        ProtobufSchema With(ProtoNames names) => new(ProtoFile.TextOfDescriptor(text, names), imports, budget);
     }
 
     private protected override string Print(bool normalize) =>
@@ -79,6 +75,14 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     private static bool IsMapKey(string type) =>
         type is not ("float" or "double" or "bytes") && ProtoField.EncodingOf(type) is not null;
+
+    /// <summary>True if the entry type declares no more than a map field can express.</summary>
+    private static bool IsWellFormed(ProtoType entry) => entry is
+    {
+        Types: [],
+        Fields:
+        [{ Name: "key", IsRepeated: false, Oneof: null } key, { Name: "value", IsRepeated: false, Oneof: null }],
+    } && IsMapKey(key.Type);
 
     /// <summary>For each message, how many entry types precede it in its scope. Empty if none does.</summary>
     private static string NumberingOf(List<ProtoType> scopes)
@@ -100,7 +104,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         for (int i = 0; i < type.Fields.Count; i++)
         {
             if (type.Fields[i] is { Label: "repeated", Target: { IsMapEntry: true } entry } field
-                && entry.FullName == $"{type.FullName}.{field.EntryName}" && IsMapKey(entry.Fields[0].Type))
+                && entry.FullName == $"{type.FullName}.{field.EntryName}" && IsWellFormed(entry))
             {
                 type.Fields[i] = field with
                 {

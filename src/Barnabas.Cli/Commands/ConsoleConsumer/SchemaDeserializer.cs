@@ -11,6 +11,7 @@ internal sealed class SchemaDeserializer(
     private const int CachedMax = 1000;
 
     private readonly RegistryCodecs _codecs = new(registry);
+    private readonly MapEntryCounting? _counting = RegistryCodecs.CountingOf(properties);
     private readonly Dictionary<(SchemaTag, string Subject), Lookup> _lookups = [];
 
     private readonly string? _idSeparator =
@@ -46,7 +47,8 @@ internal sealed class SchemaDeserializer(
             byte[] json = Schemas.JsonText.ToBytes(writer => codec.Decode(data, writer, JsonStyle.Standard));
             if (codec.AmbiguityOf(data) is { } ambiguity)
             {
-                messages.WarningOnce($"Schema {tag}, in {part}s of {record.Partition.Topic}: {ambiguity}");
+                messages.WarningOnce($"Schema {tag}, in {part}s of {record.Partition.Topic}: {ambiguity} "
+                    + $"To name the writer's numbering, set {RegistryCodecs.MapEntriesKey} to declared, none or all.");
             }
 
             return _idSeparator is null ? json : [.. json, .. Encoding.UTF8.GetBytes($"{_idSeparator}{tag}")];
@@ -72,7 +74,7 @@ internal sealed class SchemaDeserializer(
                 return new(null, "which the registry does not know");
             }
 
-            lookup = new(_codecs.CodecOf(schema, subject), null);
+            lookup = new(_codecs.CodecOf(schema, subject, _counting), null);
         }
         catch (InvalidSchemaException failure)
         {

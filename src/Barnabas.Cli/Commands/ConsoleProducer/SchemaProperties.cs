@@ -1,3 +1,5 @@
+using Barnabas.Schemas;
+
 namespace Barnabas.Cli;
 
 /// <summary>The properties of the line reader that concern schemas, with the names of Confluent's tools.</summary>
@@ -12,7 +14,7 @@ internal sealed class SchemaProperties(IReadOnlyDictionary<string, string> prope
     private static readonly string[] Shared =
     [
         "auto.register", "auto.register.schemas", "use.latest.version", "normalize.schemas", "json.fail.invalid.schema",
-        "key.serializer",
+        "key.serializer", RegistryCodecs.MapEntriesKey,
     ];
 
     public string Topic => topic;
@@ -31,6 +33,8 @@ internal sealed class SchemaProperties(IReadOnlyDictionary<string, string> prope
     public bool Registers => Flag("auto.register.schemas") ?? Flag("auto.register") ?? true;
 
     public bool Normalizes => Flag("normalize.schemas") ?? false;
+
+    public MapEntryCounting? MapEntries => RegistryCodecs.CountingOf(properties);
 
     public bool SkipsJsonValidation => Flag("json.fail.invalid.schema") == false;
 

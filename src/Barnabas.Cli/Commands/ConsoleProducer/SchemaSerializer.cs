@@ -17,7 +17,7 @@ internal sealed class SchemaSerializer
     private readonly int? _id;
     private readonly Dictionary<string, int> _idsOfSubjects = [];
 
-    /// <summary>Not null if the text declares map entries: normalizing removes them, and so changes indexes.</summary>
+    /// <summary>Not null if the message is named: the registry may drop map entries, which changes indexes.</summary>
     private readonly Dictionary<int, RecordCodec>? _storedCodecs;
 
     /// <param name="part">"key" or "value".</param>
@@ -43,13 +43,15 @@ internal sealed class SchemaSerializer
         else
         {
             _schema = ReadSchema(messages);
-            bool hasEntries = _schema.Field("schema").Contains("map_entry", StringComparison.Ordinal);
-            _storedCodecs = hasEntries && _schema.Field("schemaType") == "PROTOBUF" ? [] : null;
+            bool mayBeNested = Own("schema.full.name") is not null && _schema.Field("schemaType") == "PROTOBUF";
+            _storedCodecs = mayBeNested ? [] : null;
         }
 
         try
         {
-            _codec = registry.CodecOf(_schema, Own("subject"));
+            // Normalizing removes the ambiguity of a text, and the stored schema gives the indexes.
+            MapEntryCounting? unset = _storedCodecs is not null && properties.Normalizes ? MapEntryCounting.None : null;
+            _codec = registry.CodecOf(_schema, Own("subject"), properties.MapEntries ?? unset);
         }
         catch (InvalidSchemaException failure)
         {
@@ -141,7 +143,8 @@ internal sealed class SchemaSerializer
             _storedCodecs?.TryAdd(id, _registry.CodecOf(
                 _registry.Find(RegistryCodecs.PathOf(new(id), subject))
                     ?? throw new CommandFailure($"The registry has no schema with the id {id}."),
-                subject));
+                subject,
+                _properties.MapEntries));
             _idsOfSubjects[subject] = id;
         }
 

@@ -6,7 +6,22 @@ namespace Barnabas.Cli;
 /// <summary>Makes the codecs for the schemas of a registry. Its methods block.</summary>
 internal sealed class RegistryCodecs(RegistryConnection registry)
 {
+    /// <summary>The property that says how the indexes of nested Protobuf messages are numbered.</summary>
+    public const string MapEntriesKey = "protobuf.map.entries";
+
     private const int ReferencesMax = 1000;
+
+    /// <summary>Null if <see cref="MapEntriesKey"/> is not set.</summary>
+    public static MapEntryCounting? CountingOf(IReadOnlyDictionary<string, string> properties) =>
+        properties.GetValueOrDefault(MapEntriesKey)?.Trim().ToLowerInvariant() switch
+        {
+            null => null,
+            "declared" => MapEntryCounting.Declared,
+            "none" => MapEntryCounting.None,
+            "all" => MapEntryCounting.All,
+            _ => throw new CommandFailure(
+                $"{MapEntriesKey} must be declared (Java, Python), none (JavaScript) or all (Go)."),
+        };
 
     /// <summary>Null if there is no such thing.</summary>
     public JsonNode? Find(string path) => registry.FindStrictlyAsync(path).GetAwaiter().GetResult();
@@ -20,11 +35,12 @@ internal sealed class RegistryCodecs(RegistryConnection registry)
 
     /// <param name="schema">As in a request or a response.</param>
     /// <param name="subject">Gives references their context if the schema names no subject.</param>
+    /// <param name="counting">See <see cref="RecordCodec.With"/>.</param>
     /// <exception cref="InvalidSchemaException">It is malformed, or lacks a reference.</exception>
-    public RecordCodec CodecOf(JsonNode schema, string? subject)
+    public RecordCodec CodecOf(JsonNode schema, string? subject, MapEntryCounting? counting)
     {
         int references = 0;
-        return RecordCodec.Of(Read(schema, subject), reference =>
+        RecordCodec codec = RecordCodec.Of(Read(schema, subject), reference =>
         {
             string version = reference.Version < 0 ? "latest" : $"{reference.Version}";
             return ++references > ReferencesMax
@@ -35,6 +51,7 @@ internal sealed class RegistryCodecs(RegistryConnection registry)
                             $"the registry has no version {version} of {reference.Subject}"),
                     reference.Subject);
         });
+        return counting is { } chosen ? codec.With(chosen) : codec;
     }
 
     private static StoredSchema Read(JsonNode schema, string? subject) => new(

@@ -5,13 +5,14 @@ namespace Barnabas.Schemas;
 /// the entry types of maps among the nested messages. A registry prints fields before messages, so the text does not
 /// tell how many maps were declared before a message.
 /// </summary>
-internal sealed class MessageCandidates(ProtoFile file)
+/// <param name="counting">The writer's numbering, which leaves one candidate; null if it is unknown.</param>
+internal sealed class MessageCandidates(ProtoFile file, MapEntryCounting? counting)
 {
     private readonly Dictionary<ProtoType, Scope> _scopes = file.Root.Descendants().Append(file.Root).ToDictionary(
         static type => type,
-        static type => new Scope(
-            [.. type.Types.Where(static nested => !nested.IsEnum)],
-            [.. type.Types.Where(static nested => nested is { IsEnum: false, IsMapEntry: false })],
+        type => new Scope(
+            [.. type.MessagesByIndex(counting ?? MapEntryCounting.Declared)],
+            counting is null ? [.. type.MessagesByIndex(MapEntryCounting.None).OfType<ProtoType>()] : [],
             type.Fields.Count(static field => field.KeyType is not null)));
 
     /// <summary>Consumes the indexes. Returns at least one message, first the one by our own numbering.</summary>
@@ -36,12 +37,13 @@ internal sealed class MessageCandidates(ProtoFile file)
         return types;
     }
 
-    /// <param name="Declared">Includes the entry types that the text spells out.</param>
-    private sealed record Scope(ProtoType[] Declared, ProtoType[] Messages, int Maps)
+    /// <param name="Indexed">By the known or the usual numbering.</param>
+    /// <param name="Messages">Those that another numbering can name.</param>
+    private sealed record Scope(ProtoType?[] Indexed, ProtoType[] Messages, int Maps)
     {
         public void AddCandidates(long index, List<ProtoType> found)
         {
-            ProtoType? literal = (ulong)index < (ulong)Declared.Length ? Declared[index] : null;
+            ProtoType? literal = (ulong)index < (ulong)Indexed.Length ? Indexed[index] : null;
             if (literal is { IsMapEntry: false })
             {
                 found.Add(literal);

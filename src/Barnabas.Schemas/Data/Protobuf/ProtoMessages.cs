@@ -50,7 +50,10 @@ internal sealed class ProtoMessages
     public ProtoFile Add(string text)
     {
         _names.Budget.Spend(text.Length);
-        ProtoFile file = ProtoFile.Parse(text, _names.Budget);
+        // An imported schema can be stored as a descriptor.
+        ProtoFile file = ProtoFile.Parse(
+            text != "" && ProtoFile.IsDescriptor(text) ? ProtoFile.TextOfDescriptor(text, _names) : text,
+            _names.Budget);
         List<ProtoType> types = [.. file.Root.Descendants()];
         types.ForEach(type => (_names.Types[type.FullName], _messages[type]) = (type, new ProtoMessage(type)));
         foreach (ProtoType type in types)

@@ -6,14 +6,17 @@ namespace Barnabas.Schemas;
 /// Protobuf messages, each after the path to its type within the file: a count and that many indexes, or a single zero
 /// for the first message. Google's library reads neither .proto files nor messages without a generated class.
 /// </summary>
-internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : RecordCodec
+internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages, MapEntryCounting? counting = null)
+    : RecordCodec
 {
     private const int NamesMax = 10;
 
     /// <summary>What a failed attempt costs, so that a schema with very many candidates is bounded too.</summary>
     private const int AttemptSteps = 10_000;
 
-    private readonly MessageCandidates _candidates = new(file);
+    private readonly MessageCandidates _candidates = new(file, counting);
+
+    public override RecordCodec With(MapEntryCounting counting) => new ProtobufCodec(file, messages, counting);
 
     public override string? NameOf(ReadOnlySpan<byte> data) =>
         Narrow(_candidates.Read(ref data), data)[0].FullName[1..];
@@ -42,11 +45,13 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
 
     private protected override byte[] Encode(JsonElement value, JsonStyle style, string? message, WorkBudget budget)
     {
-        (ProtoType? type, int[] path) = file.MessagePaths()
-            .FirstOrDefault(item => message is null || item.Message.FullName == $".{message.TrimStart('.')}");
-        if (type is null)
+        (ProtoType type, int[] path) = Find(message, counting ?? MapEntryCounting.Declared);
+        if (counting is null && path.Length > 1 && !path.SequenceEqual(Find(message, MapEntryCounting.None).Path))
         {
-            throw new FormatException($"the schema has no message {message}".TrimEnd());
+            throw new FormatException(
+                $"readers disagree on the index of {type.FullName[1..]}, because the schema declares the entry type of "
+                + "a map before it. Use a normalized schema, or the console producer with protobuf.map.entries="
+                + "declared for readers in Java and Python, or none for JavaScript");
         }
 
         using MemoryStream bytes = new();
@@ -76,6 +81,12 @@ internal sealed class ProtobufCodec(ProtoFile file, ProtoMessages messages) : Re
 
         throw new FormatException(first);
     }
+
+    private (ProtoType Type, int[] Path) Find(string? message, MapEntryCounting numbering) =>
+        file.MessagePaths(numbering).FirstOrDefault(item => !item.Message.IsMapEntry
+            && (message is null || item.Message.FullName == $".{message.TrimStart('.')}")) is (not null, _) found
+            ? found
+            : throw new FormatException($"the schema has no message {message}".TrimEnd());
 
     /// <summary>
     /// The candidates that the body fits, first those that declare all its fields; or all if none is known to fit.
