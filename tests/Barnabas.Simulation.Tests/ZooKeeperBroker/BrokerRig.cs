@@ -138,10 +138,16 @@ internal sealed class BrokerRig
     public void Configure(string json)
     {
         Tree.Put($"/config/topics/{Topic}", json);
-        Tree.Put(
-            "/config/changes/config_change_",
-            ChangeNotices.For(ZnodePaths.TopicConfig(Topic)).Data,
-            ZnodeMode.PersistentSequential);
+        Announce(ZnodePaths.TopicConfig(Topic));
+    }
+
+    /// <summary>Writes a change notice, and returns its path.</summary>
+    public string Announce(string entity)
+    {
+        (string path, byte[] data) = ChangeNotices.For(entity);
+        Tree.Put(path, data, ZnodeMode.PersistentSequential);
+        string folder = ZnodePaths.ParentOf(path);
+        return ZnodePaths.Child(folder, Tree.Children(folder)[^1]);
     }
 
     public TResponse Ask<TResponse>(int broker, IApiMessage request, short version)

@@ -1,5 +1,6 @@
 using System.Text;
 
+using Barnabas.Kernel;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
@@ -73,6 +74,76 @@ public sealed class HandWrittenZnodeTests
     }
 
     [Theory]
+    [InlineData("{}", 0)]
+    [InlineData("disabled", 0)]
+    [InlineData("""{"version":1,"config":null}""", 0)]
+    [InlineData("""{"version":1,"config":{""", 0)]
+    [InlineData("""{"version":1,"config":{}}}""", 0)]
+    [InlineData(Credential + "}", 1)]
+    public void A_password_that_a_malformed_znode_lacks_is_revoked_and_the_quota_stays(string data, int credentials)
+    {
+        const string Path = "/config/users/eve";
+        BrokerRig rig = new(1);
+        rig.Tree.Put(Path, Credential.Insert(Credential.Length - 2, ",\"producer_byte_rate\":\"9000\""));
+        Assert.Single(rig.Start()[1].Image.ScramCredentials);
+
+        Edit(rig, Path, data);
+
+        Assert.Equal((credentials, 1), (rig[1].Image.ScramCredentials.Count, rig[1].Image.ClientQuotas.Count));
+        Assert.Contains("Only the credentials", Assert.Single(rig[1].Problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_malformed_token_is_revoked()
+    {
+        const string Path = "/delegation_token/tokens/k";
+        BrokerRig rig = new(1);
+        rig.Tree.Put(Path, Token(expiry: 9));
+        Assert.Single(rig.Start()[1].Image.DelegationTokens);
+
+        Edit(rig, Path, "revoked");
+
+        Assert.Empty(rig[1].Image.DelegationTokens);
+    }
+
+    [Theory]
+    [InlineData("\uFEFF", "\r\n", 0)]
+    [InlineData("", "}", 1)]
+    [InlineData("", "\0", 1)]
+    public void A_denial_applies_despite_a_byte_order_mark_or_trailing_bytes(string before, string after, int problems)
+    {
+        const string Denial =
+            """{"version":1,"acls":[{"principal":"User:y","permissionType":"Deny","operation":"Read","host":"*"}]}""";
+        BrokerRig rig = new BrokerRig(1).Start();
+
+        Edit(rig, "/kafka-acl/Topic/t", before + Denial + after);
+
+        Assert.Contains(rig[1].Image.Acls.Values, static acl => acl.Principal == "User:y");
+        Assert.Equal(problems, rig[1].Problems.Count);
+    }
+
+    [Theory]
+    [InlineData("/config/topics/t", "retention.ms", "\"-1\"}}}")]
+    [InlineData("/config/topics/t", "retention.ms", "\"-1\"}")]
+    [InlineData("/config/topics/t", "retention.ms", "-1}}")]
+    [InlineData("/config/brokers/<default>", "log.retention.ms", "\"-1\"}}}")]
+    public void The_last_retention_deletes_nothing_while_its_znode_is_malformed(string path, string key, string end)
+    {
+        string start = $$"""{"version":1,"config":{"{{key}}":""";
+        BrokerRig rig = new BrokerRig(1, "log.retention.check.interval.ms=500").Start();
+        rig.CreateTopic(1, [1]);
+        Edit(rig, path, start + "\"20000\"}}");
+
+        Edit(rig, path, start + end);
+
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.World.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Equal((0, 1), (rig.Offset(1, -2), rig.Offset(1, -1)));
+        Edit(rig, path, start + "\"20000\"}}");
+        Assert.Equal(1, rig.Offset(1, -2));
+    }
+
+    [Theory]
     [InlineData("Consume")]
     [InlineData("ALTER_CONFIGS")]
     public void An_unknown_operation_grants_nothing_and_hides_no_revocation(string operation)
@@ -119,4 +190,17 @@ public sealed class HandWrittenZnodeTests
         "/config/topics/t")]
     public void An_unusual_notice_names_its_entity(string folder, string notice, string entity) =>
         Assert.Equal(entity, ChangeNotices.Decode($"{folder}/x", Encoding.UTF8.GetBytes(notice)).Value);
+
+    /// <param name="expiry">In units of about 32 years since 1970.</param>
+    internal static string Token(int expiry) => $$"""
+        {"version":3,"tokenId":"k","owner":"User%3Aeve","renewers":[],"issueTimestamp":1,
+         "expiryTimestamp":{{expiry}}000000000000,"maxTimestamp":99000000000000}
+        """;
+
+    private static void Edit(BrokerRig rig, string entity, string data)
+    {
+        rig.Tree.Put(entity, data);
+        rig.Announce(entity);
+        rig.World.RunFor(TimeSpan.FromSeconds(2));
+    }
 }

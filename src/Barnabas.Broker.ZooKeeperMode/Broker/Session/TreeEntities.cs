@@ -302,23 +302,9 @@ internal sealed class TreeEntities
         NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
         foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
         {
-            string effect = EntityPaths.IsAcl(problem.Path)
-                && AclZnode.DecodeKnown(problem.Path, tree.Find(problem.Path)?.Data).Problem is null
-                    ? "Only its valid entries apply, and what it denied before"
-                    : "What it said before stays in force";
-            if (UnknownConfig(tree, problem.Path) is { } resource)
-            {
-                // With the defaults, retention could delete what this configuration keeps (I-76).
-                records.AddRange(StoredValues.ForUnreadable(resource.Type == ConfigResourceType.Broker)
-                    .Select(config => ImageRecords.ConfigChange(resource, config.Key, config.Value).Message));
-            }
-
-            if (ResourceOf(problem.Path) is not null)
-            {
-                effect += "; if that is unknown, no records are deleted or compacted, and acks=all needs all replicas";
-            }
-
-            _warnings[problem.Path] = $"A znode is malformed: {problem}. {effect}";
+            MalformedEntity entity = new(problem, tree.Find(problem.Path)?.Data, ResourceOf(problem.Path));
+            records.AddRange(entity.SafeValues(_images.Image));
+            _warnings[problem.Path] = entity.Warning;
         }
 
         _problems.Replace(Malformed, _warnings);
@@ -350,14 +336,6 @@ internal sealed class TreeEntities
             }
         }
     }
-
-    /// <summary>The resource of a znode that cannot be parsed at all, if the image has nothing of it.</summary>
-    private ConfigResource? UnknownConfig(ZnodeTree tree, string path) =>
-        ResourceOf(path) is { } resource
-        && _images.Image.ConfigsOf(resource).IsEmpty
-        && ConfigZnode.Decode(path, tree.Find(path)?.Data).Problem is not null
-            ? resource
-            : null;
 
     private ConfigResource? ResourceOf(string path)
     {

@@ -8,7 +8,8 @@ public static class EntityChanges
 {
     /// <summary>
     /// The records that give an image the configurations, quotas, credentials, ACLs and tokens of the tree. What is
-    /// malformed is added to <paramref name="problems"/> and stays in the image as it is.
+    /// malformed is added to <paramref name="problems"/> and stays in the image as it is, except for what a malformed
+    /// znode may have revoked.
     /// </summary>
     /// <param name="paths">The entities to look at, which must have been read into the tree; null for all.</param>
     public static List<IRecordMessage> ToImage(
@@ -19,7 +20,7 @@ public static class EntityChanges
         ICollection<ZnodeProblem> problems) =>
     [
         .. Compare(tree, image, paths, problems, EntityPaths.Canonical, path =>
-                new EntityContent(path, tree, passwords).WithKnownAcls(tree))
+                new EntityContent(path, tree, passwords).WithKnownAccess(tree, passwords))
             .Where(static difference => !difference.IsUnknownInTree)
             .Select(static difference => difference.InTree?.Record ?? difference.InImage!.Removal),
     ];

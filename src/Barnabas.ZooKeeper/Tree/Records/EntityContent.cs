@@ -12,8 +12,7 @@ internal sealed class EntityContent
 {
     private readonly HashSet<string> _malformedKeys = new(StringComparer.Ordinal);
     private readonly string _path;
-    private bool _isMalformed;
-    private bool _mayHideDenials;
+    private Hidden _hidden;
 
     /// <summary>A znode that does not exist has no items.</summary>
     public EntityContent(string path, ZnodeTree tree, PasswordEncoder passwords)
@@ -37,8 +36,17 @@ internal sealed class EntityContent
         }
         else
         {
-            ReadConfig(data, passwords);
+            ReadValues((Take(ConfigZnode.Decode(path, data)) ?? ConfigZnode.Empty).Values, passwords);
         }
+    }
+
+    /// <summary>Which items a malformed znode may contain besides those that were read.</summary>
+    private enum Hidden
+    {
+        None,
+        Denials,
+        Quotas,
+        All,
     }
 
     public SortedDictionary<string, EntityItem> Items { get; } = new(StringComparer.Ordinal);
@@ -46,20 +54,42 @@ internal sealed class EntityContent
     public List<ZnodeProblem> Problems { get; } = [];
 
     /// <summary>True if the znode may contain the item, but cannot be understood there.</summary>
-    public bool IsUnknown(EntityItem item) =>
-        _isMalformed
-        || _malformedKeys.Contains(item.Key)
-        || (_mayHideDenials && item.Record is AccessControlEntryRecord { PermissionType: AclNames.Deny });
-
-    /// <summary>Takes the valid entries of a malformed ACL znode. It still counts as a problem.</summary>
-    public EntityContent WithKnownAcls(ZnodeTree tree)
+    public bool IsUnknown(EntityItem item) => _malformedKeys.Contains(item.Key) || _hidden switch
     {
-        if (_isMalformed
-            && EntityPaths.IsAcl(_path)
-            && EntityPaths.ParseAcls(_path).ResourceType >= 0
-            && AclZnode.DecodeKnown(_path, tree.Find(_path)?.Data).TryGet(out AclZnode? known))
+        Hidden.None => false,
+        Hidden.Denials => item.Record is AccessControlEntryRecord { PermissionType: AclNames.Deny },
+        Hidden.Quotas => item.Record is ClientQuotaRecord,
+        _ => true,
+    };
+
+    /// <summary>
+    /// Takes the valid ACLs and credentials of a malformed znode, and treats the other grants, credentials and tokens
+    /// as revoked. It still counts as a problem.
+    /// </summary>
+    public EntityContent WithKnownAccess(ZnodeTree tree, PasswordEncoder passwords)
+    {
+        if (_hidden == Hidden.None)
         {
-            (_isMalformed, _mayHideDenials) = (false, true);
+            return this;
+        }
+
+        byte[]? data = tree.Find(_path)?.Data;
+        if (ZnodePaths.IsBelow(_path, ZnodePaths.Tokens))
+        {
+            _hidden = Hidden.None;
+        }
+        else if (ZnodePaths.ParentOf(_path) == ZnodePaths.UserConfigs)
+        {
+            _hidden = Hidden.Quotas;
+            ReadValues(
+                ConfigZnode.DecodeKnown(_path, data).Values.Where(static pair => ScramText.MechanismOf(pair.Key) > 0),
+                passwords);
+        }
+        else if (EntityPaths.IsAcl(_path)
+            && EntityPaths.ParseAcls(_path).ResourceType >= 0
+            && AclZnode.DecodeKnown(_path, data).TryGet(out AclZnode? known))
+        {
+            _hidden = Hidden.Denials;
             ReadAcls(known.Encode());
         }
 
@@ -69,7 +99,7 @@ internal sealed class EntityContent
     private T? Take<T>(Decoded<T> decoded)
         where T : class
     {
-        _isMalformed |= decoded.Problem is not null;
+        _hidden = decoded.Problem is null ? _hidden : Hidden.All;
         return decoded.OrReport(Problems);
     }
 
@@ -104,9 +134,9 @@ internal sealed class EntityContent
         }
     }
 
-    private void ReadConfig(byte[] data, PasswordEncoder passwords)
+    private void ReadValues(IEnumerable<KeyValuePair<string, string>> values, PasswordEncoder passwords)
     {
-        foreach ((string key, string value) in (Take(ConfigZnode.Decode(_path, data)) ?? ConfigZnode.Empty).Values)
+        foreach ((string key, string value) in values)
         {
             try
             {

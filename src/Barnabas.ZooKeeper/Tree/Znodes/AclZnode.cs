@@ -18,12 +18,19 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
     });
 
     /// <summary>
-    /// As in Apache Kafka, an unknown operation or permission leaves the other entries in force, and data that is not
-    /// JSON grants nothing.
+    /// As in Apache Kafka, an unknown operation or permission leaves the other entries in force, and of invalid JSON
+    /// only a complete first value counts.
     /// </summary>
-    public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data) => data is [_, ..] && !ZnodeJson.IsJson(data)
-        ? new(new AclZnode([Placeholder]), null)
-        : Decode(path, data, static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
+    public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data)
+    {
+        Decoded<AclZnode> known = Decode(
+            path,
+            ZnodeJson.FirstValue(data, out bool isWhole),
+            static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
+        return isWhole || data is null or []
+            ? known
+            : new(new AclZnode([.. known.Value?.Entries ?? [], Placeholder]), null);
+    }
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
     {

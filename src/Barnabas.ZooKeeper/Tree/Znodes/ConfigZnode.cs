@@ -23,6 +23,14 @@ public sealed record ConfigZnode(ImmutableSortedDictionary<string, string> Value
             return new ConfigZnode(values.ToImmutable());
         });
 
+    /// <summary>The text values in a malformed znode. As in Apache Kafka, most such znodes have none.</summary>
+    internal static ConfigZnode DecodeKnown(string path, byte[]? data) =>
+        ZnodeJson.Decode(path, ZnodeJson.FirstValue(data, out _), static json => new ConfigZnode(
+            Empty.Values.SetItems(json.Members("config")
+                .Where(static member => member.Value.ValueKind == JsonValueKind.String)
+                .Select(static member => KeyValuePair.Create(member.Name, member.Value.GetString()!))))).Value
+        ?? Empty;
+
     public byte[] Encode() => ZnodeJson.Encode(json =>
     {
         json.WriteNumber("version", 1);

@@ -23,7 +23,7 @@ internal static class ZnodeJson
 
         try
         {
-            using JsonDocument document = JsonDocument.Parse(data);
+            using JsonDocument document = JsonDocument.Parse(WithoutBom(data));
             return document.RootElement.ValueKind == JsonValueKind.Object
                 ? new Decoded<T>(read(document.RootElement), null)
                 : Malformed<T>(path, "the data is not a JSON object");
@@ -42,17 +42,26 @@ internal static class ZnodeJson
         }
     }
 
-    public static bool IsJson(byte[] data)
+    /// <summary>The first JSON value, after which Apache Kafka ignores everything. Empty if there is none.</summary>
+    /// <param name="isWhole">True if the data is valid JSON.</param>
+    public static byte[] FirstValue(byte[]? data, out bool isWhole)
     {
+        ReadOnlySpan<byte> text = WithoutBom(data).Span;
+        Utf8JsonReader reader = new(text);
         try
         {
-            JsonDocument.Parse(data).Dispose();
-            return true;
+            reader.Read();
+            reader.Skip();
         }
         catch (JsonException)
         {
-            return false;
+            isWhole = false;
+            return [];
         }
+
+        int length = (int)reader.BytesConsumed;
+        isWhole = !text[length..].ContainsAnyExcept(" \t\r\n"u8);
+        return text[..length].ToArray();
     }
 
     public static Decoded<T> Malformed<T>(string path, string cause)
@@ -135,6 +144,10 @@ internal static class ZnodeJson
 
     public static void WriteQuoted(this Utf8JsonWriter json, string name, long value) =>
         json.WriteString(name, value.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Editors on Windows write a byte order mark, and Apache Kafka skips it.</summary>
+    private static ReadOnlyMemory<byte> WithoutBom(ReadOnlyMemory<byte> data) =>
+        data.Span.StartsWith("\uFEFF"u8) ? data[3..] : data;
 
     private static JsonElement Field(this JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement field)

@@ -1,0 +1,36 @@
+using Barnabas.Configuration;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>What a broker does and logs if the znode of an entity is malformed.</summary>
+/// <param name="resource">Null unless the znode has a configuration that this broker uses.</param>
+internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, ConfigResource? resource)
+{
+    public string Warning => $"A znode is malformed: {problem}. {Effect}";
+
+    /// <summary>False if only a single value cannot be read.</summary>
+    private bool IsUnparsable => ConfigZnode.Decode(problem.Path, data).Problem is not null;
+
+    private string Effect => problem.Path switch
+    {
+        var path when EntityPaths.IsAcl(path) && AclZnode.DecodeKnown(path, data).Problem is null =>
+            "Only its valid entries apply, and what it denied before",
+        var path when ZnodePaths.IsBelow(path, ZnodePaths.Tokens) => "The token admits nobody",
+        var path when ZnodePaths.ParentOf(path) == ZnodePaths.UserConfigs && IsUnparsable =>
+            "Only the credentials that can be read apply, and the quotas that it had before",
+        _ when resource is not null && IsUnparsable =>
+            "Until it is repaired, it lets no records be deleted or compacted, so the disks fill up. Its other values "
+            + "stay in force; if those are unknown, acks=all needs all replicas",
+        _ => "What it said before stays in force",
+    };
+
+    /// <summary>Both the defaults and the last values could delete what the znode is meant to keep (I-76).</summary>
+    public IEnumerable<IRecordMessage> SafeValues(MetadataImage image) => resource is { } owner && IsUnparsable
+        ? StoredValues.ForUnreadable(owner.Type == ConfigResourceType.Broker)
+            .Where(config => config.Key != "min.insync.replicas" || image.ConfigsOf(owner).IsEmpty)
+            .Select(config => ImageRecords.ConfigChange(owner, config.Key, config.Value).Message)
+        : [];
+}
