@@ -39,7 +39,10 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         PasswordEncoderOptions secrets = PasswordEncoderOptions.From(configuration.Values);
         PasswordEncoder passwords = new(secrets, node.Seams.Entropy);
         _rotation = secrets.OldSecret is null ? null : new(session, passwords, node.Self, problems, mailbox);
-        Entities = new TreeEntities(session, Images, passwords, node.Self, mailbox, problems);
+        Entities = new TreeEntities(session, Images, passwords, node.Self, mailbox, problems, node.Events)
+        {
+            AllowsWithoutAcls = AuthorizerSettings.From(configuration) is { AllowsWithoutAcls: true },
+        };
         Brokers = new ClusterBrokers(session, Images, node.Self, node.Incarnation, mailbox);
         OlderTree = new OlderTreeWatch(session, mailbox);
         LocalController = ZooKeeperControllerSetup.Create(

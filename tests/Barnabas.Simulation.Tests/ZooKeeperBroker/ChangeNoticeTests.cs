@@ -44,11 +44,11 @@ public sealed class ChangeNoticeTests
                 rig.Tree.Put(ChangeNotices.For(Config).Path, [], ZnodeMode.PersistentSequential);
                 break;
             case "many notices":
-                Enumerable.Range(0, 1001).ToList().ForEach(_ => Announce(rig, "/config/topics/other"));
+                Enumerable.Range(0, 1001).ToList().ForEach(_ => rig.Announce("/config/topics/other"));
                 break;
             case "lost notice":
                 rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-                rig.Tree.Delete(Announce(rig, "/config/topics/other"));
+                rig.Tree.Delete(rig.Announce("/config/topics/other"));
                 break;
             case "validation":
                 SetRetention(rig, 1, "-1", validateOnly: true);
@@ -71,7 +71,7 @@ public sealed class ChangeNoticeTests
         BrokerRig rig = WithRecord(used);
 
         rig.Tree.Put(Config, stored is null ? """{"version":1,"config":{}}""" : Retention(stored));
-        rig.Tree.Delete(Announce(rig, Config));
+        rig.Tree.Delete(rig.Announce(Config));
 
         AssertKept(rig, 1);
         Assert.Equal(expected, rig[1].Image.ConfigsOf(ConfigResource.Topic("t"))["retention.ms"]);
@@ -93,20 +93,13 @@ public sealed class ChangeNoticeTests
         rig.Await(() => rig[1].Problems.Count == 0);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void An_ACL_is_revoked_if_the_deletion_is_repeated(bool hadNotice)
+    [Fact]
+    public void An_ACL_is_revoked_if_the_deletion_is_repeated()
     {
         BrokerRig rig = new(2, Properties);
         rig.Tree.Put(AclPath, Acl);
         Assert.Single(rig.Start()[2].Image.Acls);
         rig.Tree.Delete(AclPath);
-        if (hadNotice)
-        {
-            rig.Tree.Delete(Announce(rig, AclPath));
-            rig.AwaitLine(2, $"does not use what ZooKeeper has in {AclPath}");
-        }
 
         DeleteAclsOf(rig, "User:x");
 
@@ -125,7 +118,7 @@ public sealed class ChangeNoticeTests
         BrokerRig rig = WithRecord("-1");
         bool IsApplied() => rig[1].Image.Acls.Count > 0
             || rig[1].Image.ConfigsOf(ConfigResource.Topic("t")).ContainsKey("max.message.bytes");
-        string notice = Announce(rig, path);
+        string notice = rig.Announce(path);
         rig.World.RunFor(TimeSpan.FromSeconds(1));
 
         rig.Tree.Put(path, data);
@@ -137,7 +130,7 @@ public sealed class ChangeNoticeTests
         else
         {
             rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-            rig.Tree.Delete(Announce(rig, path));
+            rig.Tree.Delete(rig.Announce(path));
         }
 
         AssertKept(rig, 1);
@@ -153,18 +146,29 @@ public sealed class ChangeNoticeTests
     {
         BrokerRig rig = new(2, Properties);
         rig.Tree.Put(AclPath, Acl);
-        Announce(rig, AclPath);
+        rig.Announce(AclPath);
         rig.Start().Tree.Delete(ZnodePaths.LiteralAclChanges);
         rig.Tree.Put(ZnodePaths.LiteralAclChanges, null);
         rig.World.RunFor(TimeSpan.FromSeconds(1));
 
-        DeleteAclsOf(rig, "User:x");
-        Assert.Empty(rig[1].Image.Acls);
+        CreateAclsRequest request = new();
+        request.Creations.Add(new()
+        {
+            ResourceType = 2,
+            ResourceName = "t",
+            ResourcePatternType = 3,
+            Principal = "User:y",
+            Host = "*",
+            Operation = 3,
+            PermissionType = 3,
+        });
+        Assert.Equal(0, rig.Ask<CreateAclsResponse>(1, request, 3).Results[0].ErrorCode);
+        Assert.Equal(2, rig[1].Image.Acls.Count);
         rig.AwaitLine(2, "restart the broker");
         Assert.Single(rig[2].Image.Acls);
 
-        Announce(rig, AclPath);
-        rig.Await(() => rig[2].Image.Acls.Count == 0 && rig[2].Problems.Count == 0);
+        rig.Announce(AclPath);
+        rig.Await(() => rig[2].Image.Acls.Count == 2 && rig[2].Problems.Count == 0);
     }
 
     /// <summary>Notices are deleted after 15 minutes, which the recovery of the logs can take.</summary>
@@ -178,7 +182,7 @@ public sealed class ChangeNoticeTests
         rig.Await(() => rig[1].Image.Acls.Count == 1 && rig[1].Image.Topics.TryGet("t", out _));
 
         rig.Tree.Delete(AclPath);
-        rig.Tree.Delete(Announce(rig, AclPath));
+        rig.Tree.Delete(rig.Announce(AclPath));
 
         rig.Await(() => rig[1].IsReady && rig[1].Image.Acls.Count == 0);
     }
@@ -190,7 +194,7 @@ public sealed class ChangeNoticeTests
     {
         BrokerRig rig = WithRecord("-1");
         rig.Tree.Put(AclPath, Acl);
-        string notice = Announce(rig, AclPath);
+        string notice = rig.Announce(AclPath);
         string path = isFolder ? ZnodePaths.ParentOf(notice) : notice;
         rig.Tree.ExpireOwnerOf("/brokers/ids/1");
         rig.Tree.SetAcl(0, path, [new(ZnodePermissions.Write, "world", "anyone")]);
@@ -225,7 +229,7 @@ public sealed class ChangeNoticeTests
         BrokerRig rig = WithRecord("20000");
         rig.Tree.Put(Other, Retention("1"));
         rig.Tree.SetAcl(0, Other, [new(ZnodePermissions.Write, "world", "anyone")]);
-        Announce(rig, Other);
+        rig.Announce(Other);
         rig.AwaitLine(1, "cannot be read from ZooKeeper");
 
         rig.Configure(Retention("-1"));
@@ -273,7 +277,7 @@ public sealed class ChangeNoticeTests
         rig.Tree.ExpireOwnerOf("/brokers/ids/1");
         rig.Tree.Put(ZnodePaths.TopicConfigs, null);
         rig.Tree.Put(AclPath, Acl);
-        rig.Tree.Delete(Announce(rig, "/kafka-acl/Topic/other"));
+        rig.Tree.Delete(rig.Announce("/kafka-acl/Topic/other"));
 
         AssertKept(rig, 1);
         Assert.NotNull(rig.Tree.Get(ZnodePaths.RetentionPaused));
@@ -292,7 +296,7 @@ public sealed class ChangeNoticeTests
 
         rig.Tree.ExpireOwnerOf("/brokers/ids/1");
         rig.Tree.Put(AclPath, Acl);
-        rig.Tree.Delete(Announce(rig, "/kafka-acl/Topic/other"));
+        rig.Tree.Delete(rig.Announce("/kafka-acl/Topic/other"));
 
         rig.Await(() => rig.Tree.Get(ZnodePaths.RetentionPaused) is not null);
         Assert.Empty(rig[1].Image.Acls);
@@ -358,15 +362,6 @@ public sealed class ChangeNoticeTests
         rig.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.None, rig.Produce(1));
         return rig;
-    }
-
-    /// <summary>Returns the path of the notice.</summary>
-    private static string Announce(BrokerRig rig, string entity)
-    {
-        (string path, byte[] data) = ChangeNotices.For(entity);
-        rig.Tree.Put(path, data, ZnodeMode.PersistentSequential);
-        string folder = ZnodePaths.ParentOf(path);
-        return ZnodePaths.Child(folder, rig.Tree.Children(folder)[^1]);
     }
 
     private static void SetRetention(BrokerRig rig, int broker, string ms, bool validateOnly = false)

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text;
 
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
@@ -141,6 +143,20 @@ public sealed class HandWrittenZnodeTests
         Assert.Equal((0, 1), (rig.Offset(1, -2), rig.Offset(1, -1)));
         Edit(rig, path, start + "\"20000\"}}");
         Assert.Equal(1, rig.Offset(1, -2));
+    }
+
+    [Fact]
+    public void A_value_before_trailing_bytes_applies_and_the_others_stay()
+    {
+        const string Path = "/config/topics/t";
+        BrokerRig rig = new BrokerRig(1).Start();
+        rig.CreateTopic(1, [1]);
+        Edit(rig, Path, """{"version":1,"config":{"min.insync.replicas":"1","flush.ms":"7"}}""");
+
+        Edit(rig, Path, """{"version":1,"config":{"min.insync.replicas":"2"}},"flush.ms":"7"}}""");
+
+        ImmutableSortedDictionary<string, string> values = rig[1].Image.ConfigsOf(ConfigResource.Topic("t"));
+        Assert.Equal(("2", "7"), (values["min.insync.replicas"], values["flush.ms"]));
     }
 
     [Theory]

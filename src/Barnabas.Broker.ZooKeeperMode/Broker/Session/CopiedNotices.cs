@@ -47,7 +47,7 @@ internal sealed class CopiedNotices(ZooKeeperProblems problems)
 
     private void Warn(string folder, string cause) => problems.Set(
         folder,
-        $"This broker misses the changes that are announced in {folder}, including revocations. Notices were copied "
-        + $"into that folder, and its sequence number cannot be raised above theirs: {cause}. Delete the children of "
-        + "the folder, and then restart all brokers");
+        $"This broker misses the changes that are announced in {folder}, except for revocations; Apache Kafka misses "
+        + "those too. Notices were copied into that folder, and its sequence number cannot be raised above theirs: "
+        + $"{cause}. Delete the children of the folder, and then restart all brokers");
 }

@@ -19,12 +19,10 @@ internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, Config
         var path when EntityPaths.IsAcl(path) && AclZnode.DecodeKnown(path, data).Problem is null =>
             "Only its valid entries apply, and what it denied before",
         var path when ZnodePaths.IsBelow(path, ZnodePaths.Tokens) => "The token admits nobody",
-        var path when ZnodePaths.ParentOf(path) == ZnodePaths.UserConfigs && IsUnparsable =>
-            "Only the credentials that can be read apply, and the quotas that it had before",
-        _ when resource is not null && IsUnparsable =>
-            "Until it is repaired, it lets no records be deleted or compacted, so the disks fill up. Its other values "
-            + "stay in force; if those are unknown, acks=all needs all replicas",
-        _ => "What it said before stays in force",
+        var path when EntityPaths.IsAcl(path) || !IsUnparsable => "What it said before stays in force",
+        _ when resource is null => "Only the credentials that can be read apply. Unreadable quotas stay as they were",
+        _ => "Until it is repaired, it lets no records be deleted or compacted, so the disks fill up. Other values "
+            + "that cannot be read stay as they were; if those are unknown, acks=all needs all replicas",
     };
 
     /// <summary>Both the defaults and the last values could delete what the znode is meant to keep (I-76).</summary>

@@ -1,7 +1,7 @@
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>Warns of the znodes that differ from the image after a missed notice, until they are read again.</summary>
-internal sealed class MissedChanges(ZooKeeperProblems problems)
+internal sealed class MissedChanges(ZooKeeperProblems problems, IBrokerEvents events)
 {
     private const string Subject = "missed changes";
     private const int NamesMax = 10;
@@ -21,6 +21,18 @@ internal sealed class MissedChanges(ZooKeeperProblems problems)
         Report(logsChanges: false);
     }
 
+    /// <summary>What is left of these differences must be added again.</summary>
+    public void OnRevoked(List<string> paths)
+    {
+        _paths.ExceptWith(paths);
+        events.ClusterImpaired(
+            $"This broker has missed change notices, and has applied the revocations that it found in {Names(paths)}. "
+            + "A changed password admits nobody until its next notice or a restart");
+    }
+
+    private static string Names(IReadOnlyCollection<string> paths) =>
+        string.Join(", ", paths.Take(NamesMax)) + (paths.Count > NamesMax ? $" and {paths.Count - NamesMax} more" : "");
+
     private void Report(bool logsChanges)
     {
         if (_paths.Count == 0)
@@ -29,10 +41,9 @@ internal sealed class MissedChanges(ZooKeeperProblems problems)
             return;
         }
 
-        string more = _paths.Count > NamesMax ? $" and {_paths.Count - NamesMax} more" : "";
         problems.Set(
             Subject,
-            $"This broker does not use what ZooKeeper has in {string.Join(", ", _paths.Take(NamesMax))}{more}, "
+            $"This broker does not use what ZooKeeper has in {Names(_paths)}, "
             + "because change notices or their folder were deleted or imported. If the stored values are from an "
             + "export, set the right ones again. Then restart the broker, which applies the stored values",
             logsChanges);

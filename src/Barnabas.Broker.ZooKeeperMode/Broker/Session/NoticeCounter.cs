@@ -24,23 +24,32 @@ internal sealed class NoticeCounter
     /// <summary>True if the folder was deleted and created again since the last listing.</summary>
     public bool IsRecreated(ZooKeeperResult listing) => _folderZxid != 0 && listing.Stat.Czxid != _folderZxid;
 
-    /// <summary>Takes a listing of the folder, and returns the notices to follow.</summary>
-    /// <param name="isComplete">False if a notice that may be new is gone, or is not followed.</param>
-    public List<string> Advance(ZooKeeperResult listing, out bool isComplete)
+    /// <summary>True if the folder has existed, and a session has ended since its last listing.</summary>
+    public bool WasUnwatched { get; private set; }
+
+    public void OnSessionEnded() => WasUnwatched = _folderZxid != 0;
+
+    /// <summary>Takes a listing of the folder.</summary>
+    public NewNotices Advance(ZooKeeperResult listing)
     {
         // A folder that is created again counts from 0.
         (long first, HashSet<string> known) = listing.Stat.Czxid == _folderZxid ? (_next, _names) : (0, []);
         // Each creation and each deletion of a child has raised its parent's version.
         long next = ((long)listing.Stat.Cversion + listing.Stat.ChildCount) / 2;
+        List<string> added = [.. listing.Children.Where(name => !known.Contains(name))];
 
         // As in Apache Kafka, only numbers above the highest are followed. A lower one may be imported.
-        bool IsNew(long number) => number >= first && number > _highestSeen;
-
-        List<string> added = [.. listing.Children.Where(name => !known.Contains(name) && IsNew(NumberOf(name)))];
-        isComplete = added.Count >= next - first && !IsRecreated(listing);
+        List<string> followed = added.FindAll(name => NumberOf(name) >= Math.Max(first, _highestSeen + 1));
+        List<string> doubtful =
+            added.FindAll(name => NumberOf(name) >= first && NumberOf(name) < Math.Min(next, _highestSeen + 1));
+        NewNotices found = new(followed, doubtful)
+        {
+            IsComplete = followed.Count >= next - first && !IsRecreated(listing),
+            HasLost = added.Count < next - first || (IsRecreated(listing) && WasUnwatched),
+        };
         _highestSeen = listing.Children.Select(NumberOf).Append(_highestSeen).Max();
-        (_folderZxid, _next, _names) = (listing.Stat.Czxid, next, [.. listing.Children]);
-        return added;
+        (_folderZxid, _next, _names, WasUnwatched) = (listing.Stat.Czxid, next, [.. listing.Children], false);
+        return found;
     }
 
     private static long NumberOf(string name) =>

@@ -11,6 +11,7 @@ internal sealed class NoticeReader
     private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _unlisted = new(ChangeNotices.Folders, StringComparer.Ordinal);
     private readonly SortedSet<string> _unread = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _doubtful = new(StringComparer.Ordinal);
     private readonly Action<WatchEvent> _watch;
     private readonly CopiedNotices _copied;
 
@@ -23,7 +24,11 @@ internal sealed class NoticeReader
             _unlisted.Add(changed.Path);
             whenDue();
         };
-        session.Ended += () => _unlisted.UnionWith(ChangeNotices.Folders);
+        session.Ended += () =>
+        {
+            _unlisted.UnionWith(ChangeNotices.Folders);
+            _counters.Values.ToList().ForEach(static counter => counter.OnSessionEnded());
+        };
     }
 
     /// <summary>
@@ -38,8 +43,8 @@ internal sealed class NoticeReader
     /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
     public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The folders with notices that are gone or were not followed. The caller clears it.</summary>
-    public HashSet<string> Incomplete { get; } = new(StringComparer.Ordinal);
+    /// <summary>The caller clears it.</summary>
+    public MissedNotices Missed { get; } = new();
 
     /// <summary>Reads all notices that were written before the call. One call at a time.</summary>
     /// <param name="done">Gets what has failed, if anything; the call must be repeated then.</param>
@@ -81,7 +86,7 @@ internal sealed class NoticeReader
             _unlisted.Add(folder);
             if (IsStarting)
             {
-                Incomplete.Add(folder);
+                Missed.AddIncomplete(folder);
             }
 
             return;
@@ -99,12 +104,33 @@ internal sealed class NoticeReader
                 (_counters[folder], isFirst) = (new NoticeCounter(), true);
             }
 
-            List<string> added = _counters[folder].Advance(listing, out bool isComplete);
-            _unread.UnionWith(isFirst ? [] : added.Select(name => ZnodePaths.Child(folder, name)));
-            if (isFirst || !isComplete)
+            NewNotices found = _counters[folder].Advance(listing);
+            if (isFirst)
             {
-                Incomplete.Add(folder);
+                Missed.AddIncomplete(folder);
             }
+            else
+            {
+                OnNewNotices(folder, found);
+            }
+        }
+        else if (_counters[folder].WasUnwatched)
+        {
+            Missed.AddLost(folder);
+        }
+    }
+
+    private void OnNewNotices(string folder, NewNotices found)
+    {
+        _unread.UnionWith(found.Followed.Concat(found.Doubtful).Select(name => ZnodePaths.Child(folder, name)));
+        _doubtful.UnionWith(found.Doubtful.Select(name => ZnodePaths.Child(folder, name)));
+        if (found.HasLost)
+        {
+            Missed.AddLost(folder);
+        }
+        else if (!found.IsComplete)
+        {
+            Missed.AddIncomplete(folder);
         }
     }
 
@@ -117,13 +143,21 @@ internal sealed class NoticeReader
         }
 
         _unread.Remove(found.Path);
+        bool isDoubtful = _doubtful.Remove(found.Path);
         if (!found.IsOk)
         {
-            Incomplete.Add(ZnodePaths.ParentOf(found.Path));
+            Missed.AddLost(ZnodePaths.ParentOf(found.Path));
         }
         else if (ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
         {
-            Announced.Add(entity);
+            if (isDoubtful)
+            {
+                Missed.AddDoubtful(entity);
+            }
+            else
+            {
+                Announced.Add(entity);
+            }
         }
     }
 }

@@ -53,7 +53,8 @@ internal sealed class RetentionPause
         _watch = _ => Watch();
         _retry = new ActionTimer(Watch);
         _warning = new ActionTimer(Warn);
-        entities.DistrustsTree = () => _hasSeenExport || (IsPaused && !_takesCorrections);
+        entities.IsPausedForExport = () => IsPaused && !_takesCorrections;
+        entities.DistrustsTree = () => _hasSeenExport || entities.IsPausedForExport();
         entities.PauseRetention = BeginNow;
         session.Ended += () =>
         {

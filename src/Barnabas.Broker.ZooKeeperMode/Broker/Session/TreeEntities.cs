@@ -40,7 +40,8 @@ internal sealed class TreeEntities
         PasswordEncoder passwords,
         BrokerId self,
         IMailbox mailbox,
-        ZooKeeperProblems problems)
+        ZooKeeperProblems problems,
+        IBrokerEvents events)
     {
         _session = session;
         _images = images;
@@ -48,7 +49,7 @@ internal sealed class TreeEntities
         _self = self;
         _mailbox = mailbox;
         _problems = problems;
-        _missed = new MissedChanges(problems);
+        _missed = new MissedChanges(problems, events);
         _retry = new ActionTimer(Read);
         _notices = new NoticeReader(session, problems, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
         session.Ended += () => _isReading = false;
@@ -57,7 +58,13 @@ internal sealed class TreeEntities
     /// <summary>True if the tree may have an export. A missed notice then pauses retention.</summary>
     public Func<bool> DistrustsTree { get; set; } = static () => false;
 
-    /// <summary>Called after such a notice, and before the broker follows notices that may be old.</summary>
+    /// <summary>True during a pause of retention that an export may have caused.</summary>
+    public Func<bool> IsPausedForExport { get; set; } = static () => false;
+
+    /// <summary><c>allow.everyone.if.no.acl.found</c>.</summary>
+    public required bool AllowsWithoutAcls { get; init; }
+
+    /// <summary>Called after a missed notice in a distrusted tree, and before notices that may be old.</summary>
     public Action? PauseRetention { get; set; }
 
     /// <summary>Called when the image has got other configurations, and after each notice.</summary>
@@ -174,7 +181,7 @@ internal sealed class TreeEntities
 
             _notices.Announced.IntersectWith(failed);
             Apply(tree, [.. paths.Except(failed)]);
-            if (round.NeedsAll || _notices.Incomplete.Count > 0)
+            if (round.NeedsAll || !_notices.Missed.IsEmpty)
             {
                 TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
             }
@@ -207,25 +214,25 @@ internal sealed class TreeEntities
                 KeepRecords(Differences(tree).Select(static found => found.Record));
             }
 
-            if (_notices.Incomplete.Count > 0)
+            if (!_notices.Missed.IsEmpty)
             {
                 OnMissedNotices(tree);
             }
         }
 
-        _notices.Incomplete.Clear();
+        _notices.Missed.Clear();
         Finish(round);
     }
 
     /// <summary>
     /// A stored value may be newer than that in force, or from an export. As in Apache Kafka, it waits for the next
-    /// notice or start.
+    /// notice or start, unless it keeps more records or admits fewer clients.
     /// </summary>
     private void OnMissedNotices(ZnodeTree tree)
     {
         // A topic's znode goes only with the topic.
         bool IsAffected(string path) =>
-            _notices.Incomplete.Contains(ZnodePaths.ParentOf(ChangeNotices.For(path).Path))
+            _notices.Missed.IsIncompleteFor(path)
             && (tree.Contains(path) || !ZnodePaths.IsBelow(path, ZnodePaths.TopicConfigs));
 
         List<(string Path, IRecordMessage Record)> differences = Differences(tree);
@@ -238,7 +245,22 @@ internal sealed class TreeEntities
             PauseRetention?.Invoke();
         }
 
+        // The numbers that CopiedNotices skips look like lost notices, and an export lacks all later grants.
+        bool trustsLosses = !IsPausedForExport();
+        Revoke(differences.Where(found =>
+            _notices.Missed.Names(found.Path) || (trustsLosses && _notices.Missed.IsLostFor(found.Path))));
         _missed.Add(Differences(tree).Select(static found => found.Path).Where(IsAffected));
+    }
+
+    private void Revoke(IEnumerable<(string Path, IRecordMessage Record)> differences)
+    {
+        if (Revocations.Among(differences, _images.Image, AllowsWithoutAcls) is [_, ..] revocations)
+        {
+            _images.Update(delta => revocations.ForEach(found => delta.Replay(found.Record, offset: -1)));
+            List<string> paths = [.. revocations.Select(static found => found.Path).Distinct()];
+            _missed.OnRevoked(paths);
+            Changed?.Invoke();
+        }
     }
 
     /// <summary>Where retention or compaction differs, keeps the records that either value keeps.</summary>

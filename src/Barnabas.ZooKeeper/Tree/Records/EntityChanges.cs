@@ -20,7 +20,7 @@ public static class EntityChanges
         ICollection<ZnodeProblem> problems) =>
     [
         .. Compare(tree, image, paths, problems, EntityPaths.Canonical, path =>
-                new EntityContent(path, tree, passwords).WithKnownAccess(tree, passwords))
+                new EntityContent(path, tree, passwords).WithKnownItems(tree, passwords))
             .Where(static difference => !difference.IsUnknownInTree)
             .Select(static difference => difference.InTree?.Record ?? difference.InImage!.Removal),
     ];

@@ -36,7 +36,7 @@ internal sealed class EntityContent
         }
         else
         {
-            ReadValues((Take(ConfigZnode.Decode(path, data)) ?? ConfigZnode.Empty).Values, passwords);
+            ReadValues(Take(ConfigZnode.Decode(path, data)) ?? ConfigZnode.Empty, passwords);
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class EntityContent
     {
         None,
         Denials,
-        Quotas,
+        Settings,
         All,
     }
 
@@ -58,15 +58,15 @@ internal sealed class EntityContent
     {
         Hidden.None => false,
         Hidden.Denials => item.Record is AccessControlEntryRecord { PermissionType: AclNames.Deny },
-        Hidden.Quotas => item.Record is ClientQuotaRecord,
+        Hidden.Settings => item.Record is not UserScramCredentialRecord && !Items.ContainsKey(item.Key),
         _ => true,
     };
 
     /// <summary>
-    /// Takes the valid ACLs and credentials of a malformed znode, and treats the other grants, credentials and tokens
-    /// as revoked. It still counts as a problem.
+    /// Takes the valid items of a malformed znode, and treats the other grants, credentials and tokens as revoked.
+    /// It still counts as a problem.
     /// </summary>
-    public EntityContent WithKnownAccess(ZnodeTree tree, PasswordEncoder passwords)
+    public EntityContent WithKnownItems(ZnodeTree tree, PasswordEncoder passwords)
     {
         if (_hidden == Hidden.None)
         {
@@ -78,15 +78,12 @@ internal sealed class EntityContent
         {
             _hidden = Hidden.None;
         }
-        else if (ZnodePaths.ParentOf(_path) == ZnodePaths.UserConfigs)
+        else if (!EntityPaths.IsAcl(_path))
         {
-            _hidden = Hidden.Quotas;
-            ReadValues(
-                ConfigZnode.DecodeKnown(_path, data).Values.Where(static pair => ScramText.MechanismOf(pair.Key) > 0),
-                passwords);
+            _hidden = Hidden.Settings;
+            ReadValues(ConfigZnode.DecodeKnown(_path, data), passwords);
         }
-        else if (EntityPaths.IsAcl(_path)
-            && EntityPaths.ParseAcls(_path).ResourceType >= 0
+        else if (EntityPaths.ParseAcls(_path).ResourceType >= 0
             && AclZnode.DecodeKnown(_path, data).TryGet(out AclZnode? known))
         {
             _hidden = Hidden.Denials;
@@ -134,9 +131,9 @@ internal sealed class EntityContent
         }
     }
 
-    private void ReadValues(IEnumerable<KeyValuePair<string, string>> values, PasswordEncoder passwords)
+    private void ReadValues(ConfigZnode znode, PasswordEncoder passwords)
     {
-        foreach ((string key, string value) in values)
+        foreach ((string key, string value) in znode.Values)
         {
             try
             {
