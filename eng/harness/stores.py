@@ -74,12 +74,15 @@ class Seaweed:
         wait_for("the S3 listener", lambda: self._request("s3", "GET", "/status")[0] == 200)
 
     def objects(self, folder: str = f"/buckets/{BUCKET}") -> dict[str, int]:
-        """The size of each, by its URL path."""
+        """The size of each, by its URL path. Without the markers by which brokers recognize their store."""
         found: dict[str, int] = {}
         status, body = self._request("filer", "GET", f"{folder}/?limit=100000")
         for entry in [] if status == 404 else json.loads(body)["Entries"] or []:
             path, is_folder = entry["FullPath"], entry["Mode"] >> 31
-            found |= self.objects(path) if is_folder else {path.removeprefix("/buckets"): entry["FileSize"]}
+            if not is_folder:
+                found[path.removeprefix("/buckets")] = entry["FileSize"]
+            elif not Path(path).match("clusters/*/brokers"):
+                found |= self.objects(path)
         return found
 
     def close(self) -> None:

@@ -43,7 +43,8 @@ internal sealed class FollowerBootstrap(
     private void Choose(Offset firstFetched)
     {
         if (firstFetched <= Offset.Max(_logStart, repair.Requested.FetchOffset)
-            || metadata.Find(_partition.Id.Topic, repair.Followed.Id) is not { } segments)
+            || metadata.Find(_partition.Id.Topic, repair.Followed.Id) is not { } segments
+            || !MayDiscardLog(segments))
         {
             done(ErrorCode.OffsetMovedToTieredStorage);
             return;
@@ -52,6 +53,14 @@ internal sealed class FollowerBootstrap(
         context.Counters.Add(segments.Topic, RemoteCount.BuildRemoteLogAuxStateRequests);
         // Of several with the same last epoch, the leader has the first if it has any.
         Try(segments, new(segments.After(firstFetched + -1).DistinctBy(static segment => segment.LastEpoch)));
+    }
+
+    /// <summary>The local records may be the only ones, if their uploads went to another store.</summary>
+    private bool MayDiscardLog(RemoteSegments segments)
+    {
+        PartitionLog log = _partition.Log;
+        return log.SizeInBytes == 0 || (context.StoreStatus == StoreStatus.Confirmed
+            && !RemoteLineage.Of(segments, log).CopiesFrom(log.Local.VerifiedEnd).Any());
     }
 
     /// <summary>A segment belongs to the leader's log if that has the same epoch at its last offset.</summary>

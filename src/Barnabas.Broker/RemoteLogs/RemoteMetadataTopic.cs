@@ -37,6 +37,8 @@ internal sealed class RemoteMetadataTopic(
     public IEnumerable<RemoteSegments> Logs =>
         _partitions.Where(static one => one.IsLoaded).SelectMany(static one => one.Logs.Values);
 
+    public bool IsLoaded => _partitions.All(static one => one.IsLoaded);
+
     /// <summary>Null until the metadata of the partition are loaded.</summary>
     public RemoteSegments? Find(string topic, TopicIdPartition id) =>
         PartitionOf(id) is { IsLoaded: true } loaded ? loaded.Logs.GetValueOrDefault(id) ?? new(topic, id) : null;

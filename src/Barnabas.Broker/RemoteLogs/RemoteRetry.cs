@@ -3,7 +3,8 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>The growing pause after failures of one kind of work on one partition.</summary>
-internal sealed class RemoteRetry(TieringContext context, string activity, TopicPartition partition, RemoteCount errors)
+internal sealed class RemoteRetry(
+    TieringContext context, string activity, TopicPartition partition, RemoteCount? errors)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(500);
 
@@ -25,7 +26,11 @@ internal sealed class RemoteRetry(TieringContext context, string activity, Topic
         _notBefore = context.Now + _pause;
         if (problem is not null)
         {
-            context.Counters.Add(partition.Topic, errors);
+            if (errors is { } count)
+            {
+                context.Counters.Add(partition.Topic, count);
+            }
+
             context.Report(activity, $"{partition}", problem);
         }
     }

@@ -47,7 +47,7 @@ internal sealed class SegmentCopier(
             Abandon(segments);
             _retry.End(null);
         }
-        else if (!context.CopyQuota.IsExceeded(context.Now))
+        else if (context.StoreStatus == StoreStatus.Confirmed && !context.CopyQuota.IsExceeded(context.Now))
         {
             SealedSegment? next = null;
             _retry.Begin();

@@ -17,7 +17,8 @@ internal sealed class SegmentDeleter(
     /// <summary>Deletes the first of these segments, unless a round is running or has just failed.</summary>
     public void Run(RemoteSegments log, IEnumerable<RemoteSegment> unneeded)
     {
-        if (!_retry.MayBegin)
+        // In another store the deletion would succeed, and leave the objects behind.
+        if (!_retry.MayBegin || context.StoreStatus is not (StoreStatus.Confirmed or StoreStatus.Incomplete))
         {
             return;
         }

@@ -7,7 +7,7 @@ namespace Barnabas.Broker;
 /// <summary>Probes the remote store, and tells operators that it fails and how long the disks will last.</summary>
 internal sealed class StoreWatch
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // The metadata topic is unavailable for a moment at each start and election.
     private static readonly TimeSpan StallMin = TimeSpan.FromSeconds(30);
@@ -22,6 +22,13 @@ internal sealed class StoreWatch
 
     public StoreWatch(TieringContext context, Func<IEnumerable<RemoteLogFigures>> figures) =>
         (_context, _figures) = (context, figures);
+
+    /// <summary>Why a store that answers does not allow local deletions. From any thread.</summary>
+    public Cause? Doubt
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     public void Start()
     {
@@ -49,9 +56,11 @@ internal sealed class StoreWatch
         _ => "failing deletions",
     };
 
-    private NodeReason? Current() => _context.Store.Trouble is { } trouble
-        ? Reason(StateOf(trouble.Call), trouble.Message, trouble.Segment?.Topic, trouble.First)
-        : _stall;
+    // The wrong store explains failing reads.
+    private NodeReason? Current() =>
+        _context.Store.Trouble is { } trouble && (trouble.Call == StoreCall.Probe || _stall is null)
+            ? Reason(StateOf(trouble.Call), trouble.Message, trouble.Segment?.Topic, trouble.First)
+            : _stall;
 
     private NodeReason Reason(string state, string detail, string? topic, MonotonicTime since) =>
         new(ReasonCodes.RemoteStoreFailing, state)
@@ -91,9 +100,13 @@ internal sealed class StoreWatch
         RemoteLogFigures? stalled = _context.Store.Trouble is null
             ? _figures().FirstOrDefault(static log => log is { Problem: not null, CopyLagSegments: > 0 })
             : null;
-        _stalledSince = stalled is null ? null : _stalledSince ?? _context.Now;
-        _stall = _stalledSince is { } since && _context.Now - since > StallMin
-            ? Reason("missing uploads", $"{stalled!.Partition}: {stalled.Problem}", stalled.Partition.Topic, since)
+        Cause? cause = _context.Store.Trouble is { Call: StoreCall.Probe } ? null
+            : Doubt ?? (stalled is null
+                ? null
+                : new("missing uploads", $"{stalled.Partition}: {stalled.Problem}", stalled.Partition.Topic, StallMin));
+        _stalledSince = cause is null ? null : _stalledSince ?? _context.Now;
+        _stall = _stalledSince is { } since && _context.Now - since >= cause!.ReportedAfter
+            ? Reason(cause.State, cause.Detail, cause.Topic, since)
             : null;
     }
 
@@ -121,4 +134,7 @@ internal sealed class StoreWatch
             return null;
         }
     }
+
+    /// <summary>Why segments stay on the disks although no call of the store fails.</summary>
+    internal sealed record Cause(string State, string Detail, string? Topic, TimeSpan ReportedAfter);
 }

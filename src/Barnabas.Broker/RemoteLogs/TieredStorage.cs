@@ -12,6 +12,8 @@ namespace Barnabas.Broker;
 /// </summary>
 public sealed class TieredStorage
 {
+    private const int CheckerThreads = 4;
+
     private static readonly TimeSpan RoundMax = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RoundMin = TimeSpan.FromMilliseconds(50);
 
@@ -22,9 +24,12 @@ public sealed class TieredStorage
     private readonly RemoteWorkers _copiers;
     private readonly RemoteWorkers _deleters;
     private readonly RemoteWorkers _followers;
+    private readonly RemoteWorkers _checkers;
+    private readonly StoreGuard _guard;
     private readonly DiscardedLogs _discarded;
     private readonly ActionTimer _timer;
     private readonly Dictionary<Partition, Leader> _leaders = [];
+    private Dictionary<Partition, CopyVerifier> _verifiers = [];
     private volatile RemoteLogFigures[] _figures = [];
     private volatile bool _isStopped;
 
@@ -37,6 +42,8 @@ public sealed class TieredStorage
         _copiers = context.CreateWorkers("remote-copy", TieringKeys.CopierThreads);
         _deleters = context.CreateWorkers("remote-delete", TieringKeys.ExpirationThreads);
         _followers = context.CreateWorkers("remote-follow", TieringKeys.FollowerThreads);
+        _checkers = new("remote-verify", context.Seams.Scheduler, context.Mailbox, static () => CheckerThreads);
+        _guard = new(context, _metadata, _checkers);
         _discarded = new(context, _metadata, _deleters, topics);
         _timer = new(Run);
         Watch = new(context, Figures);
@@ -74,7 +81,7 @@ public sealed class TieredStorage
         _isStopped = true;
         Watch.Stop();
         Backup?.Stop();
-        Array.ForEach([_copiers, _deleters, _followers, Reads.Workers], static workers => workers.Stop());
+        Array.ForEach([_copiers, _deleters, _followers, _checkers, Reads.Workers], static workers => workers.Stop());
         Store.Dispose();
     }
 
@@ -100,6 +107,9 @@ public sealed class TieredStorage
                 .Where(static one => one is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
         ];
         _metadata.Poll(isNeeded: tiered.Length > 0 || Backup is not null);
+        _guard.Run();
+        _verifiers = tiered.ToDictionary(
+            static one => one, one => _verifiers.GetValueOrDefault(one) ?? new(_context, _checkers, one.Id));
         Array.ForEach(tiered, Update);
         // In changing order, so that all get a share of the quota.
         foreach (Leader leader in _leaders.Values.OrderBy(_ => _context.Seams.Entropy.NextUInt64()).ToList())
@@ -113,7 +123,12 @@ public sealed class TieredStorage
         }
 
         _discarded.Run();
-        Backup?.Run();
+        if (_context.StoreStatus == StoreStatus.Confirmed)
+        {
+            Backup?.Run();
+        }
+
+        Watch.Doubt = FindDoubt();
         _figures = [.. _leaders.Values.Select(FiguresOf)];
         Counters.Keep(topic => _topics.TryFind(topic, out _));
         _context.Mailbox.Arm(_timer, new(Math.Clamp(_context.TaskInterval.Ticks, RoundMin.Ticks, RoundMax.Ticks)));
@@ -125,12 +140,17 @@ public sealed class TieredStorage
         PartitionLog log = partition.Log;
         RemoteLineage? lineage = leadership.Segments is { } segments ? RemoteLineage.Of(segments, log) : null;
         log.Local.SetCopied(lineage?.CopiedFrom(log.Local.Start));
+        if (lineage is not null)
+        {
+            _verifiers[partition].Run(log, lineage);
+        }
+
         if (log.Local.HasRemotePrefix && lineage?.FindEarlierEpochs(log.LogStartOffset) is [_, ..] earlier)
         {
             log.Local.PrependEpochs(earlier, lineage.Epochs);
         }
 
-        if (log.HasGap && log.GapEnd <= log.Local.CopiedEnd)
+        if (log.HasGap && log.GapEnd <= log.Local.VerifiedEnd)
         {
             // At once, so that consumers get the missing records from remote storage.
             log.DeleteOldSegments(_context.NowMs);
@@ -145,6 +165,12 @@ public sealed class TieredStorage
         }
     }
 
+    private StoreWatch.Cause? FindDoubt() =>
+        _guard.Problem is { } problem ? new("unconfirmed", problem, Topic: null, TimeSpan.Zero)
+        : _verifiers.FirstOrDefault(static one => one.Value.Problem is not null) is ({ } partition, var verifier)
+            ? new("missing segments", $"{partition.Id}: {verifier.Problem}", partition.Id.Topic, StoreWatch.Interval)
+        : null;
+
     private RemoteLogFigures FiguresOf(Leader leader)
     {
         (Partition partition, RemoteSegments? segments) = (leader.Leadership.Partition, leader.Leadership.Segments);
@@ -157,7 +183,8 @@ public sealed class TieredStorage
             bytes,
             leader.Expiry.Lag.Segments,
             leader.Expiry.Lag.Bytes,
-            _metadata.ProblemOf(leader.Leadership.Id) ?? leader.Copier.Problem ?? leader.Expiry.Problem);
+            _metadata.ProblemOf(leader.Leadership.Id) ?? _guard.Problem ?? leader.Copier.Problem
+                ?? leader.Expiry.Problem);
     }
 
     private sealed record Leader(TieredLeadership Leadership, SegmentCopier Copier, RemoteExpiry Expiry);

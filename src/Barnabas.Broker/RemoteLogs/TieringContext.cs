@@ -22,6 +22,9 @@ internal sealed record TieringContext(
     /// <summary>Makes all decisions. It may wait for the gate of a log, but never for the store.</summary>
     public IMailbox Mailbox { get; } = Seams.Scheduler.CreateBlockingMailbox("tiering", threads: 1);
 
+    /// <summary>Set by <see cref="StoreGuard"/>. On the tiering mailbox.</summary>
+    public StoreStatus StoreStatus { get; set; }
+
     public RemoteCounters Counters { get; } = new();
 
     public TransferQuota CopyQuota { get; } = new();

@@ -54,19 +54,18 @@ internal sealed class LogState(
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>The first local offset that is not known to be in remote storage.</summary>
-    public Offset CopiedEnd
+    /// <summary>What this broker has seen in the store itself, beyond trusting the metadata.</summary>
+    public CopiedRange? Verified
     {
-        get
-        {
-            Offset start = LocalStart;
-            // The log may have been truncated since.
-            return Copied is { } range && range.From <= start && range.End <= Marks.LogEnd
-                && Contents.Epochs.EpochAt(range.End + -1) == range.LastEpoch
-                    ? Offset.Max(start, range.End)
-                    : start;
-        }
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>The first local offset that is not known to be in remote storage.</summary>
+    public Offset CopiedEnd => EndOf(Copied);
+
+    /// <summary>The first local offset that this broker has not seen in the store.</summary>
+    public Offset VerifiedEnd => EndOf(Verified);
 
     /// <summary>The files were changed since the log was opened. Under the gate.</summary>
     public bool HasChanged { get; private set; }
@@ -134,9 +133,19 @@ internal sealed class LogState(
     {
         lock (Gate)
         {
-            Copied = null;
+            (Copied, Verified) = (null, null);
             SetBounds(LocalStart, Marks.LogEnd);
             Contents.Epochs.TruncateFromStart(Marks.LogStart);
         }
+    }
+
+    private Offset EndOf(CopiedRange? range)
+    {
+        Offset start = LocalStart;
+        // The log may have been truncated since.
+        return range is not null && range.From <= start && range.End <= Marks.LogEnd
+            && Contents.Epochs.EpochAt(range.End + -1) == range.LastEpoch
+                ? Offset.Max(start, range.End)
+                : start;
     }
 }

@@ -171,7 +171,8 @@ internal static class LogTruncation
     private static int CountCopied(LogState log, LogFlusher flusher, LogServices services, int due, long nowMs)
     {
         Segment[] segments = log.Contents.Segments.All;
-        Offset end = Offset.Max(log.LocalStart, Offset.Min(log.CopiedEnd, flusher.RecoveryPoint));
+        Offset stored = Offset.Min(log.CopiedEnd, log.VerifiedEnd);
+        Offset end = Offset.Max(log.LocalStart, Offset.Min(stored, flusher.RecoveryPoint));
         int copied = SegmentStore.Floor(segments, end);
         if (due == segments.Length && copied == due - 1)
         {

@@ -19,6 +19,9 @@ public readonly struct LocalTier
     /// <inheritdoc cref="LogState.CopiedEnd"/>
     public Offset CopiedEnd => _log.CopiedEnd;
 
+    /// <inheritdoc cref="LogState.VerifiedEnd"/>
+    public Offset VerifiedEnd => _log.VerifiedEnd;
+
     /// <summary>The sealed segments that are not in remote storage yet.</summary>
     public (int Segments, long Bytes) CopyLag
     {
@@ -30,8 +33,11 @@ public readonly struct LocalTier
         }
     }
 
-    /// <summary>Allows local retention to delete the segments in a range; null allows none.</summary>
+    /// <summary>Sets the range that needs no upload; null while it is unknown.</summary>
     public void SetCopied(CopiedRange? range) => _log.Copied = range;
+
+    /// <summary>Allows local retention to delete the copied segments in a range; null allows none.</summary>
+    public void SetVerified(CopiedRange? range) => _log.Verified = range;
 
     /// <summary>The next segment to upload; null if none is due. Blocks; throws <see cref="DiskException"/>.</summary>
     public SealedSegment? FindUncopied(long nowMs)

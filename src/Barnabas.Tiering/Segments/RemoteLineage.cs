@@ -54,19 +54,22 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
     }
 
     /// <summary>
-    /// How far the log is in remote storage from an offset on, without a hole. Only whole segments count, because a new
+    /// The segments that cover the log from an offset on, without a hole. Only whole segments count, because a new
     /// follower needs the producer state at the end of one.
     /// </summary>
-    public CopiedRange CopiedFrom(Offset offset)
+    public IEnumerable<RemoteSegment> CopiesFrom(Offset offset)
     {
-        CopiedRange range = new(offset, offset, LeaderEpoch.None);
-        while (segments.At(range.End).FirstOrDefault(segment => SharedEnd(segment) == segment.End) is { } next)
+        while (segments.At(offset).FirstOrDefault(segment => SharedEnd(segment) == segment.End) is { } next)
         {
-            range = new(offset, next.End, next.LastEpoch);
+            yield return next;
+            offset = next.End;
         }
-
-        return range;
     }
+
+    /// <summary>The range of <see cref="CopiesFrom"/>.</summary>
+    public CopiedRange CopiedFrom(Offset offset) => CopiesFrom(offset).LastOrDefault() is { } last
+        ? new(offset, last.End, last.LastEpoch)
+        : new(offset, offset, LeaderEpoch.None);
 
     /// <summary>The epochs of remote records that precede those of the log, whose epoch file was rebuilt.</summary>
     public EpochEntry[] FindEarlierEpochs(Offset logStart)

@@ -27,6 +27,9 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
     /// <summary>The readable segments, ordered by their ends.</summary>
     public IReadOnlyList<RemoteSegment> Finished => _finished;
 
+    /// <summary>The readable segments, from the last to the first.</summary>
+    public IEnumerable<RemoteSegment> Latest => _finished.Reverse();
+
     /// <summary>Those that are being copied or deleted.</summary>
     public IEnumerable<RemoteSegment> Unfinished => _unfinished.Values;
 

@@ -19,6 +19,9 @@ public interface ISegmentStore : IDisposable
     /// </summary>
     int Read(StoredSegment segment, int position, Span<byte> destination);
 
+    /// <summary>The size of the object with the records, as the store reports it now.</summary>
+    long SizeOf(StoredSegment segment);
+
     /// <summary>Reads a whole index. An absent transaction index is empty.</summary>
     ReadOnlyMemory<byte> ReadIndex(StoredSegment segment, SegmentIndexKind kind);
 

@@ -22,7 +22,7 @@ public sealed class RemoteRetentionTests
         rig.AwaitTiered();
 
         Assert.Equal(TieredRig.Range(0, 9), rig.ReadAll());
-        rig.Await(() => rig.Bucket.Contents.Count == 3 * 3);
+        rig.Await(() => rig.Objects.Count == 3 * 3);
     }
 
     [Fact]
@@ -31,17 +31,17 @@ public sealed class RemoteRetentionTests
         TieredRig rig = new();
         rig.Bucket.LosesReplyOneIn = 1;
         rig.Produce(3);
-        rig.Await(() => rig.Bucket.Contents.Count == 1);
+        rig.Await(() => rig.Objects.Count == 1);
         rig.Bucket.LosesReplyOneIn = 0;
         rig.FailOver();
         rig.AwaitTiered();
         rig.Pass(40);
-        Assert.Equal(1 + 3, rig.Bucket.Contents.Count);
+        Assert.Equal(1 + 3, rig.Objects.Count);
         Assert.Equal([0, 1, 2], rig.ReadAll());
 
         rig.Alter("retention.ms=100");
 
-        rig.Await(() => rig.Bucket.Contents.Count == 0);
+        rig.Await(() => rig.Objects.Count == 0);
     }
 
     /// <summary>apache/kafka#22661, #16959</summary>
@@ -109,7 +109,7 @@ public sealed class RemoteRetentionTests
         rig.Nodes.Kill(2, 3);
         rig.Nodes.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 5000 }, 5);
         rig.Pass(65);
-        Assert.Empty(rig.Bucket.Contents);
+        Assert.Empty(rig.Objects);
     }
 
     /// <summary>KIP-950</summary>
@@ -133,7 +133,7 @@ public sealed class RemoteRetentionTests
         Assert.Equal(TieredRig.Range(0, 12), rig.ReadAll());
 
         rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
-        rig.Await(() => rig.Bucket.Contents.Count == 0);
+        rig.Await(() => rig.Objects.Count == 0);
         Assert.Equal(TieredRig.Range(6, 12), rig.ReadAll());
 
         rig.Alter("remote.storage.enable=true remote.log.copy.disable=false local.retention.ms=1");

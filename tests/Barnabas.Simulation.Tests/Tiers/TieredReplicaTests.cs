@@ -135,7 +135,7 @@ public sealed class TieredReplicaTests
             rig.Produce(6);
             rig.Alter("retention.ms=100");
             rig.Pass(45);
-            Assert.Empty(rig.Bucket.Contents);
+            Assert.Empty(rig.Objects);
         }
     }
 
@@ -206,7 +206,7 @@ public sealed class TieredReplicaTests
         }
 
         rig.Await(() => rig.Nodes.HasSaid(2, "segment 0 is damaged near offset 1"));
-        Assert.Empty(rig.Bucket.Contents);
+        Assert.Empty(rig.Objects);
         rig.FailOver();
         rig.AwaitTiered();
 

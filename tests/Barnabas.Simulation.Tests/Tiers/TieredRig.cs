@@ -39,8 +39,11 @@ internal sealed class TieredRig
 
     public int Leader => State.Leader.Value;
 
-    public int RemoteSegments =>
-        Bucket.Contents.Keys.Count(static key => key.EndsWith(".log", StringComparison.Ordinal));
+    /// <summary>The keys of the objects that belong to segments.</summary>
+    public List<string> Objects =>
+        [.. Bucket.Contents.Keys.Where(static key => !key.StartsWith("clusters/", StringComparison.Ordinal))];
+
+    public int RemoteSegments => Objects.Count(static key => key.EndsWith(".log", StringComparison.Ordinal));
 
     public PartitionImage State => Nodes[1].Image.FindPartition(
         new(Nodes[1].Image.Topics.All.Single(static topic => topic.Name == "t").Id, 0))!;

@@ -28,6 +28,8 @@ internal sealed class AivenLayout(IObjectStore objects, string prefix, int chunk
         objects.PutVerified(name + ManifestSuffix, new ObjectContent(AivenManifest.Write(upload, chunkBytes)));
     }
 
+    public long SizeOf(StoredSegment segment) => objects.SizeOf(AivenNames.Of(segment, prefix) + LogSuffix);
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         // Only the manifest tells whether the object holds plain records.

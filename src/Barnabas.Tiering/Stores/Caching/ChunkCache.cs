@@ -26,6 +26,8 @@ public sealed class ChunkCache(ISegmentStore store, ChunkCacheOptions options, N
 
     public void Copy(SegmentUpload upload) => store.Copy(upload);
 
+    public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
+
     public ReadOnlyMemory<byte> ReadIndex(StoredSegment segment, SegmentIndexKind kind) =>
         store.ReadIndex(segment, kind);
 

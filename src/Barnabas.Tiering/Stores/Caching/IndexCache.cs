@@ -13,6 +13,8 @@ internal sealed class IndexCache(ISegmentStore store, long bytes) : ISegmentStor
 
     public void Copy(SegmentUpload upload) => store.Copy(upload);
 
+    public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
+
     public int Read(StoredSegment segment, int position, Span<byte> destination) =>
         store.Read(segment, position, destination);
 

@@ -19,6 +19,8 @@ internal sealed class DirectoryLayout(DirectoryStore files) : ISegmentStore
         files.PutVerified(LogKey(upload.Segment), upload.Log);
     }
 
+    public long SizeOf(StoredSegment segment) => files.SizeOf(LogKey(segment));
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         int count = Math.Clamp(segment.Size - position, 0, destination.Length);

@@ -59,6 +59,8 @@ public sealed class MonitoredStore(ISegmentStore store, TimeProvider time) : ISe
 
     public void Delete(StoredSegment segment) => Change(StoreCall.Delete, segment, () => store.Delete(segment));
 
+    public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         try

@@ -1,0 +1,63 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Tiering;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Repeats the <see cref="StoreConfirmation"/>, and keeps <see cref="TieringContext.StoreStatus"/>. An outage of the
+/// store does not change the status. On the tiering mailbox.
+/// </summary>
+internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic metadata, RemoteWorkers workers)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    // Brokers write their markers at different times, and a sampled segment may just have expired.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    private readonly StoreConfirmation _confirmation =
+        new(context.Store, new(context.Settings.StoreClass, context.Settings.StoreOptions), context.Cluster.Self);
+
+    private MonotonicTime _due;
+    private MonotonicTime? _doubtedSince;
+
+    /// <summary>Why the store has been unconfirmed for a while; otherwise null.</summary>
+    public string? Problem { get; private set; }
+
+    public void Run()
+    {
+        MetadataImage image = context.Cluster.Image;
+        if (context.Now < _due || !image.Brokers.ContainsKey(context.Cluster.Self)
+            || !image.Topics.TryGet(RemoteLogRecords.Topic, out TopicImage? topic))
+        {
+            return;
+        }
+
+        StoredSegment[] sample =
+            StoreConfirmation.Sample(metadata.Logs.Where(log => image.FindPartition(log.Partition) is not null));
+        if (sample.Length == 0 && !metadata.IsLoaded)
+        {
+            return;
+        }
+
+        StoreUser[] brokers =
+            [.. image.Brokers.Values.Select(static one => new StoreUser(one.Id, one.IncarnationId, !one.Fenced))];
+        (StoreStatus Status, string? Problem) result = (context.StoreStatus, null);
+        _due = MonotonicTime.Never;
+        workers.Run(
+            () => result = _confirmation.Check(topic.Id, sample, brokers),
+            failure => OnChecked(result.Status, failure ?? result.Problem));
+    }
+
+    private void OnChecked(StoreStatus status, string? problem)
+    {
+        context.StoreStatus = status;
+        _doubtedSince = status == StoreStatus.Confirmed ? null : _doubtedSince ?? context.Now;
+        Problem = _doubtedSince is { } since && context.Now - since > Patience ? problem : null;
+        _due = _doubtedSince is not null && Problem is null ? context.Now : context.Now + Interval;
+        if (Problem is not null)
+        {
+            context.Report("confirm", "its store, so it neither uploads nor deletes local segments", Problem);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.Text;
+using Barnabas.Kernel;
+
+namespace Barnabas.Tiering;
+
+/// <summary>
+/// Tells the store of a cluster from an empty mount point, or from another bucket or prefix. The store must have most
+/// of the latest remote segments. While there are none, it must have the markers of most brokers. An operator can
+/// overrule both. Calls block, and throw <see cref="StoreException"/>; from one thread at a time.
+/// </summary>
+public sealed class StoreConfirmation(ISegmentStore store, StoreSettings settings, BrokerId self)
+{
+    private const int SampleSize = 5;
+
+    /// <summary>The brokers at the last confirmation. While they are the same, their markers are not read.</summary>
+    private BrokerId[] _confirmedAmong = [];
+    private Uuid _marked;
+
+    /// <summary>The latest uploads. Those that a restore has inherited say nothing about the key prefix. Pure.</summary>
+    public static StoredSegment[] Sample(IEnumerable<RemoteSegments> logs) =>
+    [
+        .. logs.OrderByDescending(static log => (log.Latest.FirstOrDefault()?.EventTimestamp, log.Partition))
+            .Take(SampleSize)
+            .SelectMany(static log => log.Latest.Take(SampleSize).Select(segment => (Log: log, Segment: segment)))
+            .OrderByDescending(static one => (one.Segment.EventTimestamp, one.Segment.Id))
+            .Select(static one => one.Log.Locate(one.Segment))
+            .Where(static segment => !InheritedSegments.Contains(segment))
+            .Take(SampleSize),
+    ];
+
+    /// <param name="cluster">The id of its metadata topic.</param>
+    /// <param name="sample">From <see cref="Sample"/>.</param>
+    /// <returns>The problem is null if the store is confirmed.</returns>
+    public (StoreStatus Status, string? Problem) Check(Uuid cluster, StoredSegment[] sample, StoreUser[] brokers)
+    {
+        string folder = $"{settings.Text("key.prefix")}clusters/{cluster}/";
+        BrokerId[] ids = [.. brokers.Select(static broker => broker.Id)];
+        StoredSegment? missing = FindMissing(sample);
+        if (sample.Length == 0 || missing is not null)
+        {
+            Mark(folder, brokers);
+            if ((missing is not null || !ids.SequenceEqual(_confirmedAmong))
+                && FindDoubt(folder, missing, brokers) is var (status, problem)
+                && !Finds(() => store.Objects.SizeOf(folder + "confirmed") >= 0))
+            {
+                (_confirmedAmong, _marked) = ([], Uuid.Zero);
+                return (status, $"{store.Objects.Location} {problem}. Check its mount, bucket and key prefix. "
+                    + $"If it is the right store, create the empty object {folder}confirmed in it.");
+            }
+        }
+
+        _confirmedAmong = ids;
+        return (StoreStatus.Confirmed, null);
+    }
+
+    private static bool Finds(Func<bool> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Refused)
+        {
+            // S3 denies access to a missing object unless the user may list the bucket.
+            return false;
+        }
+    }
+
+    private static string KeyOf(string folder, StoreUser broker) => $"{folder}brokers/{broker.Id}";
+
+    // With the incarnation, so that the marker in a store that a broker used earlier does not count.
+    private static byte[] MarkerOf(StoreUser broker) => Encoding.UTF8.GetBytes($"{broker.Incarnation}\n");
+
+    /// <summary>Null if the store has at least half of the segments.</summary>
+    private StoredSegment? FindMissing(StoredSegment[] sample)
+    {
+        (StoredSegment? missing, int found) = (null, 0);
+        for (int i = 0; i < sample.Length && 2 * found < sample.Length; i++)
+        {
+            StoredSegment segment = sample[i];
+            if (Finds(() => store.SizeOf(segment) >= 0))
+            {
+                found++;
+            }
+            else
+            {
+                missing ??= segment;
+            }
+        }
+
+        return 2 * found < sample.Length ? missing : null;
+    }
+
+    private (StoreStatus, string)? FindDoubt(string folder, StoredSegment? missing, StoreUser[] brokers)
+    {
+        StoreUser[] seen = Array.FindAll(brokers, broker => broker.Id == self || HasMarker(folder, broker));
+        StoreUser[] unseen = [.. brokers.Except(seen)];
+        bool isShared = unseen.Length == 0 || seen.Length > Math.Max(1, unseen.Count(static one => one.IsAlive));
+        if (missing is not null)
+        {
+            return (
+                isShared ? StoreStatus.Incomplete : StoreStatus.Unshared,
+                $"lacks most of the latest remote segments, such as {missing.StartOffset}-{missing.Id} of "
+                + $"{missing.Topic}-{missing.Partition.Partition}");
+        }
+
+        string others = string.Join(", ", unseen.Take(10).Select(static broker => broker.Id));
+        return isShared ? null : (StoreStatus.Unshared, $"shows no sign that these brokers use it too: {others}");
+    }
+
+    private bool HasMarker(string folder, StoreUser broker) =>
+        Finds(() => store.Objects.ReadAll(KeyOf(folder, broker)).SequenceEqual(MarkerOf(broker)));
+
+    private void Mark(string folder, StoreUser[] brokers)
+    {
+        StoreUser own = brokers.Single(broker => broker.Id == self);
+        if (brokers.Length > 1 && _marked != own.Incarnation)
+        {
+            if (!HasMarker(folder, own))
+            {
+                store.Objects.PutVerified(KeyOf(folder, own), new(MarkerOf(own)));
+            }
+
+            _marked = own.Incarnation;
+        }
+    }
+}
