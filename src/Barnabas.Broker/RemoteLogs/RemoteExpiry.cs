@@ -25,7 +25,8 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
             return;
         }
 
-        if (!_isCatchingUp && retention.FindFirstStored() > retention.LogStart)
+        if (!_isCatchingUp && retention.FindFirstStored() > retention.LogStart
+            && leadership.Metadata.FindsAllOf(leadership.Id))
         {
             _isCatchingUp = true;
             leadership.Metadata.CatchUp(leadership.Id, OnCaughtUp);

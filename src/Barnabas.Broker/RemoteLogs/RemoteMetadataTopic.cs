@@ -46,6 +46,10 @@ internal sealed class RemoteMetadataTopic(
     public string? ProblemOf(TopicIdPartition id) => _topicProblem
         ?? (PartitionOf(id) is { Problem: { } problem } partition ? $"{partition} cannot be read: {problem}" : null);
 
+    /// <summary>False if segments of a partition may be listed elsewhere, because the topic has grown.</summary>
+    public bool FindsAllOf(TopicIdPartition id) =>
+        _partitions.All(one => one.IsLoaded && (one == PartitionOf(id) || !one.Logs.ContainsKey(id)));
+
     public bool IsLedHere(TopicIdPartition id) => StateOf(PartitionOf(id))?.Leader == context.Cluster.Self;
 
     /// <summary>To be called regularly. The topic is created when it is first needed.</summary>
@@ -61,7 +65,8 @@ internal sealed class RemoteMetadataTopic(
         {
             // Brokers that disagree about the number would not find each other's records.
             OnTopicProblem($"{Name} has {topic.PartitionCount} partitions, but "
-                + $"rlmm.config.remote.log.metadata.topic.num.partitions is {_partitions.Length}");
+                + $"rlmm.config.remote.log.metadata.topic.num.partitions is {_partitions.Length}. That must be the "
+                + "number with which the topic was created: with another, remote segments are not found");
         }
 
         if (id != _topicId)

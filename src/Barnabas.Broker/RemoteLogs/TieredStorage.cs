@@ -106,7 +106,7 @@ public sealed class TieredStorage
             .. _topics.Partitions()
                 .Where(static one => one is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
         ];
-        _metadata.Poll(isNeeded: tiered.Length > 0 || Backup is not null);
+        _metadata.Poll(isNeeded: (tiered.Length > 0 || Backup is not null) && !_context.Cluster.IsStarting);
         _guard.Run();
         _verifiers = tiered.ToDictionary(
             static one => one, one => _verifiers.GetValueOrDefault(one) ?? new(_context, _checkers, one.Id));

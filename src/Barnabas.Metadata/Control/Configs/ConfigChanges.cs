@@ -96,6 +96,9 @@ internal static class ConfigChanges
         }
     }
 
+    public static bool IsTiered(MetadataImage image, string topic) =>
+        IsOn(image.ConfigsOf(ConfigResource.Topic(topic)), RemoteStorage);
+
     private static bool IsOn(IReadOnlyDictionary<string, string> configs, string key) =>
         string.Equals(configs.GetValueOrDefault(key)?.Trim(), "true", StringComparison.OrdinalIgnoreCase);
 

@@ -88,6 +88,11 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
                 "would not be an increase.");
         }
 
+        if (RemoteMetadataRule.FindObjection(step.Image, topic) is { } objection)
+        {
+            throw new ControllerException(ErrorCode.InvalidPartitions, objection);
+        }
+
         int additional = requested.Count - topic.PartitionCount;
         if (additional > step.Options.PartitionsPerRequestMax)
         {

@@ -84,6 +84,11 @@ public sealed class DeleteTopicsCommand(DeleteTopicsRequest request)
                 : Result(name, id, ErrorCode.UnknownTopicOrPartition, TopicImage.NotHosted);
         }
 
+        if (RemoteMetadataRule.FindObjection(step.Image, topic) is { } objection)
+        {
+            return Result(topic.Name, topic.Id, ErrorCode.InvalidRequest, objection);
+        }
+
         if (!deleted.Add(topic.Id))
         {
             // In the request once by name and once by id.
