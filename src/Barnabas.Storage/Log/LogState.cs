@@ -67,6 +67,9 @@ internal sealed class LogState(
     /// <summary>The first local offset that this broker has not seen in the store.</summary>
     public Offset VerifiedEnd => EndOf(Verified);
 
+    /// <summary>The log end when local retention found a file that is newer than the clock.</summary>
+    public (Offset End, long NoticedMs) AheadOfClock { get; set; }
+
     /// <summary>The files were changed since the log was opened. Under the gate.</summary>
     public bool HasChanged { get; private set; }
 

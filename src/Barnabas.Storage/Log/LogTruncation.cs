@@ -260,7 +260,7 @@ internal static class LogTruncation
             // A timestamp in the future keeps the records, but need not keep them on this disk.
             Func<Segment, long> ofRecords = largestTimestamp;
             largestTimestamp = segment =>
-                ofRecords(segment) is var time && time <= nowMs ? time : segment.Files.LastModifiedMs();
+                ofRecords(segment) is var time && time <= nowMs ? time : WrittenAtMs(log, segment, nowMs);
         }
 
         return Retention.Decide(
@@ -270,6 +270,23 @@ internal static class LogTruncation
             log.Marks.LogStart,
             log.Marks.HighWatermark,
             nowMs);
+    }
+
+    /// <summary>After the clock was set back, a file's age counts from when that was noticed.</summary>
+    private static long WrittenAtMs(LogState log, Segment segment, long nowMs)
+    {
+        long modifiedMs = segment.Files.LastModifiedMs();
+        if (modifiedMs <= nowMs)
+        {
+            return modifiedMs;
+        }
+
+        if (segment.BaseOffset >= log.AheadOfClock.End || log.AheadOfClock.NoticedMs > nowMs)
+        {
+            log.AheadOfClock = (log.Marks.LogEnd, nowMs);
+        }
+
+        return log.AheadOfClock.NoticedMs;
     }
 
     /// <summary>

@@ -92,6 +92,21 @@ public sealed class RemoteRetentionTests
     }
 
     [Fact]
+    public void After_the_clock_is_set_back_a_segment_stays_for_the_local_retention_and_no_longer()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "10000"));
+        rig.Produce(4);
+        rig.Nodes[2].Node.WallClockOffset = TimeSpan.FromMinutes(-25);
+        rig.Pass(8);
+        Assert.Equal(0, rig.Log(2).Local.Start.Value);
+
+        rig.Pass(8);
+
+        Assert.Equal(0, rig.Log(2).SizeInBytes);
+        Assert.Equal([0, 1, 2, 3], rig.ReadAll());
+    }
+
+    [Fact]
     public void Deleted_records_and_topics_leave_the_bucket()
     {
         TieredRig rig = new();

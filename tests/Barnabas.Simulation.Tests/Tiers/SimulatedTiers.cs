@@ -27,8 +27,7 @@ internal sealed class SimulatedTiers
     public static (string, string)[] TopicConfigs =>
     [
         ("remote.storage.enable", "true"),
-        // By size, because a clock that jumps back stops retention by time.
-        ("local.retention.bytes", "0"),
+        ("local.retention.ms", "1"),
         ("segment.ms", "700"),
         ("index.interval.bytes", "200"),
     ];
