@@ -4,7 +4,7 @@ using Barnabas.Storage;
 
 namespace Barnabas.Tiering;
 
-/// <summary>The metadata of one upload. Kept small: there may be millions.</summary>
+/// <summary>The metadata of one upload.</summary>
 /// <param name="End">Exclusive.</param>
 /// <param name="Epochs">Those of its records, ascending; at least one.</param>
 public sealed record RemoteSegment(

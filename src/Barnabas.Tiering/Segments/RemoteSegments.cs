@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Barnabas.Kernel;
 
 namespace Barnabas.Tiering;
@@ -12,12 +11,9 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
     /// <summary>Retention deletes the oldest segments, so they are found without an index.</summary>
     private const int ScannedMax = 16;
 
-    private static readonly ImmutableSortedSet<RemoteSegment> None = ImmutableSortedSet.Create<RemoteSegment>(
-        Comparer<RemoteSegment>.Create(static (one, other) => (one.End, one.Id).CompareTo((other.End, other.Id))));
-
     private readonly SortedDictionary<Uuid, RemoteSegment> _unfinished = [];
-    private volatile ImmutableSortedSet<RemoteSegment> _finished = None;
-    private Dictionary<Uuid, RemoteSegment>? _finishedById;
+    private volatile SortedSegments _finished = SortedSegments.Empty;
+    private Dictionary<Uuid, Offset>? _endsById;
     private long _offsetsMax;
 
     public string Topic => topic;
@@ -25,10 +21,10 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
     public TopicIdPartition Partition => partition;
 
     /// <summary>The readable segments, ordered by their ends.</summary>
-    public IReadOnlyList<RemoteSegment> Finished => _finished;
+    public IReadOnlyCollection<RemoteSegment> Finished => _finished;
 
     /// <summary>The readable segments, from the last to the first.</summary>
-    public IEnumerable<RemoteSegment> Latest => _finished.Reverse();
+    public IEnumerable<RemoteSegment> Latest => _finished.Backwards();
 
     /// <summary>Those that are being copied or deleted.</summary>
     public IEnumerable<RemoteSegment> Unfinished => _unfinished.Values;
@@ -47,7 +43,7 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
         RemoteSegment? known = _unfinished.GetValueOrDefault(change.Id);
         switch (change.State, known?.State)
         {
-            case (RemoteSegmentState.CopyStarted, null) when !_finished.Contains(change):
+            case (RemoteSegmentState.CopyStarted, null) when _finished.Find(change.End, change.Id) is null:
                 _unfinished.Add(change.Id, change);
                 break;
             case (RemoteSegmentState.CopyFinished, RemoteSegmentState.CopyStarted):
@@ -72,18 +68,10 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
     }
 
     /// <summary>Frees the index that deletions in another order have needed.</summary>
-    public void Trim() => _finishedById = null;
+    public void Trim() => _endsById = null;
 
     /// <summary>The finished segments that end after an offset, in order.</summary>
-    public IEnumerable<RemoteSegment> After(Offset offset)
-    {
-        ImmutableSortedSet<RemoteSegment> all = _finished;
-        int found = all.IndexOf(new(new Uuid(long.MinValue, long.MinValue), offset, offset + 1, 0, 0, []));
-        for (int i = found < 0 ? ~found : found; i < all.Count; i++)
-        {
-            yield return all[i];
-        }
-    }
+    public IEnumerable<RemoteSegment> After(Offset offset) => _finished.After(offset);
 
     /// <summary>The finished segments that contain an offset.</summary>
     public IEnumerable<RemoteSegment> At(Offset offset) => After(offset)
@@ -100,7 +88,7 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
         _unfinished.Remove(segment.Id);
         Volatile.Write(ref _offsetsMax, Math.Max(_offsetsMax, segment.End - segment.Start));
         _finished = _finished.Add(segment);
-        _finishedById?.TryAdd(segment.Id, segment);
+        _endsById?.TryAdd(segment.Id, segment.End);
         Bytes += segment.Size;
     }
 
@@ -109,14 +97,15 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
         RemoteSegment? found = _finished.Take(ScannedMax).FirstOrDefault(segment => segment.Id == id);
         if (found is null)
         {
-            _finishedById ??= _finished.DistinctBy(static one => one.Id).ToDictionary(static one => one.Id);
-            found = _finishedById.GetValueOrDefault(id);
+            _endsById ??= _finished.DistinctBy(static one => one.Id)
+                .ToDictionary(static one => one.Id, static one => one.End);
+            found = _endsById.TryGetValue(id, out Offset end) ? _finished.Find(end, id) : null;
         }
 
         if (found is not null)
         {
             _finished = _finished.Remove(found);
-            _finishedById?.Remove(id);
+            _endsById?.Remove(id);
             Bytes -= found.Size;
         }
 

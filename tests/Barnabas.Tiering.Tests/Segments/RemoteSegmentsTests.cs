@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Simulation;
 using Barnabas.Storage;
 
 namespace Barnabas.Tiering.Tests;
@@ -11,7 +12,7 @@ public sealed class RemoteSegmentsTests
     private readonly RemoteSegments _segments = new("t", new(new Uuid(1, 2), 0));
 
     [Fact]
-    public void A_segment_takes_at_most_200_bytes()
+    public void A_segment_takes_at_most_100_bytes()
     {
         const int Count = 50_000;
         long before = GC.GetTotalMemory(forceFullCollection: true);
@@ -20,8 +21,43 @@ public sealed class RemoteSegmentsTests
             Add(i, i + 1);
         }
 
-        Assert.InRange((GC.GetTotalMemory(forceFullCollection: true) - before) / Count, 1, 200);
+        Assert.InRange((GC.GetTotalMemory(forceFullCollection: true) - before) / Count, 1, 100);
         Assert.Equal(Count, _segments.Finished.Count);
+    }
+
+    [Fact]
+    public void Segments_that_finish_and_go_in_any_order_stay_sorted_and_unchanged()
+    {
+        SimulatedRandom random = new SimulatedWorld(1).Random;
+        List<RemoteSegment> expected = [];
+        for (int step = 0; step < 1500; step++)
+        {
+            if (expected.Count > 0 && random.Next(1000) < step)
+            {
+                RemoteSegment deleted = expected[random.Next(expected.Count)];
+                expected.Remove(deleted);
+                _segments.Apply(deleted with { State = RemoteSegmentState.DeleteStarted });
+            }
+            else
+            {
+                expected.Add(AddRandom(random));
+                expected.Sort(static (one, other) => (one.End, one.Id).CompareTo((other.End, other.Id)));
+            }
+
+            Offset offset = new(random.Next(110));
+            Assert.Equal(expected.Count, _segments.Finished.Count);
+            Assert.Equal(Ids(expected.Where(one => one.End > offset)), Ids(_segments.After(offset)));
+            if (step % 100 == 0)
+            {
+                Assert.Equal(expected.Select(Describe), _segments.Finished.Select(Describe));
+                Assert.Equal(Ids(expected).Reverse(), Ids(_segments.Latest));
+            }
+        }
+
+        static IEnumerable<Uuid> Ids(IEnumerable<RemoteSegment> all) => all.Select(static one => one.Id);
+
+        static string Describe(RemoteSegment one) =>
+            $"{one} {string.Join(',', one.Epochs)} {Convert.ToHexString(one.CustomMetadata.AsSpan())}";
     }
 
     [Fact]
@@ -87,6 +123,22 @@ public sealed class RemoteSegmentsTests
 
     private RemoteLineage Lineage(params (int Epoch, int Start)[] epochs) =>
         new(_segments, [.. epochs.Select(static one => new EpochEntry(new(one.Epoch), new(one.Start)))], new(100));
+
+    private RemoteSegment AddRandom(SimulatedRandom random)
+    {
+        Offset start = new(1 + random.Next(100));
+        EpochEntry first = new(new(random.Next(5)), start + -random.Next(2));
+        RemoteSegment segment = new(Uuid.Random(random), start, start + 2, random.Next(99), random.Next(99), [first])
+        {
+            Epochs = random.OneIn(3) ? [first, new(new(7), start + 1)] : [first],
+            EventTimestamp = random.Next(99),
+            MayHaveAborts = random.OneIn(2),
+            CustomMetadata = random.OneIn(3) ? [1, 2] : default,
+        };
+        _segments.Apply(segment);
+        _segments.Apply(segment with { State = RemoteSegmentState.CopyFinished });
+        return segment with { State = RemoteSegmentState.CopyFinished };
+    }
 
     private RemoteSegment Add(int start, int end)
     {
