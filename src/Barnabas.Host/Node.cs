@@ -189,7 +189,7 @@ public sealed class Node(NodeConfiguration configuration, ILoggerFactory loggers
         StateMetrics.AddTo(metrics, broker, () => State, configuration.Transactions.TimeoutMax, seams.Time);
         StateMetrics.AddSpace(metrics, seams.Disk, [.. configuration.LogDirectories.Select(Path.GetFullPath)]);
         ShareDeliveryMetrics.AddTo(metrics, broker);
-        TieringMetrics.AddTo(metrics, broker);
+        TieringMetrics.AddTo(metrics, broker, seams.Time);
         TlsMetrics.AddTo(metrics, () => broker.Tls, seams.Time);
         CleanerMetrics.AddTo(metrics, broker, seams.Time);
     }

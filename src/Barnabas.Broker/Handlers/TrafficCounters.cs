@@ -20,6 +20,9 @@ public sealed class TrafficCounters
     /// <summary>Responded to or abandoned; never more than were parked.</summary>
     public Counter FetchesReleased { get; } = new();
 
+    /// <summary>Fetches that have waited <c>remote.fetch.max.wait.ms</c> in vain.</summary>
+    public Counter RemoteFetchesExpired { get; } = new();
+
     /// <summary>Partitions that fetches have not read, because they were idle in their sessions.</summary>
     public Counter FetchesSkipped { get; } = new();
 

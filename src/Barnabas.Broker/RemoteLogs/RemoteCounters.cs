@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Barnabas.Kernel;
 
 namespace Barnabas.Broker;
 
@@ -9,6 +10,17 @@ public sealed class RemoteCounters
 
     private readonly long[] _total = new long[Kinds];
     private readonly ConcurrentDictionary<string, long[]> _topics = new(StringComparer.Ordinal);
+
+    /// <summary>How long reads from the store have taken, in microseconds.</summary>
+    public Histogram ReadTimes { get; } = new();
+
+    /// <summary>Searches by time.</summary>
+    public Counter SearchesStarted { get; } = new();
+
+    /// <summary>Answered or expired; never more than were started.</summary>
+    public Counter SearchesEnded { get; } = new();
+
+    public Counter SearchesExpired { get; } = new();
 
     public long Total(RemoteCount count) => Volatile.Read(ref _total[(int)count]);
 

@@ -15,6 +15,11 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
     /// <summary>What waited for its deletion in the last round.</summary>
     public (int Segments, long Bytes) Lag { get; private set; }
 
+    /// <summary>The size of both tiers at the last decision; 0 without <c>retention.bytes</c>.</summary>
+    public long TotalBytes { get; private set; }
+
+    public TimeSpan DecisionTime { get; private set; }
+
     /// <summary>The time that a former leader gets to finish or remove its upload.</summary>
     private long OrphanAgeMs => Math.Max(35_000, 10 * (long)context.TaskInterval.TotalMilliseconds);
 
@@ -34,8 +39,12 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
 
         if (context.Now >= _nextExpiry)
         {
-            _nextExpiry = context.Now + context.TaskInterval;
-            Advance(retention.Expire(leadership.Partition.Log.Config, context.NowMs));
+            (MonotonicTime began, LogConfig config) = (context.Now, leadership.Partition.Log.Config);
+            _nextExpiry = began + context.TaskInterval;
+            Offset start = retention.Expire(config, context.NowMs);
+            TotalBytes = config.RetentionBytes > 0 ? retention.CountBytes() : 0;
+            DecisionTime = context.Now - began;
+            Advance(start);
         }
 
         // By the earlier log start offset, so that followers and readers have a round to learn the new one.

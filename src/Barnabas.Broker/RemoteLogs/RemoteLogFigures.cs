@@ -13,4 +13,14 @@ public sealed record RemoteLogFigures(
     long CopyLagBytes,
     int DeleteLagSegments,
     long DeleteLagBytes,
-    string? Problem);
+    string? Problem)
+{
+    /// <summary>The size of both tiers against <c>retention.bytes</c>; 0 without that limit.</summary>
+    public long RetentionPercent { get; init; }
+
+    /// <summary>The local size against <c>local.retention.bytes</c>; 0 without that limit.</summary>
+    public long LocalRetentionPercent { get; init; }
+
+    /// <summary>How long the last decision about retention has taken.</summary>
+    public TimeSpan RetentionTime { get; init; }
+}

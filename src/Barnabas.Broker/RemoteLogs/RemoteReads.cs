@@ -49,6 +49,18 @@ internal sealed class RemoteReads : IRemoteReads
 
     public TimeSpan FetchWaitMax => TimeSpan.FromMilliseconds(_context.Value(TieringKeys.FetchMaxWaitMs));
 
+    /// <summary>The reads that are queued or running.</summary>
+    public int Unfinished
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _loads.Values.Sum(static loads => loads.Count(static one => one.Expiry == MonotonicTime.Never));
+            }
+        }
+    }
+
     private bool IsQueueFull => Workers.Waiting >= _context.Value(TieringKeys.PendingReadsMax);
 
     public RemoteFetch Read(
@@ -103,7 +115,14 @@ internal sealed class RemoteReads : IRemoteReads
         }
 
         IMailbox mailbox = _context.Mailbox;
-        ActionTimer deadline = new(() => done(failed with { Error = ErrorCode.RequestTimedOut }));
+        RemoteCounters counters = _context.Counters;
+        counters.SearchesStarted.Increment();
+        ActionTimer deadline = new(() =>
+        {
+            counters.SearchesEnded.Increment();
+            counters.SearchesExpired.Increment();
+            done(failed with { Error = ErrorCode.RequestTimedOut });
+        });
         TimeSpan timeout =
             timeoutMs > 0 ? TimeSpan.FromMilliseconds(timeoutMs) : _context.Duration(TieringKeys.ListOffsetsTimeoutMs);
         mailbox.Post(new ActionItem(() => mailbox.Arm(deadline, timeout)));
@@ -118,6 +137,7 @@ internal sealed class RemoteReads : IRemoteReads
             if (deadline.IsArmed)
             {
                 mailbox.Disarm(deadline);
+                counters.SearchesEnded.Increment();
                 done(found);
             }
         });
@@ -138,6 +158,7 @@ internal sealed class RemoteReads : IRemoteReads
     {
         RemoteBatches? records = null;
         string? problem = null;
+        MonotonicTime began = _context.Now;
         try
         {
             _context.Counters.Add(partition.Id.Topic, RemoteCount.RemoteFetchRequests);
@@ -154,6 +175,7 @@ internal sealed class RemoteReads : IRemoteReads
             }
         }
 
+        _context.Counters.ReadTimes.Record((long)(_context.Now - began).TotalMicroseconds);
         long size = records?.Length ?? 0;
         long held = records?.Capacity ?? 0;
         Interlocked.Add(ref _memoryBytes, held - bytes);

@@ -57,6 +57,13 @@ public sealed class TieredStorage
 
     public int WaitingReads => Reads.Workers.Waiting;
 
+    /// <summary>The reads that are queued or running.</summary>
+    public int UnfinishedReads => Reads.Unfinished;
+
+    /// <summary>How long the quotas had held work back whenever it asked, in microseconds.</summary>
+    public (Histogram Copies, Histogram Fetches) Throttling =>
+        (_context.CopyQuota.Throttling, _context.FetchQuota.Throttling);
+
     /// <summary>The shares of the threads that are idle, from 0 to 1.</summary>
     public (double Readers, double Copiers) IdleShares => (Reads.Workers.IdleShare, _copiers.IdleShare);
 
@@ -184,7 +191,15 @@ public sealed class TieredStorage
             leader.Expiry.Lag.Segments,
             leader.Expiry.Lag.Bytes,
             _metadata.ProblemOf(leader.Leadership.Id) ?? _guard.Problem ?? leader.Copier.Problem
-                ?? leader.Expiry.Problem);
+                ?? leader.Expiry.Problem)
+        {
+            RetentionPercent = Percent(leader.Expiry.TotalBytes, partition.Log.Config.RetentionBytes),
+            LocalRetentionPercent =
+                Percent(partition.Log.SizeInBytes, partition.Log.Config.Tiering?.LocalRetentionBytes ?? 0),
+            RetentionTime = leader.Expiry.DecisionTime,
+        };
+
+        static long Percent(long size, long limit) => limit > 0 ? 100 * size / limit : 0;
     }
 
     private sealed record Leader(TieredLeadership Leadership, SegmentCopier Copier, RemoteExpiry Expiry);

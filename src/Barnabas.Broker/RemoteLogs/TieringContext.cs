@@ -1,6 +1,5 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
-using Barnabas.Replication;
 using Barnabas.Tiering;
 
 namespace Barnabas.Broker;
@@ -27,9 +26,9 @@ internal sealed record TieringContext(
 
     public RemoteCounters Counters { get; } = new();
 
-    public TransferQuota CopyQuota { get; } = new();
+    public RemoteQuota CopyQuota { get; } = new();
 
-    public TransferQuota FetchQuota { get; } = new();
+    public RemoteQuota FetchQuota { get; } = new();
 
     public MonotonicTime Now => Seams.Time.Monotonic;
 

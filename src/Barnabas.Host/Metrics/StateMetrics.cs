@@ -113,6 +113,7 @@ internal static class StateMetrics
                     -traffic.ProducesReleased.Value + traffic.ProducesParked.Value, ("delayedoperation", "Produce")),
                 Sample.Of(
                     -traffic.FetchesReleased.Value + traffic.FetchesParked.Value, ("delayedoperation", "Fetch")),
+                .. TieringMetrics.Waiting(broker),
             ]);
         const string Sessions = "kafka.server:type=FetchSessionCache,name=";
         registry.Add(

@@ -52,19 +52,27 @@ public readonly record struct RemoteRetention(
             .Where(segment => segment.LastEpoch <= epoch);
     }
 
-    /// <summary>No record is counted twice: what overlaps a counted segment or the local log is left out.</summary>
+    /// <summary>The size that <c>retention.bytes</c> limits.</summary>
+    public long CountBytes() => LocalBytes + ListCounted().Sum(static segment => (long)segment.Size);
+
     private Offset ExpireBySize(long retentionBytes)
     {
-        List<RemoteSegment> counted = [];
+        long left = CountBytes();
+        return ListCounted().TakeWhile(segment => (left -= segment.Size) >= retentionBytes).LastOrDefault()?.End
+            ?? LogStart;
+    }
+
+    /// <summary>No record is counted twice: what overlaps a counted segment or the local log is left out.</summary>
+    private IEnumerable<RemoteSegment> ListCounted()
+    {
+        Offset counted = Offset.Zero;
         foreach ((RemoteSegment segment, _, Offset end) in Lineage.From(LogStart))
         {
-            if (end == segment.End && end <= LocalStart && (counted.Count == 0 || counted[^1].End <= segment.Start))
+            if (end == segment.End && end <= LocalStart && counted <= segment.Start)
             {
-                counted.Add(segment);
+                counted = end;
+                yield return segment;
             }
         }
-
-        long left = LocalBytes + counted.Sum(static segment => (long)segment.Size);
-        return counted.TakeWhile(segment => (left -= segment.Size) >= retentionBytes).LastOrDefault()?.End ?? LogStart;
     }
 }

@@ -131,6 +131,8 @@ public sealed class RemoteReadTests
 
         Assert.True(rig.Fetch(3) is [{ ErrorCode: 0, Records.Length: 0 }]);
         rig.List(0, ErrorCode.RequestTimedOut);
+        Assert.True(rig.Nodes[2].Tiering is
+            { UnfinishedReads: 1, Counters: { SearchesEnded.Value: 1, SearchesExpired.Value: 1 } });
         rig.Pass(2);
 
         Assert.True(rig.Fetch(3) is [{ Records.Length: > 0 }]);
@@ -171,5 +173,7 @@ public sealed class RemoteReadTests
         Assert.True(rig.Fetch(3) is [{ ErrorCode: 0, Records.Length: 0 }]);
         rig.Pass(2);
         Assert.True(rig.Fetch(3) is [{ Records.Length: > 0 }]);
+        Assert.InRange(rig.Nodes[2].Tiering!.Throttling.Copies.Snapshot().Quantile(1), 1_000_000, 2_500_000);
+        Assert.NotEqual(0, rig.Nodes[2].Tiering!.Throttling.Fetches.Snapshot().Count);
     }
 }

@@ -57,6 +57,7 @@ public sealed class RemoteRetentionTests
         rig.Pass(3);
         rig.FailOver();
         Assert.Equal((0, 6), (rig.List(-2), rig.List(-4)));
+        Assert.True(rig.Nodes[3].Tiering!.Figures() is [{ RetentionPercent: 100, LocalRetentionPercent: 115 }]);
 
         rig.Produce(3);
         rig.Pass(3);

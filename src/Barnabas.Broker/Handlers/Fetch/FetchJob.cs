@@ -428,6 +428,11 @@ internal sealed class FetchJob : WorkItem, IColdReader
 
     private void OnDeadline()
     {
+        if (_waitLimit == WaitLimit.Remote)
+        {
+            _traffic.RemoteFetchesExpired.Increment();
+        }
+
         _waitLimit = WaitLimit.Expired;
         if (!_coldRead.IsRunning)
         {
