@@ -6,6 +6,7 @@
     s3         one consumer that reads from SeaweedFS, beside eight parallel GETs of the same objects
     latency    a producer's p99 during uploads and a remote read, beside the usual one
     replace    the time until a broker with a new disk is in sync, with five times --gb in the store
+    restore    the time until --partitions tiered partitions with --gb in all are restored and serve
     segments   memory and start time with --segments remote segments, and ten times as many
 
 For a cluster without tiering, compare two binaries: OTHER=... bench/run node.
@@ -29,6 +30,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager
+from datetime import datetime
 from http.client import HTTPConnection
 from pathlib import Path
 
@@ -41,7 +43,7 @@ from harness.nodes import Node, Places, Settings, loopback  # noqa: E402
 from harness.waiting import Failed, wait_for  # noqa: E402
 
 KIT = Path(os.environ.get("KIT") or commands.ROOT / "../shared/bench").resolve()
-LEGS = ("cpu", "s3", "latency", "replace", "segments")
+LEGS = ("cpu", "s3", "latency", "replace", "restore", "segments")
 RANGE_BYTES = 4 << 20
 SEPARATOR = "|end|"
 Figures = Iterator[tuple[str, float]]
@@ -87,6 +89,18 @@ def segment_records(node: Node, topic: str, offsets: range) -> Iterator[bytes]:
         yield b"\1\1\0" + segment + struct.pack(">iqxBx", 1, now, 1)
 
 
+def restore_command(node: Node, *options: str) -> str:
+    return subprocess.check_output(
+        [*commands.barnabas(), "restore", "--config", node.properties, "--from", "first", *options], text=True)
+
+
+def is_backed_up(node: Node, until: float) -> bool:
+    time.sleep(3)
+    plan = restore_command(node)
+    times = [datetime.fromisoformat(word) for word in plan.split() if word.endswith("Z")]
+    return "INCOMPLETE" not in plan and min(times).timestamp() > until
+
+
 def plain_gets(store: stores.Seaweed) -> float:
     """Bytes per second."""
     ranges = [(path, start) for path, size in store.objects().items() if path.endswith(".log")
@@ -113,9 +127,9 @@ class Bench:
         subprocess.run(["cc", "-O2", "-march=native", KIT / "kload.c", "-o", folder / "kload", "-lpthread"], check=True)
 
     def kload(self, mode: str, node: Node, topic: str, **options: float) -> dict[str, float]:
-        words = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+        words = [f"--{name.replace('_', '-')}={value}" for name, value in {"partitions": 1, **options}.items()]
         return dict(json.loads(subprocess.check_output([
-            self.folder / "kload", mode, f"--brokers={node.address}", f"--topic={topic}", "--partitions=1",
+            self.folder / "kload", mode, f"--brokers={node.address}", f"--topic={topic}",
             "--timeout=600", "--max-bytes=1048576", *words])))
 
     @contextmanager
@@ -209,6 +223,31 @@ class Bench:
             replaced.format()
             yield "a replaced broker is in sync, s", replaced.start() + cluster.wait_in_sync()
 
+    def restore(self) -> Figures:
+        partitions = self.options.partitions
+        with self.cluster() as cluster:
+            [node] = cluster.nodes
+            node.stop()
+            node.configure({"barnabas.backup.name": "first", "barnabas.backup.max.lag.ms": 10_000})
+            node.start()
+            subprocess.check_output([*commands.barnabas(), "topics", "--bootstrap-server", node.address, "--create",
+                                     "--topic=old", f"--partitions={partitions}", "--config=local.retention.ms=1"])
+            cluster.wait_in_sync()
+            self.kload("produce", node, "old", partitions=partitions, total_bytes=self.options.gb * 1e9,
+                       batch_bytes=65536, record_bytes=1024, acks=-1)
+            upload(node, "old")
+            uploaded = time.time()
+            wait_for("the backup", lambda: is_backed_up(node, uploaded), 600)
+            node.kill()
+            shutil.rmtree(node.data)
+            node.configure({"barnabas.backup.name": "second"})
+            began = time.monotonic()
+            restore_command(node, "--execute")
+            node.start()
+            cluster.wait_in_sync()
+            wait_for("remote records", lambda: bool(client.fetch(node.port, "old")))
+            yield f"{partitions:,} partitions are restored and serve, s", time.monotonic() - began
+
     def segments(self) -> Figures:
         with self.cluster() as cluster:
             [node], memory = cluster.nodes, []
@@ -239,6 +278,7 @@ def main() -> None:
     parser.add_argument("legs", nargs="*", default=LEGS, help="all by default")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--gb", type=float, default=1)
+    parser.add_argument("--partitions", type=int, default=1000)
     parser.add_argument("--segments", type=int, default=100_000)
     parser.add_argument("--short", action="store_true", help="other defaults: one round, and a fifth of the data")
     parser.add_argument("--without-kafka", dest="systems", action="store_const", const=["barnabas"],
