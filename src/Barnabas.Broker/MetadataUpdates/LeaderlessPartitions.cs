@@ -70,14 +70,14 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
 
         _leaderless = [.. _leaderless.Where(id => _image.FindPartition(id) is { HasLeader: false })];
         Dictionary<TopicIdPartition, string?> reasons =
-            _leaderless.ToDictionary(static id => id, id => Explain(_image.FindPartition(id)!, election: ""));
+            _leaderless.ToDictionary(static id => id, id => Explain(id, election: ""));
         // A reason must last: in ZooKeeper mode a broker that returns is alive before its replicas are online.
         List<string> messages = [.. _leaderless
             .Where(id => reasons[id] == _lastReasons.GetValueOrDefault(id))
             .GroupBy(id => reasons[id])
             .Where(static waiting => waiting.Key is not null)
             .Select(waiting => $"No leader for {PartitionNames.Of(waiting.Select(NameOf))}: "
-                + Explain(_image.FindPartition(waiting.First())!, UncleanElection([.. waiting])))];
+                + Explain(waiting.First(), UncleanElection([.. waiting])))];
         bool isDue = mailbox.Now - _reportedAt >= RepeatInterval;
         foreach (string message in messages.Where(message => isDue || !_reported.Contains(message)))
         {
@@ -123,8 +123,9 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         new(_image.Topics.TryGet(id.TopicId, out TopicImage? topic) ? topic.Name : "", id.Partition);
 
     /// <summary>Null if the metadata show no reason to wait.</summary>
-    private string? Explain(PartitionImage partition, string election)
+    private string? Explain(TopicIdPartition id, string election)
     {
+        PartitionImage partition = _image.FindPartition(id)!;
         BrokerId[] complete = [.. partition.Isr, .. partition.Elr];
         BrokerRegistration[] awaited = [.. _image.Brokers.Values.Where(broker =>
             complete.Length > 0 ? complete.Contains(broker.Id) : partition.Replicas.Contains(broker.Id))];
@@ -140,10 +141,13 @@ internal sealed class LeaderlessPartitions(IBrokerEvents events, IMailbox mailbo
         }
 
         string offline = Names(awaited.Where(broker => !broker.HasOnline(partition.DirectoryOf(broker.Id))));
+        string tiering = TieredTopics.Contains(_image, NameOf(id).Topic)
+            ? "A tiered topic needs remote.log.storage.system.enable=true there. If that is set: "
+            : "";
         return offline.Length == 0
             ? null
-            : $"the replica is offline or lost on {offline}, whose log says why. Stop the node, then mount the disk, "
-                + $"correct log.dirs or run 'barnabas fsck'. If the data are gone for good, {election} "
+            : $"the replica is offline or lost on {offline}, whose log says why. {tiering}Stop the node, then mount "
+                + $"the disk, correct log.dirs or run 'barnabas fsck'. If the data are gone for good, {election} "
                 + "continues without them";
     }
 

@@ -112,8 +112,8 @@ internal sealed class StoreWatch
 
     private void Forecast()
     {
-        // Only the time since the failure counts: before it, uploads freed space.
-        if (Current() is null)
+        // Only the time without uploads counts: they free space.
+        if (_stall is null && _context.Store.Trouble?.Call is not (StoreCall.Probe or StoreCall.Upload))
         {
             _forecasts.Clear();
         }

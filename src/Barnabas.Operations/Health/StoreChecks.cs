@@ -32,15 +32,20 @@ internal static class StoreChecks
                     + Wording.Duration(TimeSpan.FromSeconds(seconds))
                 : ""),
             worst.Detail?.TrimEnd('.') ?? "the error is in the broker's log",
-            new Remedy(
-                RemedyKind.CheckRemoteStore,
-                same.Key == "missing backups"
-                    ? "Fix that cause. Meanwhile writes go on, but a restore would lack them"
-                    : "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded")
+            new Remedy(RemedyKind.CheckRemoteStore, AdviceFor(same.Key))
             {
                 Nodes = nodes,
             }) with
         {
             Nodes = nodes,
         };
+
+    private static string AdviceFor(string? state) => state switch
+    {
+        "missing backups" => "Fix that cause. Meanwhile writes go on, but a restore would lack them",
+        "failing reads" or "returning damaged data" or "missing segments" =>
+            "Fix that cause. Put a missing or damaged object back, or give up its records with delete-records",
+        "failing deletions" => "Fix that cause. Meanwhile expired segments stay in the store",
+        _ => "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded",
+    };
 }

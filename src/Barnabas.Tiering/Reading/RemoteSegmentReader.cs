@@ -176,7 +176,9 @@ internal sealed class RemoteSegmentReader(ISegmentStore store, StoredSegment sto
         if (!isIntact)
         {
             store.Evict(stored);
-            throw new StoreException(StoreError.Damaged, $"Remote segment {segment.Id} is damaged near offset {near}.");
+            throw new StoreException(
+                StoreError.Damaged,
+                $"Remote segment {stored.StartOffset:D20}-{stored.Id} is damaged near offset {near}.");
         }
     }
 }

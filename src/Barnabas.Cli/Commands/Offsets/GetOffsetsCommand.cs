@@ -20,7 +20,8 @@ internal sealed class GetOffsetsCommand
     private readonly Option<string> _time = new("--time")
     {
         Description = "A timestamp in milliseconds since 1970, for the first offset from then on; or -1 or latest, "
-            + "-2 or earliest, -3 or max-timestamp, -4 or earliest-local, -5 or latest-tiered",
+            + "-2 or earliest, -3 or max-timestamp, -4 or earliest-local, -5 or latest-tiered, "
+            + "-6 or earliest-pending-upload",
         HelpName = "time",
         DefaultValueFactory = static _ => "latest",
     };
@@ -157,10 +158,11 @@ internal sealed class GetOffsetsCommand
         "-3" or "max-timestamp" => OffsetSpec.MaxTimestamp,
         "-4" or "earliest-local" => OffsetSpec.EarliestLocal,
         "-5" or "latest-tiered" => OffsetSpec.LatestTiered,
+        "-6" or "earliest-pending-upload" => OffsetSpec.EarliestPendingUpload,
         _ when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long time) =>
             OffsetSpec.At(time),
         _ => throw new CommandFailure(
             $"Malformed time argument {text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or "
-            + "earliest-local / -5 or latest-tiered, or a timestamp"),
+            + "earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a timestamp"),
     };
 }
