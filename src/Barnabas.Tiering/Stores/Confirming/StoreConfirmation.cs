@@ -16,7 +16,7 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     private BrokerId[] _confirmedAmong = [];
     private Uuid _marked;
 
-    /// <summary>The latest uploads. Those that a restore has inherited say nothing about the key prefix. Pure.</summary>
+    /// <summary>The latest uploads. Those that a restore has inherited prove no key prefix. Pure.</summary>
     public static StoredSegment[] Sample(IEnumerable<RemoteSegments> logs) =>
     [
         .. logs.OrderByDescending(static log => (log.Latest.FirstOrDefault()?.EventTimestamp, log.Partition))
