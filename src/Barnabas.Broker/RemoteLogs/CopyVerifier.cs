@@ -29,41 +29,41 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
             return;
         }
 
-        Offset start = log.Local.Start;
-        RemoteSegment[] round = [.. lineage.CopiesFrom(log.Local.VerifiedEnd).Take(SegmentsPerRound)];
-        if (round.Length == 0)
+        (Offset start, Offset from) = (log.Local.Start, log.Local.VerifiedEnd);
+        if (!lineage.CopiesAt(from).Any())
         {
             _retry.End(null);
             return;
         }
 
-        RemoteSegment? verified = null;
+        RemoteSegment? last = null;
         _retry.Begin();
         workers.Run(
-            () => Array.ForEach(round, segment =>
+            () =>
             {
-                Verify(lineage.Segments.Locate(segment));
-                verified = segment;
-            }),
+                for (int i = 0; i < SegmentsPerRound && Verify(lineage, last?.End ?? from) is { } next; i++)
+                {
+                    last = next;
+                }
+            },
             problem =>
             {
-                if (verified is not null && context.StoreStatus == StoreStatus.Confirmed)
+                if (last is not null && context.StoreStatus == StoreStatus.Confirmed)
                 {
-                    log.Local.SetVerified(new(start, verified.End, verified.LastEpoch));
+                    log.Local.SetVerified(new(start, last.End, last.LastEpoch));
                 }
 
                 // Retention may have deleted the segment meanwhile.
-                _retry.End(round[0].End <= log.LogStartOffset ? null : problem);
+                _retry.End((last?.End ?? from) < log.LogStartOffset ? null : problem);
             });
     }
 
-    private void Verify(StoredSegment segment)
-    {
-        if (context.Store.SizeOf(segment) is var size && size < segment.Size)
-        {
-            throw new StoreException(
-                StoreError.Damaged,
-                $"remote segment {segment.StartOffset}-{segment.Id} has {size} bytes instead of {segment.Size}");
-        }
-    }
+    /// <summary>A copy of an offset that is in the store; null if the metadata have none.</summary>
+    private RemoteSegment? Verify(RemoteLineage lineage, Offset offset) =>
+        RemoteCopies.UseAny(lineage.CopiesAt(offset), segment =>
+            context.Store.SizeOf(lineage.Segments.Locate(segment)) is var size && size < segment.Size
+                ? throw new StoreException(
+                    StoreError.Damaged,
+                    $"remote segment {segment.Start}-{segment.Id} has {size} bytes instead of {segment.Size}")
+                : segment);
 }

@@ -60,7 +60,7 @@ internal sealed class FollowerBootstrap(
     {
         PartitionLog log = _partition.Log;
         return log.SizeInBytes == 0 || (context.StoreStatus == StoreStatus.Confirmed
-            && !RemoteLineage.Of(segments, log).CopiesFrom(log.Local.VerifiedEnd).Any());
+            && !RemoteLineage.Of(segments, log).CopiesAt(log.Local.VerifiedEnd).Any());
     }
 
     /// <summary>A segment belongs to the leader's log if that has the same epoch at its last offset.</summary>

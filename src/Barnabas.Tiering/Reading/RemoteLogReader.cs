@@ -13,9 +13,11 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
     public RemoteBatches? Read(Offset from, Offset limit, int maxBytes, bool needsAborted)
     {
         Offset local = log.FirstSegmentBase;
-        RemoteBatches? records = Pieces(from, Offset.Min(local, limit))
-            .Select(piece => Open(piece).ReadBatches(piece.From, Offset.Min(piece.End, limit), maxBytes))
-            .FirstOrDefault(static found => found is not null);
+        RemoteBatches? records = Visit(
+                from,
+                Offset.Min(local, limit),
+                piece => Open(piece).ReadBatches(piece.From, Offset.Min(piece.End, limit), maxBytes))
+            .FirstOrDefault(static visited => visited.Result is not null)?.Result;
         // An earlier compaction may have removed the last remote offsets.
         records ??= local < limit ? CopyLocal(Offset.Max(from, local), limit) : null;
         try
@@ -39,16 +41,17 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
     {
         // The local log first: what it deletes meanwhile is then searched remotely.
         TimestampOffset local = log.FindOffsetByTimestamp(timestamp);
-        IEnumerable<RemotePiece> pieces = Pieces(log.LogStartOffset, log.FirstSegmentBase);
+        (Offset start, Offset end) = (log.LogStartOffset, log.FirstSegmentBase);
         if (timestamp == SearchedTimestamp.Max)
         {
-            long remote = pieces.Select(static piece => piece.Segment.MaxTimestamp).DefaultIfEmpty().Max();
+            long remote = Visit(start, end, static piece => piece.Segment.MaxTimestamp)
+                .Select(static visited => visited.Result).DefaultIfEmpty().Max();
             timestamp = Math.Max(local.Timestamp, remote);
         }
 
-        return local.Error != ErrorCode.None ? local : pieces.Where(piece => piece.Segment.MaxTimestamp >= timestamp)
-            .Select(piece => Search(piece, timestamp, codecs))
-            .FirstOrDefault(static found => found is not null) ?? local;
+        return local.Error != ErrorCode.None ? local
+            : Visit(start, end, piece => Search(piece, timestamp, codecs))
+                .FirstOrDefault(static visited => visited.Result is not null)?.Result ?? local;
     }
 
     private static StoreException LocalFailure(string why) =>
@@ -56,6 +59,11 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
 
     private TimestampOffset? Search(RemotePiece piece, long timestamp, CompressionCodecs codecs)
     {
+        if (piece.Segment.MaxTimestamp < timestamp)
+        {
+            return null;
+        }
+
         using RemoteSegmentReader reader = Open(piece);
         RecordScratch scratch = new();
         for (Offset from = Offset.Max(piece.From, reader.LookUpTime(timestamp)); from < piece.End;)
@@ -90,14 +98,14 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
         List<AbortedTransaction> found = [];
         while (true)
         {
-            foreach (RemotePiece piece in Pieces(from, log.FirstSegmentBase))
+            foreach ((Offset end, bool isComplete) in Visit(from, log.FirstSegmentBase, Collect))
             {
-                if (piece.Segment.MayHaveAborts && Open(piece).CollectAborted(piece, limit, found))
+                if (isComplete)
                 {
                     return found;
                 }
 
-                from = piece.End;
+                from = end;
             }
 
             ErrorCode error = log.FindAborted(from, limit, out List<AbortedTransaction>? local);
@@ -110,6 +118,14 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
             {
                 throw LocalFailure($"{error}");
             }
+        }
+
+        bool Collect(RemotePiece piece)
+        {
+            List<AbortedTransaction> own = [];
+            bool isComplete = piece.Segment.MayHaveAborts && Open(piece).CollectAborted(piece, limit, own);
+            found.AddRange(own);
+            return isComplete;
         }
     }
 
@@ -140,23 +156,25 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
         }
     }
 
-    /// <summary>A hole is an error: records are never skipped silently.</summary>
-    private IEnumerable<RemotePiece> Pieces(Offset from, Offset end)
+    /// <summary>Uses one piece after the other. A hole is an error: records are never skipped silently.</summary>
+    private IEnumerable<Visited<T>> Visit<T>(Offset from, Offset end, Func<RemotePiece, T> use)
     {
         var lineage = RemoteLineage.Of(segments, log);
         while (from < end)
         {
-            RemotePiece? piece = lineage.Find(from);
-            if (piece?.From != from)
+            if (RemoteCopies.UseAny(lineage.PiecesAt(from), piece => new Visited<T>(piece.End, use(piece)))
+                is not { } visited)
             {
-                Offset last = Offset.Min(piece?.From ?? end, end) + -1;
+                Offset last = Offset.Min(lineage.Find(from)?.From ?? end, end) + -1;
                 throw new StoreException(StoreError.NotFound, $"No remote segment has the offsets {from} to {last}.");
             }
 
-            yield return piece;
-            from = piece.End;
+            yield return visited;
+            from = visited.End;
         }
     }
 
     private RemoteSegmentReader Open(RemotePiece piece) => new(store, segments.Locate(piece.Segment), piece.Segment);
+
+    private sealed record Visited<T>(Offset End, T Result);
 }

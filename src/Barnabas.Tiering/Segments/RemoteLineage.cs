@@ -53,23 +53,29 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
         }
     }
 
+    /// <summary>The pieces that begin at an offset. There are several if leaders have uploaded it again.</summary>
+    public IEnumerable<RemotePiece> PiecesAt(Offset offset) => segments.At(offset)
+        .Select(segment => new RemotePiece(segment, offset, SharedEnd(segment)))
+        .Where(static piece => piece.From < piece.End);
+
     /// <summary>
-    /// The segments that cover the log from an offset on, without a hole. Only whole segments count, because a new
+    /// The segments that contain an offset and belong to the log as a whole. Only those count as copies, because a new
     /// follower needs the producer state at the end of one.
     /// </summary>
-    public IEnumerable<RemoteSegment> CopiesFrom(Offset offset)
-    {
-        while (segments.At(offset).FirstOrDefault(segment => SharedEnd(segment) == segment.End) is { } next)
-        {
-            yield return next;
-            offset = next.End;
-        }
-    }
+    public IEnumerable<RemoteSegment> CopiesAt(Offset offset) =>
+        segments.At(offset).Where(segment => SharedEnd(segment) == segment.End);
 
-    /// <summary>The range of <see cref="CopiesFrom"/>.</summary>
-    public CopiedRange CopiedFrom(Offset offset) => CopiesFrom(offset).LastOrDefault() is { } last
-        ? new(offset, last.End, last.LastEpoch)
-        : new(offset, offset, LeaderEpoch.None);
+    /// <summary>How far copies cover the log from an offset on, without a hole.</summary>
+    public CopiedRange CopiedFrom(Offset offset)
+    {
+        CopiedRange range = new(offset, offset, LeaderEpoch.None);
+        while (CopiesAt(range.End).FirstOrDefault() is { } next)
+        {
+            range = new(offset, next.End, next.LastEpoch);
+        }
+
+        return range;
+    }
 
     /// <summary>The epochs of remote records that precede those of the log, whose epoch file was rebuilt.</summary>
     public EpochEntry[] FindEarlierEpochs(Offset logStart)

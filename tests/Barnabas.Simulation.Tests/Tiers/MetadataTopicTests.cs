@@ -1,9 +1,11 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Records;
+using Barnabas.Tiering;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>An operator's mistakes with <c>__remote_log_metadata</c>.</summary>
+/// <summary>The mistakes of operators and other brokers with <c>__remote_log_metadata</c>.</summary>
 public sealed class MetadataTopicTests
 {
     private const string Topic = "__remote_log_metadata";
@@ -28,5 +30,41 @@ public sealed class MetadataTopicTests
             DeleteTopicsRequest request = new() { TopicNames = [name], TimeoutMs = 5000 };
             return (ErrorCode)rig.Nodes.Ask<DeleteTopicsResponse>(1, request, 5).Responses[0].ErrorCode;
         }
+    }
+
+    [Fact]
+    public void A_finished_upload_without_objects_does_not_hide_another_copy()
+    {
+        TieredRig rig = new();
+        long now = rig.Nodes.Time.UnixMilliseconds;
+        rig.Alter("local.retention.ms=-2");
+        rig.Nodes[3].Node.BlockAll("tiering", TimeSpan.FromSeconds(5));
+        rig.Produce(16, timestamp: now);
+        rig.Await(() => rig.RemoteSegments == 5);
+
+        // It ends first, so it is tried first.
+        Announce(rig, new(new(1, 1), Offset.Zero, new(2), 154, now, [default]) { MayHaveAborts = true });
+        rig.Alter("local.retention.ms=1");
+        rig.AwaitTiered();
+
+        Assert.Equal(0, rig.List(now));
+        Assert.Equal(TieredRig.Range(0, 16), rig.ReadAll());
+    }
+
+    private static void Announce(TieredRig rig, RemoteSegment segment)
+    {
+        TopicIdPartition id = new(rig.Log(2).Identity.TopicId, 0);
+        RecordBatchBuilder batch = new(SimulatedBroker.Codecs, 4096);
+        batch.Reset(new());
+        foreach (RemoteSegment state in new[] { segment, segment with { State = RemoteSegmentState.CopyFinished } })
+        {
+            byte[] value = RemoteLogRecords.Encode(new("t", id, state), new(2));
+            batch.TryAppend(rig.Nodes.Time.UnixMilliseconds, (byte[]?)null, value, []);
+        }
+
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000, TopicData = [new() { Name = Topic }] };
+        request.TopicData[0].PartitionData =
+            [new() { Index = RemoteLogRecords.PartitionOf(id, 2), Records = batch.Build() }];
+        Assert.Equal(0, rig.Nodes.Ask<ProduceResponse>(1, request, 9).Responses[0].PartitionResponses[0].ErrorCode);
     }
 }
