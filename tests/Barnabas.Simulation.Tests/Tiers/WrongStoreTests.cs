@@ -3,12 +3,14 @@ using Barnabas.Tiering.Tests;
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>Brokers that see an empty mount point, another bucket, or a store that lacks a segment.</summary>
-public sealed class WrongStoreTests
+public sealed class WrongStoreTests : IDisposable
 {
     private readonly TieredRig _rig = new();
     private readonly SimulatedObjectStore _other;
 
     public WrongStoreTests() => _other = new(_rig.Nodes.World);
+
+    public void Dispose() => _other.Dispose();
 
     [Theory]
     [InlineData(0, "shows no sign that these brokers use it too: 1, 2")]
