@@ -9,7 +9,7 @@ public sealed class ThreadScheduler : IScheduler, IDisposable
     private readonly Action<string, Exception> _onFault;
     private readonly ThreadStarter _starter;
     private readonly Lock _gate = new();
-    private readonly List<IDisposable> _mailboxes = [];
+    private readonly Stack<IDisposable> _mailboxes = [];
 
     /// <param name="onFault">
     /// Called with the name of a mailbox and the exception that a work item or timer threw, on the mailbox's thread.
@@ -38,19 +38,21 @@ public sealed class ThreadScheduler : IScheduler, IDisposable
     /// </summary>
     public void Dispose()
     {
-        IDisposable[] mailboxes;
-        lock (_gate)
+        // The remaining work can create further mailboxes.
+        while (TakeNewest() is { } mailbox)
         {
-            mailboxes = [.. _mailboxes];
-            _mailboxes.Clear();
-        }
-
-        for (int i = mailboxes.Length - 1; i >= 0; i--)
-        {
-            mailboxes[i].Dispose();
+            mailbox.Dispose();
         }
 
         _starter.Dispose();
+    }
+
+    private IDisposable? TakeNewest()
+    {
+        lock (_gate)
+        {
+            return _mailboxes.TryPop(out IDisposable? newest) ? newest : null;
+        }
     }
 
     private T Keep<T>(T mailbox)
@@ -58,7 +60,7 @@ public sealed class ThreadScheduler : IScheduler, IDisposable
     {
         lock (_gate)
         {
-            _mailboxes.Add(mailbox);
+            _mailboxes.Push(mailbox);
         }
 
         return mailbox;
