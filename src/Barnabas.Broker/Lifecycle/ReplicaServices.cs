@@ -40,7 +40,7 @@ internal sealed class ReplicaServices
         {
             IsEnabled = !configuration.IsZooKeeperMode,
         };
-        TopicIds = new TopicIdSyncs(seams.Scheduler);
+        TopicIds = new TopicIdSyncs(seams.Scheduler, Directories);
         Tiering = TieringSetup.Make(node, shared, source.Controller, Topics);
         Brokers.RemoteReads = Tiering?.Reads;
         ReplicaFetchers fetchers = new(

@@ -309,6 +309,10 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Like <see cref="SetAside"/>, but also for an open log, which must not be in use any more.</summary>
     public string? CloseAndSetAside(TopicPartition partition) => _removal.SetAside(partition, closes: true);
 
+    /// <summary>The new logs whose first append would have to wait for a sync, without future ones.</summary>
+    public IEnumerable<PartitionLog> LogsWithUnsyncedTopicId() => _logs.Created()
+        .Where(static log => log is { IsTopicIdDurable: false, OfflineReason: null, Identity.IsFuture: false });
+
     /// <summary>
     /// Makes the directories of new partitions durable. Before that, a power failure loses them with their records,
     /// which were not flushed either. Blocks.

@@ -28,7 +28,7 @@ public sealed class SteadyAllocationTests : IDisposable
                 new LogAppender(new FlushBeforeAcknowledge(blocking, blocking), TimeProvider.System),
                 transactions: null!,
                 schemas: null!,
-                new TopicIdSyncs(scheduler: null!),
+                new TopicIdSyncs(scheduler: null!, directories: null!),
                 counters),
             new FetchHandler(
                 cluster,

@@ -22,6 +22,7 @@ internal sealed class PostponedProduce(
     private readonly short _version = request.Version;
     private volatile bool _isCancelled;
     private int _next;
+    private int _syncing;
     private bool _isDone;
     private bool _hasFailed;
     private TimeSpan _took;
@@ -30,7 +31,15 @@ internal sealed class PostponedProduce(
     public void Begin()
     {
         request.Parked = this;
-        if (!TrySyncTopicId(from: 0))
+        for (int i = 0; i < job.Items.Length; i++)
+        {
+            if (job.Items[i].AwaitsTopicId)
+            {
+                SyncTopicId(i);
+            }
+        }
+
+        if (_syncing == 0)
         {
             _worker.Post(this);
         }
@@ -82,54 +91,40 @@ internal sealed class PostponedProduce(
         }
     }
 
-    /// <summary>Syncs one id after another, and then appends. False if no item from this index needs that.</summary>
-    private bool TrySyncTopicId(int from)
+    /// <summary>
+    /// Each batch is appended after its own sync. If it waited for the others, a retry and newer records could overtake
+    /// it.
+    /// </summary>
+    private void SyncTopicId(int index)
     {
-        for (int i = from; i < job.Items.Length; i++)
-        {
-            if (job.Items[i].AwaitsTopicId)
-            {
-                int next = i + 1;
-                handler.TopicIds.Start(job.Items[i].Partition!.Log, () => OnTopicIdSynced(next));
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private void OnTopicIdSynced(int next)
-    {
-        if (!TrySyncTopicId(next))
-        {
-            _home.Post(new ActionItem(AppendSynced));
-        }
+        _syncing++;
+        handler.TopicIds.Start(
+            job.Items[index].Partition!.Log, () => _home.Post(new ActionItem(() => AppendSynced(index))));
     }
 
     /// <summary>On the mailbox of the request, so that small batches do not wait behind bulk requests.</summary>
-    private void AppendSynced()
+    private void AppendSynced(int index)
     {
-        _hasFailed = true;
         try
         {
+            ref ProduceItem item = ref job.Items[index];
             ExpansionBudget budget = _jobs.BudgetOf(_connection, _home.Now);
             IBlockingCaller caller = request.Workspace.Detached;
-            foreach (ref ProduceItem item in job.Items)
-            {
-                if (item.AwaitsTopicId)
-                {
-                    Span<byte> records = RecordsOf(item).Span;
-                    handler.AppendPartition(
-                        ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget, caller);
-                }
-            }
-
-            _hasFailed = false;
+            Span<byte> records = RecordsOf(item).Span;
+            handler.AppendPartition(ref item, job.Acks, _version, records, ErrorCode.None, _home.Now, budget, caller);
+        }
+        catch
+        {
+            _hasFailed = true;
+            throw;
         }
         finally
         {
-            _isDone = _hasFailed || !TryFindNext();
-            (_isDone ? _home : _worker).Post(this);
+            if (--_syncing == 0)
+            {
+                _isDone = _hasFailed || !TryFindNext();
+                (_isDone ? _home : _worker).Post(this);
+            }
         }
     }
 
