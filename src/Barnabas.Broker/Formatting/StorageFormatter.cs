@@ -202,6 +202,11 @@ public sealed class StorageFormatter(IDisk disk, IEntropy entropy, TimeProvider 
                 options.InitialControllers);
         }
 
+        if (isMetadata && bootstrap.IsRestored)
+        {
+            AppliedRecordFiles.WriteBlank(disk, directory);
+        }
+
         LogDirectories.Format(disk, directory, options.ClusterId, options.NodeId, DirectoryIdFor(options, isMetadata));
     }
 

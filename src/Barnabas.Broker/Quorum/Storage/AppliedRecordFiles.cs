@@ -24,7 +24,19 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
     private static readonly int Length = Format(default).Length;
 
     /// <summary>The latest record in any of the files.</summary>
-    public AppliedRecord Read() => directories.Select(TryRead).Aggregate(default(AppliedRecord), AppliedRecord.Later);
+    public AppliedRecord Read() =>
+        directories.Select(TryRead).OfType<AppliedRecord>().Aggregate(default(AppliedRecord), AppliedRecord.Later);
+
+    /// <summary>States that partitions exist before any metadata is applied, as after a restore.</summary>
+    public static void WriteBlank(IDisk disk, string directory)
+    {
+        using IDiskFile file = disk.Open($"{directory}/{Name}", FileOpening.CreateOrTruncate);
+        file.Write(Format(default), 0);
+        file.Sync();
+    }
+
+    /// <summary>True from <see cref="WriteBlank"/> until the first change is applied.</summary>
+    public bool IsBlank(LogDirectory directory) => TryRead(directory) == default(AppliedRecord);
 
     /// <summary>From one thread for each directory.</summary>
     public void Write(LogDirectory directory, AppliedRecord record, bool isFirst)
@@ -55,7 +67,7 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
         return Encoding.ASCII.GetBytes($"{text} {Crc32C.Compute(Encoding.ASCII.GetBytes(text)):x8}\n");
     }
 
-    private AppliedRecord TryRead(LogDirectory directory)
+    private AppliedRecord? TryRead(LogDirectory directory)
     {
         string path = $"{directory.Path}/{Name}";
         byte[] content = new byte[Length];
@@ -63,7 +75,7 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
         {
             if (!disk.FileExists(path))
             {
-                return default;
+                return null;
             }
 
             using IDiskFile file = disk.Open(path, FileOpening.Read);
@@ -71,7 +83,7 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
         }
         catch (DiskException failure) when (!failure.IsTransient)
         {
-            return default;
+            return null;
         }
 
         if (Encoding.ASCII.GetString(content).Split(' ', StringSplitOptions.RemoveEmptyEntries)
@@ -81,9 +93,9 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
             && long.TryParse(third, CultureInfo.InvariantCulture, out long timestampMs))
         {
             AppliedRecord record = new(new LogPosition(epoch, end), timestampMs);
-            return content.AsSpan().SequenceEqual(Format(record)) ? record : default;
+            return content.AsSpan().SequenceEqual(Format(record)) ? record : null;
         }
 
-        return default;
+        return null;
     }
 }

@@ -81,7 +81,8 @@ internal sealed class LoadedMetadata
             Election = log.LoadState(),
         };
         log.Read(Math.Max(image.Offset + 1, log.StartOffset), loaded.Add);
-        log.AppliedRecord = new AppliedRecordFiles(disk, all).Read();
+        AppliedRecordFiles applied = new(disk, all);
+        log.AppliedRecord = applied.Read();
         // Earlier releases have no such files. The epoch of a batch is outside of its checksum and may be damaged.
         if (log.AppliedRecord == default
             && loaded.Commits.LastChangeBefore(log.HighWatermark) is var last
@@ -90,11 +91,15 @@ internal sealed class LoadedMetadata
             log.AppliedRecord = last;
         }
 
-        loaded.FindDoubts(new ReplicaKey(options.Controller.NodeId, directory.Id), options.AbsentVoters, all);
+        bool isJustRestored = loaded.Bootstrap.IsRestored && applied.IsBlank(directory);
+        loaded.FindDoubts(
+            new ReplicaKey(options.Controller.NodeId, directory.Id),
+            options.AbsentVoters,
+            hasUsedPartitions: !isJustRestored && MetadataLineage.PartitionsIn(all).Any());
         return loaded;
     }
 
-    private void FindDoubts(ReplicaKey self, IReadOnlyList<BrokerId> absent, IReadOnlyList<LogDirectory> all)
+    private void FindDoubts(ReplicaKey self, IReadOnlyList<BrokerId> absent, bool hasUsedPartitions)
     {
         VoterSet voters = Voters.Current;
         bool isEdited = Voters.Offset is null
@@ -112,8 +117,7 @@ internal sealed class LoadedMetadata
 
         bool hasLost = !Commits.Contains(Log.AppliedRecord) || Log.Applied.CompareTo(Log.End) > 0;
         bool isAlone = voters.IsOnlyVoter(self);
-        if (isAlone && (hasLost || (Log.EndOffset == 0 && !Bootstrap.IsRestored
-            && MetadataLineage.PartitionsIn(all).Any())))
+        if (isAlone && (hasLost || (Log.EndOffset == 0 && hasUsedPartitions)))
         {
             string loss = hasLost
                 ? $"lacks the record at {Log.AppliedRecord}, which this node has applied"
