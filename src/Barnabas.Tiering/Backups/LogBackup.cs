@@ -18,7 +18,11 @@ public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> is
     /// <summary>After these, other partitions get their turn.</summary>
     private const int ChunksPerCall = 16;
 
+    /// <summary>An unchanged backup is listed once in so many calls, since stores charge for each listing.</summary>
+    private const int CallsPerListing = 12;
+
     private SavedLog? _published;
+    private int _callsUnlisted;
 
     /// <summary>What is uploaded. It replaces the manifest when it reaches at least as far.</summary>
     private SavedLog _draft = SavedLog.Empty;
@@ -59,11 +63,21 @@ public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> is
         {
             Publish(next);
         }
+        else if (++_callsUnlisted >= CallsPerListing)
+        {
+            RequireObjects(ListAsLeader(), published);
+        }
 
         return isComplete;
     }
 
     private static StoreException Failure(string problem) => new(StoreError.SourceUnreadable, problem);
+
+    /// <param name="manifest">The end of its name.</param>
+    private static string? FindMissing(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest) =>
+        names.Exists(name => name.EndsWith(manifest, StringComparison.Ordinal))
+            ? saved.Chunks.Select(static chunk => chunk.Name).Except(names).FirstOrDefault()
+            : manifest;
 
     private static SavedLog RemotePart(PartitionLog log, RemoteSegments? remote)
     {
@@ -117,6 +131,7 @@ public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> is
         _sequence = Math.Max(_sequence, names.Max(static name => LogFolder.Parse(name)?.Sequence) ?? 0);
         _draft = folder.ReadNewest(names) ?? SavedLog.Empty;
         _caughtUpAtMs = _draft.CompleteAtMs;
+        _callsUnlisted = FindMissing(names, _draft) is null ? 0 : CallsPerListing;
         return _draft;
     }
 
@@ -208,15 +223,20 @@ public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> is
         string manifest = NextName(LogFolder.Manifest);
         folder.Write(manifest, BackupFormat.Encode(next.Write));
         List<string> names = ListAsLeader();
-        string[] needed = [manifest, .. next.Chunks.Select(static chunk => chunk.Name)];
-        if (needed.Except(names).FirstOrDefault() is { } missing)
-        {
-            _draft = SavedLog.Empty;
-            throw new StoreException(StoreError.NotFound, $"{folder.Location}{missing} has disappeared.");
-        }
-
+        RequireObjects(names, next, manifest);
         _published = next;
-        names.Except(needed).ToList().ForEach(folder.Delete);
+        names.Except([manifest, .. next.Chunks.Select(static chunk => chunk.Name)]).ToList().ForEach(folder.Delete);
+    }
+
+    /// <summary>If somebody has deleted one, the next call saves everything again.</summary>
+    private void RequireObjects(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest)
+    {
+        _callsUnlisted = 0;
+        if (FindMissing(names, saved, manifest) is { } missing)
+        {
+            (_draft, _published) = (SavedLog.Empty, _published! with { CompleteAtMs = 0 });
+            throw new StoreException(StoreError.NotFound, $"{folder.Location} has lost its object {missing}.");
+        }
     }
 
     private string NextName(string kind) =>

@@ -113,6 +113,24 @@ public sealed class BackupTests
             suffix, StoreRig.AssertFails(StoreError.Damaged, () => _rig.Restore()), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(".log", false)]
+    [InlineData(".log", true)]
+    [InlineData(".manifest", false)]
+    public void An_idle_partition_is_saved_again_if_an_object_is_deleted(string suffix, bool changesLeader)
+    {
+        LogBackup leader = _rig.Leader(0);
+        leader.Save(_log, null, 1);
+        _rig.Bucket.Delete(_rig.Bucket.Contents.Single(one => one.Key.EndsWith(suffix, StringComparison.Ordinal)).Key);
+        leader = changesLeader ? _rig.Leader(1) : leader;
+        Exception?[] failures =
+            [.. Enumerable.Range(2, changesLeader ? 2 : 13).Select(now => Record.Exception(() => Save(now)))];
+        Assert.Contains(suffix, Assert.Single(failures.OfType<StoreException>()).Message, StringComparison.Ordinal);
+        _rig.AssertRestores(_log);
+
+        bool Save(long nowMs) => leader.Save(_log, null, nowMs);
+    }
+
     [Fact]
     public void Secrets_are_unreadable_without_their_key()
     {
