@@ -33,7 +33,7 @@ internal static class TieringSetup
 
         MonitoredStore monitored = new(store, node.Seams.Time);
         TieringContext context =
-            new(monitored, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events);
+            new(monitored, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events, node.Java);
         return new TieredStorage(context, topics, node.Peers, controller);
     }
 

@@ -23,6 +23,9 @@ internal sealed class ClusterBackup
     private readonly RemoteWorkers _logWorkers;
     private readonly TimeSpan _lagMax;
     private readonly Job _metadataJob;
+
+    /// <summary>Only watched: the backup of the next broker.</summary>
+    private readonly Job _peerJob;
     private readonly Dictionary<TopicIdPartition, Led> _led = [];
 
     /// <summary>Null until the backup is known to belong to this cluster.</summary>
@@ -39,6 +42,7 @@ internal sealed class ClusterBackup
         _logWorkers = new("backup", context.Seams.Scheduler, context.Mailbox, static () => Threads);
         _lagMax = context.Duration(BackupKeys.LagMsMax);
         _metadataJob = new("the metadata", _lagMax / 4, context.Now);
+        _peerJob = new("the partitions of other brokers", _metadataJob.Interval, context.Now);
     }
 
     /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
@@ -66,7 +70,7 @@ internal sealed class ClusterBackup
         }
 
         Job oldest = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job)
-            .Prepend(_metadataJob).MaxBy(job => _context.Now - job.CompleteAt)!;
+            .Prepend(_peerJob).Prepend(_metadataJob).MaxBy(job => _context.Now - job.CompleteAt)!;
         TimeSpan lag = _context.Now - oldest.CompleteAt;
         _delay = lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
         {
@@ -83,14 +87,30 @@ internal sealed class ClusterBackup
         if (isUrgent || _metadataJob.Due <= _context.Now)
         {
             (TopicIdPartition, long)[] logs = [.. _led.Values.Select(static led => (led.Id, led.Job.CompleteAtMs))];
-            Start(_metadataJob, _metadataWorker, Save, () => _saved = _metadataJob.Problem is null ? image : null);
+            BrokerId? lacking = null;
+            Start(_metadataJob, _metadataWorker, Save, () => OnMetadataSaved(image, lacking));
 
             bool Save(long nowMs)
             {
                 _folder.Claim(owner);
                 _metadata.Save(image, nowMs, logs);
+                lacking = _metadata.FindBrokerWithoutBackup(image);
                 return true;
             }
+        }
+    }
+
+    private void OnMetadataSaved(MetadataImage image, BrokerId? lacking)
+    {
+        _saved = _metadataJob.Problem is null ? image : null;
+        if (lacking is null)
+        {
+            (_peerJob.Problem, _peerJob.CompleteAt) = (null, _metadataJob.CompleteAt);
+        }
+        else
+        {
+            _peerJob.Problem = $"broker {lacking} has saved nothing to {_folder.Location} since its start. "
+                + $"Check its log, and that it has the same {BackupKeys.Name.Name}";
         }
     }
 

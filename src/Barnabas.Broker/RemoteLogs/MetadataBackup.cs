@@ -22,6 +22,9 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
     {
         ILookup<bool, MessageAndVersion> bySecrecy = ImageRecords.Of(image).ToLookup(IsSecret);
         MessageAndVersion[] secrets = [.. bySecrecy[true]];
+        NodeConfiguration node = context.Configs.Node;
+        AcceptedLogins logins =
+            AcceptedLogins.WithControllers(node, context.Configs.Broker, context.Java, context.Seams.Disk);
         folder.Write(new SavedBroker(
             context.Cluster.Self.Value,
             image.Offset,
@@ -29,8 +32,25 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
             [.. bySecrecy[false]],
             secrets.Length,
             secrets.Length > 0 ? _cipher?.Encrypt(secrets) : null,
-            OpenAccess.Of(context.Configs.Node),
-            logs));
+            [.. OpenAccess.Of(node), .. logins.Rules],
+            logs)
+        {
+            Retention = RetentionDefaults.Of(node),
+            Passwords = logins.Passwords.Count > 0 ? _cipher?.EncryptMap(logins.Passwords) : null,
+        });
+    }
+
+    /// <summary>
+    /// The next running broker, if it has saved nothing since its start. It may lack the backup's name, and then does
+    /// not report that itself. Each broker checks only one other.
+    /// </summary>
+    public BrokerId? FindBrokerWithoutBackup(MetadataImage image)
+    {
+        BrokerId self = context.Cluster.Self;
+        BrokerRegistration? next = image.Brokers.Values.Where(broker => broker.IsActive && broker.Id != self)
+            .MinBy(broker => (broker.Id.Value < self.Value, broker.Id.Value));
+        // The epoch of a broker is the offset of its registration.
+        return next is not null && folder.ReadMetadataOffset(next.Id.Value) < next.Epoch ? next.Id : null;
     }
 
     private static bool IsSecret(MessageAndVersion record) =>

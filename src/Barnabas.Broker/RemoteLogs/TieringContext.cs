@@ -12,7 +12,8 @@ internal sealed record TieringContext(
     LiveConfigs Configs,
     NodeSeams Seams,
     CompressionCodecs Codecs,
-    IBrokerEvents Events)
+    IBrokerEvents Events,
+    Security.JavaSettings Java)
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 

@@ -14,8 +14,7 @@ internal static class RestorePrinter
         output.WriteLine(
             $"ACLs: {plan.All<AccessControlEntryRecord>().Count()}, quotas: {plan.All<ClientQuotaRecord>().Count()}, "
             + $"secrets: {source.SecretCount}{secrets}");
-        output.WriteLine(
-            $"Brokers: {string.Join(", ", plan.Logs.SelectMany(static log => log.Replicas).Distinct().Order())}");
+        output.WriteLine($"Brokers: {string.Join(", ", plan.Brokers)}");
         foreach (RestoredLog log in plan.Logs.Where(static log => RestorePlan.NeedsRecordsOf(log.Topic))
             .OrderBy(static log => log.Topic, StringComparer.Ordinal))
         {
@@ -25,6 +24,14 @@ internal static class RestorePrinter
                 + (saved.Remote.Count > 0 ? $"{saved.Remote.Count} remote segments, " : "")
                 + (log.ExpiredSegments > 0 ? $"{log.ExpiredSegments} remote segments DELETED since, " : "")
                 + (saved.CompleteAtMs > 0 ? $"up to {Time(saved.CompleteAtMs)}" : "INCOMPLETE: never fully saved"));
+        }
+    }
+
+    public static void Warn(IEnumerable<string> warnings, TextWriter output)
+    {
+        foreach (string warning in warnings)
+        {
+            output.WriteEscapedLine($"warning: {warning}");
         }
     }
 

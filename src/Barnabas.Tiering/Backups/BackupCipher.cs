@@ -4,7 +4,7 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Tiering;
 
-/// <summary>Encrypts metadata records with AES-256-GCM: salt, nonce, tag and text. One caller at a time.</summary>
+/// <summary>Encrypts secrets with AES-256-GCM: salt, nonce, tag and text. One caller at a time.</summary>
 public sealed class BackupCipher(string password, IEntropy entropy)
 {
     private const int NonceAt = 16;
@@ -14,9 +14,20 @@ public sealed class BackupCipher(string password, IEntropy entropy)
 
     private (byte[] Salt, byte[] Key)? _derived;
 
-    public byte[] Encrypt(IReadOnlyCollection<MessageAndVersion> records)
+    public byte[] Encrypt(IReadOnlyCollection<MessageAndVersion> records) =>
+        Seal(writer => writer.WriteRecords(records));
+
+    /// <summary>Null if they were not encrypted with this password.</summary>
+    public IReadOnlyList<MessageAndVersion>? Decrypt(ReadOnlySpan<byte> box) => Open(box, BackupFormat.ReadRecords);
+
+    public byte[] EncryptMap(IReadOnlyDictionary<string, string> map) => Seal(writer => writer.WriteMap(map));
+
+    /// <inheritdoc cref="Decrypt"/>
+    public IReadOnlyDictionary<string, string>? DecryptMap(ReadOnlySpan<byte> box) => Open(box, BackupFormat.ReadMap);
+
+    private byte[] Seal(Action<BinaryWriter> write)
     {
-        byte[] plain = BackupFormat.Encode(writer => writer.WriteRecords(records));
+        byte[] plain = BackupFormat.Encode(write);
         byte[] box = new byte[TextAt + plain.Length];
         entropy.Fill(box.AsSpan(..TagAt));
         (byte[] salt, byte[] key) = _derived ??= (box[..NonceAt], Derive(box.AsSpan(..NonceAt)));
@@ -26,8 +37,8 @@ public sealed class BackupCipher(string password, IEntropy entropy)
         return box;
     }
 
-    /// <summary>Null if they were not encrypted with this password.</summary>
-    public IReadOnlyList<MessageAndVersion>? Decrypt(ReadOnlySpan<byte> box)
+    private T? Open<T>(ReadOnlySpan<byte> box, Func<BinaryReader, T> read)
+        where T : class
     {
         if (box.Length < TextAt)
         {
@@ -39,7 +50,7 @@ public sealed class BackupCipher(string password, IEntropy entropy)
             byte[] plain = new byte[box.Length - TextAt];
             using AesGcm aes = new(Derive(box[..NonceAt]), TextAt - TagAt);
             aes.Decrypt(box[NonceAt..TagAt], box[TextAt..], box[TagAt..TextAt], plain);
-            return BackupFormat.Decode(plain, "The list of secrets", BackupFormat.ReadRecords);
+            return BackupFormat.Decode(plain, "The list of secrets", read);
         }
         catch (AuthenticationTagMismatchException)
         {

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text;
 using Barnabas.Kernel;
 
@@ -45,10 +46,27 @@ public sealed class BackupFolder(IObjectStore store, StoreSettings settings, str
     }
 
     public void Write(SavedBroker broker) =>
-        store.PutVerified($"{_root}brokers/{broker.Id}", new(BackupFormat.Encode(broker.Write)));
+        store.PutVerified(KeyOf(broker.Id), new(BackupFormat.Encode(broker.Write)));
+
+    /// <summary>The last metadata offset that a broker has saved, or -1. Its checksum is not read.</summary>
+    public long ReadMetadataOffset(int broker)
+    {
+        try
+        {
+            Span<byte> bytes = stackalloc byte[sizeof(long)];
+            store.ReadExactly(KeyOf(broker), SavedBroker.MetadataOffsetAt, bytes);
+            return BinaryPrimitives.ReadInt64LittleEndian(bytes);
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Damaged)
+        {
+            return -1;
+        }
+    }
 
     public IEnumerable<SavedBroker> ReadBrokers() => store.List($"{_root}brokers/").Order(StringComparer.Ordinal)
         .Select(key => BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", SavedBroker.Read));
 
     public LogFolder Of(TopicIdPartition id) => new(store, $"{_root}logs/{id.TopicId}/{id.Partition}/");
+
+    private string KeyOf(int broker) => $"{_root}brokers/{broker}";
 }

@@ -67,6 +67,19 @@ internal static class BackupFormat
 
     public static byte[] ReadBlob(this BinaryReader reader) => reader.ReadBytes(ReadCount(reader));
 
+    public static void WriteMap(this BinaryWriter writer, IReadOnlyDictionary<string, string> map) =>
+        writer.WriteList([.. map.OrderBy(static entry => entry.Key, StringComparer.Ordinal)], entry =>
+        {
+            writer.Write(entry.Key);
+            writer.Write(entry.Value);
+        });
+
+    public static Dictionary<string, string> ReadMap(this BinaryReader reader) =>
+        reader.ReadList(() => (reader.ReadString(), reader.ReadString())).ToDictionary();
+
+    /// <summary>For fields that were added later. They are at the end, where earlier readers ignore them.</summary>
+    public static bool HasMore(this BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
+
     public static void WriteId(this BinaryWriter writer, Uuid id)
     {
         writer.Write(id.MostSignificant);

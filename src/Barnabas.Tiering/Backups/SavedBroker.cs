@@ -6,7 +6,7 @@ namespace Barnabas.Tiering;
 /// <summary>The cluster's metadata as one broker knew them.</summary>
 /// <param name="Records">Those of a snapshot, without secrets.</param>
 /// <param name="Secrets">See <see cref="BackupCipher"/>; empty without a key.</param>
-/// <param name="Access">What its configuration permits without an ACL or a login.</param>
+/// <param name="Access">Whom its configuration admits, and what it permits without an ACL.</param>
 /// <param name="Logs">When the manifests of the partitions that it leads were last found complete.</param>
 public sealed record SavedBroker(
     int Id,
@@ -18,6 +18,15 @@ public sealed record SavedBroker(
     IReadOnlyList<string> Access,
     IReadOnlyList<(TopicIdPartition Id, long CompleteAtMs)> Logs)
 {
+    /// <summary>Where <see cref="MetadataOffset"/> is in the object: after the version and the id.</summary>
+    internal const int MetadataOffsetAt = 1 + sizeof(int);
+
+    /// <summary>The keys of its configuration file that decide how long records and offsets are kept.</summary>
+    public IReadOnlyDictionary<string, string> Retention { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The hashes of its static passwords, by <see cref="BackupCipher"/>; empty without a key.</summary>
+    public ReadOnlyMemory<byte> Passwords { get; init; }
+
     internal static SavedBroker Read(BinaryReader reader) => new(
         reader.ReadInt32(),
         reader.ReadInt64(),
@@ -26,7 +35,11 @@ public sealed record SavedBroker(
         reader.ReadInt32(),
         reader.ReadBlob(),
         reader.ReadList(reader.ReadString),
-        reader.ReadList(() => (new TopicIdPartition(reader.ReadId(), reader.ReadInt32()), reader.ReadInt64())));
+        reader.ReadList(() => (new TopicIdPartition(reader.ReadId(), reader.ReadInt32()), reader.ReadInt64())))
+    {
+        Retention = reader.HasMore() ? reader.ReadMap() : [],
+        Passwords = reader.HasMore() ? reader.ReadBlob() : default,
+    };
 
     internal void Write(BinaryWriter writer)
     {
@@ -43,5 +56,7 @@ public sealed record SavedBroker(
             writer.Write(log.Id.Partition);
             writer.Write(log.CompleteAtMs);
         });
+        writer.WriteMap(Retention);
+        writer.WriteBlob(Passwords.Span);
     }
 }

@@ -72,7 +72,7 @@ public sealed class NodeRestore(RestorePlan plan, LogServices services, Action<i
             LogOpenResult opened = directories.All[i % directories.All.Count]
                 .Open(log.Partition, log.Id.TopicId, log.Saved.Remote.Count > 0 ? Tiered : Plain, plan.Source.TimeMs);
             PartitionLog local = opened.Log ?? throw new LogDirectoryException($"{log.Partition}: {opened.Message}");
-            new LogRestore(plan, log, local, services.Codecs).Run(clamp);
+            plan.ForPartition(log.Topic, log.Id, () => new LogRestore(plan, log, local, services.Codecs).Run(clamp));
         });
         foreach (LogDirectory directory in directories.All)
         {

@@ -11,8 +11,9 @@ public sealed class RestorePlan
     // Logs and coordinators may be newer than the metadata, and contain later epochs and producer ids.
     private const int EpochMargin = 10_000;
     private const long ProducerIdMargin = 1L << 32;
+    private const sbyte BrokerResource = 4;
 
-    private readonly Dictionary<int, IReadOnlyList<string>> _access = [];
+    private readonly Dictionary<int, SavedBroker> _brokers = [];
     private readonly Dictionary<TopicIdPartition, long> _completeAtMs = [];
     private readonly Uuid _remoteTopicId;
 
@@ -27,7 +28,12 @@ public sealed class RestorePlan
             All<TopicRecord>().ToDictionary(static topic => topic.TopicId, static topic => topic.Name);
         PartitionRecord[] partitions = [.. All<PartitionRecord>()];
         RestoredLog[] logs = new RestoredLog[partitions.Length];
-        repeat(logs.Length, i => logs[i] = ReadLog(names[partitions[i].TopicId], partitions[i]));
+        repeat(logs.Length, i =>
+        {
+            (string topic, PartitionRecord partition) = (names[partitions[i].TopicId], partitions[i]);
+            TopicIdPartition id = new(partition.TopicId, partition.PartitionId);
+            ForPartition(topic, id, () => logs[i] = ReadLog(topic, id, partition));
+        });
 
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(Encoding.UTF8.GetBytes($"{newName}/"));
@@ -46,6 +52,9 @@ public sealed class RestorePlan
     /// <summary>In the order of the metadata records.</summary>
     public IReadOnlyList<RestoredLog> Logs { get; }
 
+    /// <summary>The ids of those with replicas, in order.</summary>
+    public IEnumerable<int> Brokers => Logs.SelectMany(static log => log.Replicas).Distinct().Order();
+
     internal BackupFolder Folder { get; }
 
     internal ISegmentStore Store { get; }
@@ -56,7 +65,10 @@ public sealed class RestorePlan
     public IEnumerable<T> All<T>() => Source.Records.Select(static record => record.Message).OfType<T>();
 
     /// <summary>See <see cref="SavedBroker.Access"/>.</summary>
-    public IReadOnlyList<string> AccessOf(int node) => _access.GetValueOrDefault(node, Source.Access);
+    public IReadOnlyList<string> AccessOf(int node) => SettingsOf(node).Access;
+
+    /// <summary>The broker whose configuration a node must match: its predecessor, or else any.</summary>
+    public SavedBroker SettingsOf(int node) => _brokers.GetValueOrDefault(node, Source);
 
     /// <summary>The bootstrap records of the new cluster, without features and secrets.</summary>
     public IEnumerable<MessageAndVersion> ListRecords()
@@ -69,6 +81,8 @@ public sealed class RestorePlan
             {
                 FeatureLevelRecord or RegisterBrokerRecord or RegisterControllerRecord or ZkMigrationStateRecord
                     or ProducerIdsRecord => null,
+                // A broker opens the listeners of its file, and would refuse to start at other addresses.
+                ConfigRecord { ResourceType: BrokerResource, Name: "listeners" } => null,
                 TopicRecord { Name: RemoteLogRecords.Topic } =>
                     new TopicRecord { Name = RemoteLogRecords.Topic, TopicId = _remoteTopicId },
                 PartitionRecord => Leaderless(Logs[next++], hasDirectories: record.Version > 0, hasElr),
@@ -82,6 +96,24 @@ public sealed class RestorePlan
 
         long producerId = (All<ProducerIdsRecord>().LastOrDefault()?.NextProducerId ?? 0) + ProducerIdMargin;
         yield return new(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = producerId }, 0);
+    }
+
+    /// <summary>Runs a step, and adds the partition and a remedy to an error about one of its objects.</summary>
+    internal void ForPartition(string topic, TopicIdPartition id, Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Damaged)
+        {
+            throw new StoreException(
+                failure.Error,
+                $"{topic}-{id.Partition} cannot be restored: {failure.Message.TrimEnd('.')}. If the old cluster still "
+                + $"runs, stop it. To give up the partition's records, move {Folder.Of(id).Location} away. "
+                + "Then begin again on all nodes.",
+                failure);
+        }
     }
 
     /// <summary>Its text does not start with a dash.</summary>
@@ -107,7 +139,7 @@ public sealed class RestorePlan
         foreach (SavedBroker broker in Folder.ReadBrokers())
         {
             newest = newest?.MetadataOffset >= broker.MetadataOffset ? newest : broker;
-            _access[broker.Id] = broker.Access;
+            _brokers[broker.Id] = broker with { Records = [], Logs = [] };
             foreach ((TopicIdPartition id, long time) in broker.Logs)
             {
                 _completeAtMs[id] = Math.Max(time, _completeAtMs.GetValueOrDefault(id));
@@ -117,9 +149,8 @@ public sealed class RestorePlan
         return newest ?? throw new StoreException(StoreError.NotFound, $"There is no backup in {Folder.Location}");
     }
 
-    private RestoredLog ReadLog(string topic, PartitionRecord partition)
+    private RestoredLog ReadLog(string topic, TopicIdPartition id, PartitionRecord partition)
     {
-        TopicIdPartition id = new(partition.TopicId, partition.PartitionId);
         SavedLog saved = (NeedsRecordsOf(topic) ? Folder.Of(id).ReadNewest() : null) ?? SavedLog.Empty;
         LeaderEpoch epoch = new(Math.Max(partition.LeaderEpoch, saved.LastEpoch.Value) + EpochMargin);
         RestoredLog log = new(topic, id, [.. partition.Replicas.Except(partition.AddingReplicas)], epoch, saved);
@@ -129,6 +160,7 @@ public sealed class RestorePlan
         return log with
         {
             ExpiredSegments = saved.Remote.Count - remote.Length,
+            ExpiredUpToMs = saved.Remote.SkipLast(remote.Length).Max(static segment => (long?)segment.MaxTimestamp),
             Saved = saved with
             {
                 Start = Offset.Max(saved.Start, remote is [var first, ..] ? first.Start : saved.ChunksFrom),

@@ -10,6 +10,9 @@ public sealed record RestoredLog(
     /// <summary>How many of the oldest remote segments the store no longer has.</summary>
     public int ExpiredSegments { get; init; }
 
+    /// <summary>The latest timestamp in those segments; null if there are none.</summary>
+    public long? ExpiredUpToMs { get; init; }
+
     public TopicPartition Partition => new(Topic, Id.Partition);
 
     internal StoredSegment Locate(RemoteSegment segment) => new RemoteSegments(Topic, Id).Locate(segment);

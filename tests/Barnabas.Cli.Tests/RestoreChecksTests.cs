@@ -1,0 +1,169 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Barnabas.Broker;
+using Barnabas.Configuration;
+using Barnabas.Host;
+using Barnabas.Platform;
+using Barnabas.Protocol;
+using Barnabas.Security;
+using Barnabas.Tiering;
+
+namespace Barnabas.Cli.Tests;
+
+/// <summary>Which changes of a configuration a restore refuses. tests/Restore has the drills with real nodes.</summary>
+public sealed class RestoreChecksTests : IDisposable
+{
+    private const string Protocols = "listener.security.protocol.map=CONTROLLER:PLAINTEXT,CLIENTS:";
+    private const string Module = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private const string Sasl = Protocols + "SASL_PLAINTEXT\nsasl.enabled.mechanisms=";
+    private const string Plain = Sasl + "PLAIN\nlistener.name.clients.plain.sasl.jaas.config=" + Module;
+    private const string Alice = Plain + " user_alice=\"new\";\n";
+    private const string Scram = Sasl + "SCRAM-SHA-256\n";
+    private const string OAuth = Sasl + "OAUTHBEARER\nsasl.oauthbearer.expected.audience=kafka\n";
+    private const string Stores = "ssl.keystore.type=PEM\nssl.keystore.location={0}/own\nssl.truststore.location={0}/";
+    private const string Tls = Protocols + "SSL\nssl.client.auth=required\n" + Stores;
+
+    private const string Quorum = "listener.security.protocol.map=CLIENTS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT\n"
+        + "sasl.enabled.mechanisms=PLAIN\nsasl.mechanism.controller.protocol=PLAIN\n"
+        + "listener.name.controller.plain.sasl.jaas.config=" + Module;
+
+    private const string Broker = "process.roles=broker\nnode.id=2\nlisteners=CLIENTS://127.0.0.1:1\n"
+        + Quorum + " username=\"node\" password=\"new\";";
+
+    private const string Controller = "process.roles=controller\nlisteners=CONTROLLER://127.0.0.1:2\n" + Quorum;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("barnabas-restore-").FullName;
+
+    public RestoreChecksTests()
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        (string one, string two) = (Certificate(key, "CN=one"), Certificate(key, "CN=two"));
+        File.WriteAllText($"{_folder}/own", $"{key.ExportPkcs8PrivateKeyPem()}\n{one}");
+        File.WriteAllText($"{_folder}/one", one);
+        File.WriteAllText($"{_folder}/both", one + two);
+    }
+
+    [Theory]
+    [InlineData("log.retention.ms=-1", "", "log.retention.ms is '604800000' instead of '-1'")]
+    [InlineData("log.retention.hours=2", "log.retention.minutes=119", "log.retention.ms")]
+    [InlineData("", "log.retention.bytes=1000", "log.retention.bytes")]
+    [InlineData("log.cleanup.policy=compact", "", "log.cleanup.policy")]
+    [InlineData("", "log.cleanup.policy=compact,delete", "log.cleanup.policy")]
+    [InlineData("log.cleaner.min.compaction.lag.ms=5", "", "compaction.lag")]
+    [InlineData("offsets.retention.minutes=99999", "", "offsets.retention.minutes")]
+    public void A_shorter_retention_is_refused(string old, string now, string cause) =>
+        AssertRefused(old, now, cause, new("first", AllowShorterRetention: true));
+
+    [Theory]
+    [InlineData(Alice, Plain + " user_alice=\"old\";", "user alice, whose password differs")]
+    [InlineData(Alice, Plain + " user_alice=\"new\" user_bob=\"b\";", "user bob")]
+    [InlineData(Alice, Sasl + "PLAIN", "KAFKA_OPTS")]
+    [InlineData(Alice, Scram, "SCRAM-SHA-256")]
+    [InlineData(Scram + "barnabas.sasl.reserved.users=admin", Scram, "reserved users []")]
+    [InlineData(OAuth, OAuth + "sasl.oauthbearer.expected.audience=kafka,web", "audience web")]
+    [InlineData(OAuth, OAuth + "sasl.oauthbearer.sub.claim.name=email", "email")]
+    [InlineData(Tls + "one", Tls + "both", "CN=two")]
+    [InlineData(Tls + "one", Tls + "none", "does not exist")]
+    [InlineData(Tls + "one", Tls + "one\nssl.principal.mapping.rules=RULE:^.*$/admin/", "admin")]
+    [InlineData(Broker, Controller + " user_node=\"old\";", "user node, whose password differs")]
+    public void Other_logins_are_refused(string old, string now, string cause) =>
+        AssertRefused(old, now, cause, new("first", AllowWiderAccess: true));
+
+    [Theory]
+    [InlineData("log.retention.hours=2", "log.retention.minutes=120")]
+    [InlineData("log.retention.bytes=5\nlog.cleanup.policy=compact,delete", "log.retention.ms=-1")]
+    [InlineData(Plain + " user_bob=\"b\" user_alice=\"new\";", Alice)]
+    [InlineData(Tls + "both", Tls + "one")]
+    [InlineData(Broker, Controller + " user_node=\"new\";")]
+    public void The_same_or_safer_settings_are_accepted(string old, string now)
+    {
+        Save(old);
+        Assert.Empty(Check(now).Refusals);
+    }
+
+    [Fact]
+    public void Passwords_are_compared_only_with_the_key()
+    {
+        Save(Alice);
+        const string WrongKey = Alice + "barnabas.backup.secret.key=wrong";
+        Assert.Contains("does not decrypt", Assert.Single(Check(WrongKey).Refusals), StringComparison.Ordinal);
+        (IReadOnlyList<string> refusals, string warnings) = Check(WrongKey, new("first", WithoutSecrets: true));
+        Assert.Empty(refusals);
+        Assert.Contains("cannot be compared", warnings, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_partition_without_a_backup_is_refused()
+    {
+        Save(
+            "",
+            new(new TopicRecord { Name = "orders", TopicId = new(7, 7) }, 0),
+            new(new PartitionRecord { TopicId = new(7, 7), PartitionId = 0, Replicas = [1] }, 0));
+        Assert.Contains("orders-0 was never", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private static string Certificate(ECDsa key, string subject)
+    {
+        using X509Certificate2 certificate = new CertificateRequest(subject, key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
+        return certificate.ExportCertificatePem() + "\n";
+    }
+
+    private void AssertRefused(string old, string now, string cause, RestoreRequest overruling)
+    {
+        Save(old);
+        Assert.Contains(cause, Assert.Single(Check(now).Refusals), StringComparison.Ordinal);
+        (IReadOnlyList<string> refusals, string warnings) = Check(now, overruling);
+        Assert.Empty(refusals);
+        Assert.Contains(cause, warnings, StringComparison.Ordinal);
+    }
+
+    private (IReadOnlyList<string> Refusals, string Warnings) Check(string lines, RestoreRequest? request = null) =>
+        Restorer.With(
+            Node(lines), request ?? new("first"), static one => (one.Refusals, string.Join('\n', one.Warnings)));
+
+    private void Save(string lines, params MessageAndVersion[] records)
+    {
+        NodeConfiguration node = Node(lines);
+        var logins = AcceptedLogins.WithControllers(
+            node, BrokerConfigs.Of(node), new JavaSettings("", node.Written), HostSystem.CreateDisk());
+        Assert.Empty(logins.Problems);
+        StoreSettings settings = new("directory", TieringSettings.StoreOptionsOf(node));
+        using ISegmentStore store =
+            SegmentStores.OpenUncached(settings, HostSystem.CreateDisk(), new SystemEntropy(), s3: null);
+        new BackupFolder(store.Objects, settings, "first").Write(
+            new(node.NodeId, 0, 1, records, 0, default, [.. OpenAccess.Of(node), .. logins.Rules], [])
+            {
+                Retention = RetentionDefaults.Of(node),
+                Passwords = logins.Passwords.Count > 0
+                    ? new BackupCipher("key", new SystemEntropy()).EncryptMap(logins.Passwords)
+                    : null,
+            });
+    }
+
+    private NodeConfiguration Node(string lines)
+    {
+        string text = $"""
+            process.roles=broker,controller
+            node.id=1
+            controller.quorum.voters=1@127.0.0.1:2
+            controller.listener.names=CONTROLLER
+            inter.broker.listener.name=CLIENTS
+            listeners=CLIENTS://127.0.0.1:1,CONTROLLER://127.0.0.1:2
+            {Protocols}PLAINTEXT
+            log.dirs={_folder}/data
+            remote.log.storage.system.enable=true
+            remote.log.storage.manager.class.name=directory
+            rsm.config.dir={_folder}/store
+            barnabas.backup.secret.key=key
+            {lines.Replace("{0}", _folder, StringComparison.Ordinal)}
+            """;
+        NodeConfigurationResult result = NodeConfiguration.Parse(PropertiesFile.Parse(text.Replace('\\', '/')));
+        using StringWriter errors = new();
+        NodeConfiguration? node = NodeRun.Accept(result, "test", errors, logsWarnings: false);
+        return node ?? throw new InvalidOperationException($"{errors}");
+    }
+}
