@@ -22,6 +22,21 @@ public sealed class KubernetesTests
     }
 
     [Fact]
+    public void Nodes_are_restored_when_all_volumes_are_empty_and_start_when_all_are_restored()
+    {
+        const ClaimState Restored = ClaimState.Restored;
+        Assert.NotNull(VolumeRules.ReasonToAwaitVolumes(Release(Pool(3, 3, Restored, Empty))));
+        ReleaseState halfway = Release(Pool(3, 3, Restored, Empty, Restored));
+        Assert.Null(VolumeRules.ReasonToAwaitVolumes(halfway));
+        Assert.False(VolumeRules.HasStarted(halfway));
+        Assert.EndsWith(": k-1", VolumeRules.ReasonToAwaitRestores(halfway), StringComparison.Ordinal);
+        Assert.Null(VolumeRules.ReasonToAwaitRestores(Release(Pool(3, 3, Restored, Restored, Restored))));
+        ReleaseState started = Release(Pool(3, 3, Restored, ClaimState.Joined));
+        Assert.True(VolumeRules.HasStarted(started));
+        Assert.Null(VolumeRules.ReasonToAwaitRestores(started));
+    }
+
+    [Fact]
     public void An_empty_volume_joins_the_cluster_of_any_claim() =>
         Assert.Equal("id", VolumeRules.ClusterId(Release(Pool(1, 1, Empty, Empty, Member)), null, "combined"));
 

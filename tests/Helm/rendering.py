@@ -21,7 +21,8 @@ INVALID = {
     "config.listeners=x": "set by the chart", "tls.issuerRef.name=i": "tls.secretName",
     "external.type=LoadBalancer,external.host=h": "{id}",
     "schemaRegistry.enabled=true,auth.secretName=a": "tls.secretName",
-    "tiering.backupName=n": "needs a bucket",
+    "tiering.backupName=n": "needs a bucket", "tiering.restore.from=n": "needs a bucket",
+    f"{S3},tiering.restore.from=n,tiering.backupName=n": "a new tiering.backupName",
     "tiering.s3.bucket=b": "tiering.s3.region", f"{S3},tiering.claimName=c": "either",
     r"config.rsm\.config\.storage\.aws\.secret\.access\.key=k": "configSecret",
 }
@@ -46,6 +47,10 @@ def check(chart: Path) -> None:
     assert r'backup.name\":\"n' in sh("helm", "template", chart, "--set", f"{S3},tiering.backupName=n")
     claim = sh("helm", "template", chart, "--set", "tiering.claimName=c,controllers.dedicated=true")
     assert (claim.count('claimName: "c"'), claim.count("remote.log.storage.system.enable")) == (1, 2)
+    restore = sh("helm", "template", chart, "--set",
+                 "tiering.claimName=c,controllers.dedicated=true,tiering.restore.from=old")
+    for part in ('claimName: "c"', r'"from\":\"old', "/var/lib/kafka/remote, readOnly: true"):
+        assert restore.count(part) == 2, part
     for values, nodes in (("replicas=4", 4), ("replicas=4,controllers.dedicated=true", 7)):
         assert f"or vector(0)) < {nodes}'" in sh("helm", "template", chart, "--set", f"{MONITORING},{values}")
     for values, cause in INVALID.items():

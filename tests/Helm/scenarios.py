@@ -194,6 +194,50 @@ def single(release: Release) -> None:
     assert release.logs("0.prepare").count("Formed the new cluster") == 1
 
 
+def restoring(release: Release) -> None:
+    """All claims of a tiered cluster are lost, and its backup is restored. A volume that is lost later is not."""
+    def read(topic: str) -> list[str]:
+        return sh("kcat", "-C", "-eq", "-b", BOOTSTRAP, "-t", topic, "-f", r"%o %s\n").splitlines()
+
+    def is_saved() -> bool:
+        manifests = store.glob("*/backups/first/logs/*/0/*.manifest")
+        try:
+            return sum(b"last" in chunk.read_bytes() for manifest in manifests
+                       for chunk in manifest.parent.glob("*.log") if chunk.name.encode() in manifest.read_bytes()) >= 2
+        except FileNotFoundError:
+            return False
+
+    release.plane.call("POST", f"{CORE}/persistentvolumeclaims", {"metadata": {"name": "remote"}, "spec": {
+        "accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}})
+    config = {"barnabas.backup.max.lag.ms": 2000, "log.retention.check.interval.ms": 500,
+              "remote.log.manager.task.interval.ms": 500, "rlmm.config.remote.log.metadata.topic.num.partitions": 3}
+    topics = {"plain": {"partitions": 1}, "tiered": {"partitions": 1, "config": {
+        "remote.storage.enable": "true", "segment.bytes": 1048576, "local.retention.bytes": 1}}}
+    release.upgrade(config=config, topics=topics, tiering={"claimName": "remote", "backupName": "first"})
+    lost = release.healthy(THREE, THREE)
+    sh("kcat", "-P", "-b", BOOTSTRAP, "-t", "tiered", "-Xbatch.size=100000", text=f"{'x' * 1000}\n" * 3000)
+    store = release.kubelet.pods["barnabas-0"].volumes["remote"]
+    release.wait("remote segments", lambda: len(list(store.glob("*/tiered-0-*/*.log"))) > 1)
+    for topic in topics:
+        release.tool("console-producer", "--topic", topic, text="last\n")
+    expected = {topic: read(topic) for topic in topics}
+    release.wait("the backup", is_saved)
+    release.uninstall()
+    sh("kubectl", "delete", "pvc", "--selector", "barnabas/cluster=barnabas")
+
+    release.upgrade(wait=False, replicas=2, topics={},
+                    tiering={"claimName": "remote", "backupName": "second", "restore": {"from": "first"}})
+    release.wait("the refusal", lambda: "Set replicas=3" in release.logs("*.prepare"))
+    release.upgrade(replicas=3)
+    assert release.healthy(THREE, THREE)["clusterId"] != lost["clusterId"]
+    assert {topic: read(topic) for topic in topics} == expected
+
+    sh("kubectl", "delete", "pvc/data-barnabas-0", "pod/barnabas-0")
+    release.wait("a new volume", lambda: "to join the cluster" in release.logs("0.prepare"))
+    release.healthy(THREE, THREE)
+    assert release.logs("*.prepare").count("Restored the backup first") == 3
+
+
 def put_secret(release: Release, name: str, entries: dict[str, str]) -> None:
     secret = {"metadata": {"name": name}, "stringData": entries}
     if not release.plane.call("POST", f"{CORE}/secrets", secret):
@@ -270,4 +314,4 @@ def secure(release: Release) -> None:
 
 
 SCENARIOS = {scenario.__name__: scenario
-             for scenario in (lifecycle, scaling, growing, balancing, dedicated, single, secure)}
+             for scenario in (lifecycle, scaling, growing, balancing, dedicated, single, restoring, secure)}

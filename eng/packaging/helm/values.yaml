@@ -70,6 +70,14 @@ tiering:
   claimName: ""
   # Backs the cluster up to that store. barnabas.backup.secret.key belongs in configSecret.
   backupName: ""
+  restore:
+    # The backupName of a lost cluster. It is restored if all volumes are empty, and has no effect later.
+    from: ""
+    # The options of barnabas restore with these names.
+    withoutSecrets: false
+    allowWiderAccess: false
+    allowShorterRetention: false
+    allowMissingRecords: false
   # Of the nodes' service account, such as eks.amazonaws.com/role-arn for a web identity.
   serviceAccountAnnotations: {}
 

@@ -9,6 +9,9 @@ internal enum ClaimState
     /// <summary>The node has found no data, and waits for a cluster id.</summary>
     Empty,
 
+    /// <summary>The volume is filled from a backup, and its node waits until all others are.</summary>
+    Restored,
+
     /// <summary>The volume is formatted, and its broker has not been given a share of the replicas yet.</summary>
     Joined,
 

@@ -62,6 +62,22 @@ internal sealed class NodePreparation(KubernetesApi api, NodeSpec spec, string f
         if (stored is null)
         {
             LogDirectories.RequireEmpty(disk, node.MetadataLogDirectory);
+        }
+
+        if (NextOfRestore(release, pool, node, stored, recorded) is var (state, waitsFor))
+        {
+            if (state != recorded)
+            {
+                string? restored = LogDirectories.ReadMeta(disk, node.MetadataLogDirectory)?.ClusterId;
+                await _objects.RecordAsync(claim with { State = state, ClusterId = restored }, cancellation)
+                    .ConfigureAwait(false);
+            }
+
+            return loop.Wait(waitsFor);
+        }
+
+        if (stored is null)
+        {
             bool isNew = id is null;
             if (isNew && VolumeRules.ReasonToWait(release, pool, Ordinal) is { } reason)
             {
@@ -93,6 +109,64 @@ internal sealed class NodePreparation(KubernetesApi api, NodeSpec spec, string f
         loop.Log($"Node {node.NodeId} of the cluster {id} can start");
         return true;
     }
+
+    /// <summary>
+    /// Takes a step of a restore, and returns the new state of the claim with the reason to wait. Null if no restore
+    /// holds this node back. A volume with data that no restore has written continues its cluster.
+    /// </summary>
+    private (ClaimState State, string Reason)? NextOfRestore(
+        ReleaseState release, NodePool pool, NodeConfiguration node, string? stored, ClaimState? recorded)
+    {
+        if (VolumeRules.HasStarted(release))
+        {
+            return null;
+        }
+
+        if (stored is not null)
+        {
+            // The claim is still Empty if the pod ended just after the download.
+            return (recorded == ClaimState.Restored || (recorded == ClaimState.Empty && spec.Restore is not null))
+                && VolumeRules.ReasonToAwaitRestores(release) is { } others ? (ClaimState.Restored, others) : null;
+        }
+
+        if (spec.Restore is not { } request)
+        {
+            return release.Claims.Any(static claim => claim.State == ClaimState.Restored)
+                ? throw new CommandFailure(
+                    "Other volumes are restored from a backup. Set tiering.restore.from again, or delete all claims.")
+                : null;
+        }
+
+        if (VolumeRules.ReasonToAwaitVolumes(release) is { } unseen)
+        {
+            return (ClaimState.Empty, unseen);
+        }
+
+        return (ClaimState.Restored, Restore(release, pool, node, request));
+    }
+
+    private string Restore(ReleaseState release, NodePool pool, NodeConfiguration node, RestoreRequest request) =>
+        Restorer.With(node, request, restorer =>
+        {
+            RestorePrinter.Print(restorer.Plan, Console.Out);
+            RestorePrinter.Warn(restorer.Warnings, Console.Out);
+            int needed = restorer.Plan.Brokers.LastOrDefault() + 1;
+            if (needed > release.Pools.First(static one => one.IsBroker).Wanted)
+            {
+                throw new CommandFailure($"The backup has replicas on broker {needed - 1}. Set replicas={needed}.");
+            }
+
+            string id = $"{restorer.Plan.ClusterId}";
+            if (release.Claims.Any(claim => (claim.ClusterId ?? id) != id))
+            {
+                throw new CommandFailure("Other volumes were restored from another backup, or under another name. "
+                    + "Make sure that the old cluster is stopped, then delete all claims and begin again.");
+            }
+
+            bool isFirst = VolumeRules.IsFirstController(pool, Ordinal);
+            restorer.Execute(isFirst ? StorageCommand.Alone(node) : null, !isFirst && pool.IsController, []);
+            return $"Restored the backup {request.From} as the cluster {id}";
+        });
 
     /// <summary>Null while the external address is unknown.</summary>
     private async Task<Dictionary<string, string>?> KeysAsync(

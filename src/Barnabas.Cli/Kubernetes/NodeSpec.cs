@@ -6,6 +6,7 @@ namespace Barnabas.Cli;
 /// <param name="SecretConfig">A file with further keys.</param>
 /// <param name="ExternalType">The type of the broker's own service; null if it has none.</param>
 /// <param name="ExternalHost">Its host name, with <c>{id}</c>; null to use the address that Kubernetes assigns.</param>
+/// <param name="Restore">The backup from which a new cluster is formed; null for an empty cluster.</param>
 internal sealed record NodeSpec(
     ClusterAccess Access,
     string Pool,
@@ -14,4 +15,5 @@ internal sealed record NodeSpec(
     string? RackLabel = null,
     string? SecretConfig = null,
     string? ExternalType = null,
-    string? ExternalHost = null);
+    string? ExternalHost = null,
+    RestoreRequest? Restore = null);

@@ -17,6 +17,10 @@
 {{- if and (.Values.tiering).backupName (not (or ((.Values.tiering).s3).bucket (.Values.tiering).claimName)) }}
 {{- fail "tiering.backupName needs a bucket or a claim" }}
 {{- end }}
+{{- with ((.Values.tiering).restore).from }}
+{{- if not (or ($.Values.tiering.s3).bucket $.Values.tiering.claimName) }}{{ fail "tiering.restore.from needs a bucket or a claim" }}{{ end }}
+{{- if eq . ($.Values.tiering.backupName | default "") }}{{ fail "a restored cluster needs a new tiering.backupName" }}{{ end }}
+{{- end }}
 {{- range append .Values.removedUsers "barnabas-node" }}
 {{- if hasKey $.Values.users . }}{{ fail (printf "users.%s is reserved, or in removedUsers" .) }}{{ end }}
 {{- end }}

@@ -22,7 +22,9 @@
 {{- if $value }}{{ $_ := set $spec $key $value }}{{ end }}
 {{- end }}
 {{- end }}
-{{- $remoteClaim := and (contains "broker" $pool.roles) ($values.tiering).claimName }}
+{{- $restores := (($values.tiering).restore).from }}
+{{- if $restores }}{{ $_ := set $spec "restore" $values.tiering.restore }}{{ end }}
+{{- $remoteClaim := and (or (contains "broker" $pool.roles) $restores) ($values.tiering).claimName }}
 {{- $scheme := ternary "HTTP" "HTTPS" (empty $values.tls.secretName) }}
 ---
 apiVersion: apps/v1
@@ -83,6 +85,9 @@ spec:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: run, mountPath: /run/barnabas}
             - {name: token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            {{- if and $remoteClaim $restores }}
+            - {name: remote, mountPath: /var/lib/kafka/remote, readOnly: true}
+            {{- end }}
             {{- range $volume, $secret := dict "tls" $values.tls.secretName "auth" $values.auth.secretName "config" $values.configSecret }}
             {{- if $secret }}
             - {name: {{ $volume }}, mountPath: /etc/barnabas/{{ $volume }}, readOnly: true}
@@ -111,7 +116,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/kafka/data}
             - {name: run, mountPath: /run/barnabas, readOnly: true}
-            {{- if $remoteClaim }}
+            {{- if and $remoteClaim (contains "broker" $pool.roles) }}
             - {name: remote, mountPath: /var/lib/kafka/remote}
             {{- end }}
         {{- if $values.tls.secretName }}
