@@ -104,7 +104,7 @@ jobs:
         run: |
           status=0
           dotnet test tests/Barnabas.Platform.Tests --configuration Release \
-            --filter 'PortableDiskTests|ReopeningDiskTests|SocketNetworkTests' || status=1
+            --filter '(PortableDiskTests|ReopeningDiskTests|SocketNetworkTests|SocketReactorTests)&Needs!=Linux' || status=1
           for name in Client Client.Hosting Client.SchemaRegistry Client.Testing Aspire Streams Streams.Hosting; do
             dotnet test "tests/Barnabas.$name.Tests" --configuration Release \
               --filter 'Suite!=Interop&Suite!=Faults&Needs!=Linux' --blame-hang-timeout 10min || status=1

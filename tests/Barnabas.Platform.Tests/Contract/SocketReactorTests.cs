@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Barnabas.Kernel;
 
 namespace Barnabas.Platform.Tests;
@@ -43,10 +44,29 @@ public sealed class SocketReactorTests
         Assert.Equal(listener.Local, acceptor.Only.Connection.Remote);
     }
 
+    [Fact]
+    public void Accepting_goes_on_after_connections_that_are_reset_at_once()
+    {
+        using RealStage stage = new(PlatformSeams.CreatePortable);
+        using IListener listener = stage.Seams.Network.Listen(stage.Anywhere, new TestAcceptor(echo: true));
+        for (int i = 0; i < 50; i++)
+        {
+            using Socket peer = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            peer.Connect(listener.Local);
+            peer.Close(timeout: 0);
+        }
+
+        TestAcceptor acceptor = new(begin: static peer => peer.Send([1]));
+        stage.Seams.Network.Reactors[0].Connect(listener.Local, acceptor);
+
+        stage.Until(() => !acceptor.Peers.IsEmpty && acceptor.Only.ReceivedCount == 1);
+        Assert.Empty(stage.Faults);
+    }
+
     /// <summary>Like an IPv6 address on a machine without IPv6.</summary>
     private sealed class AbsentFamily() : IPEndPoint(IPAddress.Loopback, 1)
     {
-        public override System.Net.Sockets.AddressFamily AddressFamily => System.Net.Sockets.AddressFamily.Unix;
+        public override AddressFamily AddressFamily => AddressFamily.Unix;
     }
 
     /// <summary>Whoever sets a timer loses the processor until that has fired.</summary>

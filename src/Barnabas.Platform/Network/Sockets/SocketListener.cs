@@ -4,80 +4,45 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Platform;
 
-/// <summary>A listening <see cref="Socket"/> that accepts one connection at a time.</summary>
-internal sealed class SocketListener : IListener
+/// <summary>
+/// A listening <see cref="Socket"/> with a thread that accepts. <c>AcceptAsync</c> will not do: if the system gives no
+/// address for a connection that is already reset, as macOS can, it throws on the thread pool and ends the process.
+/// </summary>
+internal sealed class SocketListener(
+    SocketNetwork network, Socket socket, IConnectionAcceptor acceptor, TransportOptions options) : IListener
 {
-    private readonly SocketNetwork _network;
-    private readonly Socket _socket;
-    private readonly IConnectionAcceptor _acceptor;
-    private readonly TransportOptions _options;
-    private readonly SocketAsyncEventArgs _accept = new();
-    private readonly Timer _pause;
     private bool _disposed;
 
-    public SocketListener(
-        SocketNetwork network, Socket socket, IConnectionAcceptor acceptor, TransportOptions options)
-    {
-        _network = network;
-        _socket = socket;
-        _acceptor = acceptor;
-        _options = options;
-        Local = (IPEndPoint)socket.LocalEndPoint!;
-        _pause = new Timer(_ => Begin());
-        _accept.Completed += (_, _) =>
-        {
-            if (TakeAccepted())
-            {
-                Begin();
-            }
-        };
-    }
+    public IPEndPoint Local { get; } = (IPEndPoint)socket.LocalEndPoint!;
 
-    public IPEndPoint Local { get; }
-
-    public void Begin()
-    {
-        try
-        {
-            while (!Volatile.Read(ref _disposed))
-            {
-                _accept.AcceptSocket = null;
-                if (_socket.AcceptAsync(_accept) || !TakeAccepted())
-                {
-                    return;
-                }
-            }
-        }
-        catch (ObjectDisposedException)
-        {
-            // Disposed between the check and the call.
-        }
-    }
+    public void Begin() => new Thread(AcceptAll) { Name = "acceptor", IsBackground = true }.UnsafeStart();
 
     public void Dispose()
     {
         Volatile.Write(ref _disposed, true);
-        _socket.Dispose();
-        _pause.Dispose();
+        socket.Dispose();
     }
 
-    // False if accepting must pause, or has ended.
-    private bool TakeAccepted()
+    private void AcceptAll()
     {
-        switch (_accept.SocketError)
+        while (!Volatile.Read(ref _disposed))
         {
-            case SocketError.Success:
-                SocketReactor reactor = _network.NextReactor();
-                reactor.Post(new AdoptItem(reactor, _accept.AcceptSocket!, _acceptor));
-                return true;
-            case SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable:
-                _options.OnFault("listener", new NetworkException($"accepting on {Local} pauses"));
-                _pause.Change(_options.AcceptPause, Timeout.InfiniteTimeSpan);
-                return false;
-            case SocketError.OperationAborted:
-                return false;
-            default:
-                return !Volatile.Read(ref _disposed);
+            try
+            {
+                Socket accepted = socket.Accept();
+                SocketReactor reactor = network.NextReactor();
+                reactor.Post(new AdoptItem(reactor, accepted, acceptor));
+            }
+            catch (SocketException failure) when (
+                failure.SocketErrorCode is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable)
+            {
+                options.OnFault("listener", new NetworkException($"accepting on {Local} pauses"));
+                Thread.Sleep(options.AcceptPause);
+            }
+            catch (Exception failure) when (failure is SocketException or ArgumentException or ObjectDisposedException)
+            {
+                // The connection has ended already, or this listener is disposed.
+            }
         }
     }
 
