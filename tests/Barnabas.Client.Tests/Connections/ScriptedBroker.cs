@@ -26,7 +26,10 @@ internal sealed class ScriptedBroker : IAsyncDisposable
         On<ApiVersionsRequest>(static _ => FakePeer.AllVersions());
         On<MetadataRequest>(_ => Metadata());
         On<FindCoordinatorRequest>(Coordinator);
-        _accepting = AcceptAsync();
+        // Not with AcceptAsync, for the reason that SocketListener gives.
+        _listener.Server.Blocking = false;
+        _listener.Server.Blocking = true;
+        _accepting = Task.Factory.StartNew(AcceptAll, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public static ScriptedBroker Start(params MetadataResponse.MetadataResponseTopic[] topics) => new(topics);
@@ -118,13 +121,13 @@ internal sealed class ScriptedBroker : IAsyncDisposable
         await Task.WhenAll(_served);
     }
 
-    private async Task AcceptAsync()
+    private void AcceptAll()
     {
         try
         {
             while (true)
             {
-                Socket socket = await _listener.AcceptSocketAsync();
+                Socket socket = _listener.AcceptSocket();
                 _connections.Add(socket);
                 _served.Add(ServeAsync(socket));
             }

@@ -75,7 +75,13 @@ public sealed class OffsetCommitTests
 
         IReadOnlyDictionary<TopicPartition, CommittedOffset> result = await commit.RunAsync(
             Offsets,
-            static (offsets, attempt) => offsets.Count == 2 ? Task.Delay(3000, attempt) : Task.CompletedTask,
+            async (offsets, attempt) =>
+            {
+                while (offsets.Count == 2 && asked.Count <= 10)
+                {
+                    await Task.Delay(10, attempt);
+                }
+            },
             CancellationToken.None).WaitAsync(TimeSpan.FromSeconds(30));
 
         Assert.True(asked.Count > 10, $"Asked {asked.Count} times.");

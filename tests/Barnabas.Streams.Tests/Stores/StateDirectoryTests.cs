@@ -91,7 +91,9 @@ public sealed class StateDirectoryTests : IDisposable
         Assert.All(stores, static folder => Assert.True(Directory.Exists(folder.FullName)));
     }
 
+    // Windows does not let anybody delete the lock file.
     [Fact]
+    [Trait("Needs", "Linux")]
     public void A_cleanup_finds_nothing_in_a_directory_that_somebody_deleted()
     {
         using StateDirectory directory = Open();
