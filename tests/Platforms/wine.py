@@ -19,11 +19,10 @@ BUILT = "bin/Release/net10.0"
 # What Windows has and Wine 8 lacks, by a part of the name or the message of the tests that fail for it.
 GAPS = {
     "0x80090029": "has no elliptic-curve keys",
+    "WatchedFilesTests.A_relative_link": "makes no symbolic links",
     "A_deleted_file_stays_readable_for_who_has_it_open": "keeps the name of a deleted file until it is closed",
     "A_reader_keeps_a_deleted_segment_that_is_replaced": "keeps the name of a deleted file until it is closed",
 }
-# Of these projects, only some classes are for other systems than Linux.
-CLASSES = {"Platform": ("PortableDiskTests", "ReopeningDiskTests", "SocketNetworkTests")}
 
 
 @dataclass(frozen=True)
@@ -34,7 +33,10 @@ class Wine:
     @property
     def variables(self) -> dict[str, str]:
         return {"WINEPREFIX": str(self.folder / "prefix"), "WINEDEBUG": "-all", "LC_ALL": "C.UTF-8",
-                "WINEDLLOVERRIDES": "mshtml=", "DOTNET_ROOT_X64": f"Z:{self.folder}/dotnet".replace("/", "\\")}
+                "WINEDLLOVERRIDES": "mshtml,winedbg.exe=",
+                "DOTNET_ROOT_X64": f"Z:{self.folder}/dotnet".replace("/", "\\"),
+                # Under Wine 8 the runtime otherwise crashes when it frees a dynamic method, such as reflection makes.
+                "DOTNET_EnableWriteXorExecute": "0"}
 
     def program(self, library: Path) -> Program:
         """Puts an executable beside it, like the one that `dotnet tool install` makes on Windows."""
@@ -57,8 +59,7 @@ class Wine:
             shutil.copy(library, tests)
         shutil.copy(tests / f"{project}.runtimeconfig.json", tests / "xunit.console.runtimeconfig.json")
         command = (*self.program(tests / "xunit.console.dll").command, f"Z:{tests / project}.dll", "-nocolor")
-        classes = (word for one in CLASSES.get(name, ()) for word in ("-class", f"{project}.{one}"))
-        return Program((*command, *classes), self.variables | {"CLIENT_TEST_PEER": "barnabas"})
+        return Program(command, self.variables | {"CLIENT_TEST_PEER": "barnabas"})
 
 
 def download(folder: Path) -> dict[str, Path]:
