@@ -63,7 +63,7 @@ public sealed class BrokerStandings(BrokerId self)
         set => Volatile.Write(ref _acknowledgesAloneUntil, value.Ticks);
     }
 
-    /// <summary>Null if <see cref="AcknowledgesAloneUntil"/> is never set.</summary>
+    /// <summary>If null, <see cref="AcknowledgesAloneUntil"/> is not set, and appends take the caller's time.</summary>
     public TimeProvider? Time { get; init; }
 
     /// <summary>

@@ -29,13 +29,18 @@ public sealed class LeaderReplica
 
     /// <summary>
     /// Where the log starts, here and at every follower whose broker is alive: earlier records are permanently deleted.
-    /// None while such a follower has not reported where its log starts.
+    /// None while such a follower has not reported where its log starts, or an append is blocked.
     /// </summary>
     public Offset LowWatermark
     {
         get
         {
-            using (_replica.Enter())
+            if (!_replica.TryEnter(out Lock.Scope gate))
+            {
+                return Offset.None;
+            }
+
+            using (gate)
             {
                 return _leading?.LowWatermark(Log.LogStartOffset) ?? Log.LogStartOffset;
             }
@@ -123,15 +128,15 @@ public sealed class LeaderReplica
         return proposal;
     }
 
-    /// <summary>How far the followers are behind; empty unless this broker leads the partition.</summary>
+    /// <summary>How far the followers are behind; empty unless this broker leads, and while an append blocks.</summary>
     public FollowerLag[] FollowerLags(MonotonicTime now)
     {
-        if (!_replica.HasLog)
+        if (!_replica.HasLog || Volatile.Read(ref _leading) is null || !_replica.TryEnter(out Lock.Scope gate))
         {
             return [];
         }
 
-        using (_replica.Enter())
+        using (gate)
         {
             return _leading?.FollowerLags(Log.LogEndOffset, now) ?? [];
         }

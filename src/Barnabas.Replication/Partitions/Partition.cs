@@ -261,17 +261,18 @@ public sealed partial class Partition
     }
 
     /// <summary>
-    /// True if the last record of the oldest open transaction is from before this time (KIP-664).
+    /// True if the last record of the oldest open transaction is from before this time (KIP-664). False while an
+    /// append is blocked, so that metrics do not wait for it.
     /// </summary>
     public bool HasOpenTransactionSince(long timestampMs)
     {
         // Without the lock, because it holds for nearly all partitions.
-        if (!IsOnline || Log.LastStableOffset == Log.HighWatermark)
+        if (!IsOnline || Log.LastStableOffset == Log.HighWatermark || !_replica.TryEnter(out Lock.Scope gate))
         {
             return false;
         }
 
-        using (_replica.Enter())
+        using (gate)
         {
             return Log.OldestTransactionTimestamp < timestampMs;
         }
@@ -469,6 +470,12 @@ public sealed partial class Partition
                 return AppendResult.Refused(
                     ErrorCode.NotEnoughReplicas,
                     $"{Id} has {leadership.InSyncReplicas.Length} in-sync replicas and needs {MinInSyncReplicas}.");
+            }
+
+            if (Log.Config.Append.TimestampType == TimestampType.LogAppendTime)
+            {
+                // Under the lock, so that the times follow the order of the offsets.
+                nowMs = _brokers.Time?.UnixMilliseconds ?? nowMs;
             }
 
             result = Log.AppendAsLeader(records, leadership.Epoch, origin, nowMs, claim, budget, validated);

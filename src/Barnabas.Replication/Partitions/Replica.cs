@@ -73,6 +73,7 @@ internal sealed class Replica(PartitionLog? log)
 
     /// <summary>
     /// Like <see cref="Enter"/>, but false if an append holds the gate for long. Only the first callers wait for it.
+    /// The waiters are notified when that append ends, whatever its result.
     /// </summary>
     public bool TryEnter(out Lock.Scope scope)
     {
@@ -93,7 +94,7 @@ internal sealed class Replica(PartitionLog? log)
 
             if (long.IsOddInteger(phase))
             {
-                Volatile.Write(ref _blockedPhase, phase);
+                Interlocked.Exchange(ref _blockedPhase, phase);
             }
         }
 
@@ -157,8 +158,13 @@ internal sealed class Replica(PartitionLog? log)
 
         public void Dispose()
         {
-            Volatile.Write(ref _replica._appendPhase, _replica._appendPhase + 1);
+            long phase = _replica._appendPhase;
+            Volatile.Write(ref _replica._appendPhase, phase + 1);
             _gate.Dispose();
+            if (Volatile.Read(ref _replica._blockedPhase) == phase)
+            {
+                _replica.NotifyWaiters();
+            }
         }
     }
 }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 using Barnabas.Kernel;
 using Barnabas.Records;
 
@@ -49,7 +51,7 @@ internal readonly struct BatchAppender(LogState log, LogFlusher flusher, LogServ
         LogConfig config = log.Config;
         var context = new AppendContext(origin, log.Marks.LogEnd, epoch, nowMs) { Budget = budget };
         ValidationResult valid = validated is { } earlier
-            ? RecordBatchValidator.Place(records, earlier, context.NextOffset, epoch)
+            ? RecordBatchValidator.Place(records, WithAppendTime(records, earlier, nowMs), context.NextOffset, epoch)
             : services.Validator.Validate(records, config.Append, context);
         if (valid.Error != ErrorCode.None)
         {
@@ -182,6 +184,20 @@ internal readonly struct BatchAppender(LogState log, LogFlusher flusher, LogServ
             Inspector = RecordBatchValidator.NeedsCodec(records, rules) ? inspector : null,
         };
         return services.Validator.Validate(records, rules, anywhere);
+    }
+
+    /// <summary>The batch may have waited for the gate since its validation gave it a time.</summary>
+    private static ValidationResult WithAppendTime(Span<byte> records, in ValidationResult valid, long nowMs)
+    {
+        if (valid.Error != ErrorCode.None || valid.LogAppendTime == RecordBatch.NoTimestamp)
+        {
+            return valid;
+        }
+
+        MutableRecordBatch batch = new(
+            valid.Replacement is { } built ? MemoryMarshal.AsMemory(built).Span : records[..valid.ValidBytes]);
+        batch.SetMaxTimestamp(TimestampType.LogAppendTime, nowMs);
+        return valid with { MaxTimestamp = nowMs, LogAppendTime = nowMs };
     }
 
     private ProducerCheck CheckProducer(RecordBatch batch, AppendOrigin origin, in TransactionClaim claim)

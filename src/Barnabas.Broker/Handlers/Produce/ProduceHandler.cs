@@ -111,12 +111,12 @@ internal sealed class ProduceHandler(
         ProducerIdAndEpoch? transaction,
         ErrorCode denial)
     {
-        MonotonicTime now = request.Mailbox.Now;
-        ExpansionBudget budget = jobs.BudgetOf(request.Connection, now);
+        ExpansionBudget budget = jobs.BudgetOf(request.Connection, request.Mailbox.Now);
         IBlockingCaller? caller = request.IsLong ? null : request.Connection.Caller;
         Remainder remainder = Remainder.None;
         foreach (ref ProduceItem item in job.Items)
         {
+            MonotonicTime now = request.Mailbox.Now;
             NoteAbsence(request.Connection, item.Partition, now);
             Span<byte> records = frame.Slice(item.RecordsOffset, item.RecordsLength);
             ErrorCode error = denial == ErrorCode.None && transaction is { } producer
@@ -250,6 +250,8 @@ internal sealed class ProduceHandler(
 
         if (item.Result.Error != ErrorCode.None && item.Partition is { } partition)
         {
+            // The append may have waited for the disk.
+            now = caller?.Reactor.Now ?? now;
             if (RefusedAppends.IsTransient(item.Result.Error))
             {
                 partition.FirstBatches.OnRefusal(now);
@@ -431,7 +433,7 @@ internal sealed class ProduceHandler(
         bool mayOvertake = error == ErrorCode.None
             && partition.FirstBatches.IsChecking(now)
             && !KnowsProducer(partition.Log, batch.Producer.ProducerId, caller)
-            && !partition.FirstBatches.MayBegin(batch.Producer, batch.BaseSequence, now);
+            && !partition.FirstBatches.MayBegin(batch.Producer, batch.BaseSequence, caller?.Reactor.Now ?? now);
         return mayOvertake ? ErrorCode.NotLeaderOrFollower : error;
     }
 

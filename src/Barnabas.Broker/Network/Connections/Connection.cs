@@ -98,7 +98,7 @@ internal sealed class Connection : IConnectionHandler
     public ConnectionCounters Counters => _acceptor.Counters;
 
     /// <summary>For a handler, until it returns.</summary>
-    public IBlockingCaller Caller => _caller ??= new ReceivingCaller(_transport, _workspace);
+    public IBlockingCaller Caller => _caller ??= new ReceivingCaller(_transport, _workspace, PostFlush);
 
     private ConnectionLimits Limits => _acceptor.Limits;
 
@@ -306,11 +306,9 @@ internal sealed class Connection : IConnectionHandler
             _workspace.Return(answered);
         }
 
-        if (!_handling && !_isFlushPosted)
+        if (!_handling || _caller is { IsSuspended: true })
         {
-            // A fetch of a follower may commit the records of many requests: their responses are sent together.
-            _isFlushPosted = true;
-            Reactor.Post(_flush ??= new FlushItem(this));
+            PostFlush();
         }
     }
 
@@ -448,6 +446,16 @@ internal sealed class Connection : IConnectionHandler
             {
                 _receiver.Release();
             }
+        }
+    }
+
+    /// <summary>A fetch of a follower may commit the records of many requests: the responses leave together.</summary>
+    private void PostFlush()
+    {
+        if (!_isFlushPosted)
+        {
+            _isFlushPosted = true;
+            Reactor.Post(_flush ??= new FlushItem(this));
         }
     }
 

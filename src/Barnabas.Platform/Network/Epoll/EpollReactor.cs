@@ -23,6 +23,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
     private int _nextEvent;
     private int _asleep;
     private int _accepted;
+    private bool _hasPolled;
     private bool _stopping;
     private bool _isDoorClosed;
 
@@ -193,8 +194,11 @@ internal sealed class EpollReactor : IReactor, IDisposable
         while (true)
         {
             MonotonicTime ended = RunTurn();
-            if (Threads.TryHandBack())
+            // One for each poll, or the calls to a slow disk would follow each other and no socket would be read.
+            if (_hasPolled && Threads.HasReturned)
             {
+                _hasPolled = false;
+                Threads.HandBack();
                 return;
             }
 
@@ -205,6 +209,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
             }
 
             (_nextEvent, _eventCount) = (0, AwaitEvents(ended));
+            _hasPolled = true;
         }
     }
 
@@ -239,7 +244,7 @@ internal sealed class EpollReactor : IReactor, IDisposable
     private int AwaitEvents(MonotonicTime now)
     {
         WakeOthers();
-        if (_attention.Count > 0 || !_lowPriority.IsEmpty)
+        if (_attention.Count > 0 || !_lowPriority.IsEmpty || Threads.HasReturned)
         {
             return _set.Wait(0);
         }

@@ -7,11 +7,13 @@ namespace Barnabas.Platform;
 /// nearly always takes it back unnoticed. If a standby thread has taken over meanwhile, it waits for the end of a turn.
 /// </summary>
 /// <remarks>Whoever resets <c>_openCall</c> from the number of a call to 0 owns the reactor.</remarks>
-/// <param name="serve">Runs the reactor, until it ends or <see cref="TryHandBack"/> succeeds.</param>
+/// <param name="serve">Runs the reactor, until it ends or calls <see cref="HandBack"/>.</param>
 internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, TransportOptions options, Action serve)
 {
-    /// <summary>If all are blocked, the reactor waits for the last one.</summary>
-    public const int ThreadsMax = 32;
+    /// <summary>
+    /// With so many threads blocked, the reactor waits for the last one. As many again may wait for their turn.
+    /// </summary>
+    private const int BlockedMax = 32;
 
     // Guards the four fields below it.
     private readonly object _gate = new();
@@ -28,6 +30,7 @@ internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, Trans
     private long _resumed;
 
     private long _openCall;
+    private int _awaitingTurn;
 
     /// <summary>The number of the last call. Like the next three, from any thread.</summary>
     public long Calls => Volatile.Read(ref _calls);
@@ -39,6 +42,9 @@ internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, Trans
 
     /// <summary>How many suspended calls have returned so far.</summary>
     public long Resumed => Volatile.Read(ref _resumed);
+
+    /// <summary>True if a thread waits for <see cref="HandBack"/>. Only for the owner.</summary>
+    public bool HasReturned => _returned.Count > 0;
 
     public void Start()
     {
@@ -66,8 +72,10 @@ internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, Trans
         }
 
         ReturnedCall returned = new(_returned);
+        Interlocked.Increment(ref _awaitingTurn);
         reactor.Post(returned);
         returned.Turn.Task.Wait();
+        Interlocked.Decrement(ref _awaitingTurn);
         turns.Own();
         turns.Begin();
         Volatile.Write(ref _suspended, _suspended - 1);
@@ -75,17 +83,12 @@ internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, Trans
         caller.OnResumed();
     }
 
-    /// <summary>Between two turns: true if a thread whose call has returned owns the reactor from now on.</summary>
-    public bool TryHandBack()
+    /// <summary>Between two turns: the thread whose call has returned first owns the reactor from now on.</summary>
+    public void HandBack()
     {
-        if (!_returned.TryDequeue(out ReturnedCall? returned))
-        {
-            return false;
-        }
-
+        ReturnedCall returned = _returned.Dequeue();
         turns.Disown();
         returned.Turn.SetResult();
-        return true;
     }
 
     /// <summary>Lets a standby thread take over, unless the call returns first. From any thread.</summary>
@@ -95,7 +98,8 @@ internal sealed class ReactorThreads(IReactor reactor, MailboxTurns turns, Trans
         {
             _offeredCall = call;
             Monitor.Pulse(_gate);
-            if (_idle > 0 || _hasEnded || _threads.Count == ThreadsMax)
+            int threadsMax = BlockedMax + Math.Min(Volatile.Read(ref _awaitingTurn), BlockedMax);
+            if (_idle > 0 || _hasEnded || _threads.Count >= threadsMax)
             {
                 return;
             }
