@@ -4,7 +4,7 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// Periodic work for all logs, on one blocking mailbox: flushes, checkpoints, retention, removal of deleted files,
-/// expiration of producers.
+/// expiration of producers, files for the next segments.
 /// </summary>
 public sealed class LogHousekeeping
 {
@@ -55,6 +55,7 @@ public sealed class LogHousekeeping
         {
             directory.RemoveDeleted(nowMs);
             List<PartitionLog> changed = directory.TakeChangedLogs();
+            PrepareSegments(changed, nowMs);
             Flush(changed, nowMs);
             directory.SyncCreated();
             directory.WriteBrokerEpochAgain();
@@ -70,6 +71,19 @@ public sealed class LogHousekeeping
             }
 
             _directories.LimitIndexes(changed);
+        }
+    }
+
+    /// <summary>Only for the logs that reactors append to.</summary>
+    private static void PrepareSegments(List<PartitionLog> changed, long nowMs)
+    {
+        foreach (PartitionLog log in changed)
+        {
+            if (log is { OfflineReason: null, Identity.IsFuture: false } && log.Identity.TopicId != Uuid.MetadataTopic)
+            {
+                SegmentStore segments = log.Contents.Segments;
+                segments.Spare.PrepareIfDue(segments.Active, log.Config, nowMs);
+            }
         }
     }
 

@@ -75,6 +75,7 @@ internal static class LogWriter
     {
         LogTruncation.Complete(log);
         LogContents contents = log.Contents;
+        contents.Segments.Spare.Remove();
         contents.Segments.Active.Seal();
         contents.Segments.Active.WriteIndexes();
         contents.Snapshots.WritePrepared();

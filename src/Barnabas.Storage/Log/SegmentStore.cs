@@ -12,6 +12,7 @@ internal sealed class SegmentStore
     private readonly string _directory;
     private readonly LogHost _host;
     private Segment[] _segments;
+    private SpareSegment? _spare;
 
     // Removed from the list, but their files may not be renamed yet.
     private Segment[] _taken = [];
@@ -44,6 +45,11 @@ internal sealed class SegmentStore
 
     /// <summary>True if <see cref="RemoveTaken"/> has something to do.</summary>
     public bool HasTaken => Volatile.Read(ref _taken).Length > 0;
+
+    /// <summary>Created at its first use, so that idle logs have none.</summary>
+    public SpareSegment Spare => Volatile.Read(ref _spare)
+        ?? Interlocked.CompareExchange(ref _spare, new SpareSegment(_disk, _directory), null)
+        ?? _spare!;
 
     public long SizeInBytes
     {
@@ -89,9 +95,13 @@ internal sealed class SegmentStore
         // Segments must not share files, because a flush in progress may use the previous one.
         Invariant.That(segments[^1].BaseOffset < baseOffset);
         segments[^1].Seal();
-        Segment active = Segment.Create(_disk, _directory, _host.OpenSegments, baseOffset, config, nowMs, jitterMs);
+        long lifeMs = nowMs - segments[^1].CreatedMs;
+        Segment active = Segment.Create(
+            _disk, _directory, _host.OpenSegments, baseOffset, config, nowMs, jitterMs, TryMoveSpare);
         Volatile.Write(ref _segments, [.. segments, active]);
         return active;
+
+        bool TryMoveSpare(string path) => Spare.TryMoveTo(path, lifeMs);
     }
 
     /// <summary>

@@ -96,6 +96,7 @@ internal sealed class Segment
     /// Creates a new segment. The index files are created with their first entries or when the segment is sealed,
     /// because most segments of idle partitions stay empty, and Kafka rebuilds missing ones.
     /// </summary>
+    /// <param name="tryMoveSpare">Moves an empty file to this path, if it has one.</param>
     public static Segment Create(
         IDisk disk,
         string directory,
@@ -103,22 +104,26 @@ internal sealed class Segment
         Offset baseOffset,
         LogConfig config,
         long nowMs,
-        long jitterMs)
+        long jitterMs,
+        Func<string, bool>? tryMoveSpare = null)
     {
         var files = new SegmentFiles(disk, directory, baseOffset);
         var segment = new Segment(files, open, baseOffset, 0, config.IndexIntervalBytes, nowMs)
         {
             RollJitterMs = Math.Min(jitterMs, config.SegmentMs),
         };
-        segment.MakeFile();
+        segment.MakeFile(tryMoveSpare);
         return segment;
     }
 
     /// <summary>Creates the empty log file.</summary>
-    public void MakeFile()
+    public void MakeFile(Func<string, bool>? tryMoveSpare = null)
     {
         SegmentIndexes.DeleteFiles(Files);
-        Files.Open(SegmentFileNames.Log, FileOpening.CreateOrTruncate).Dispose();
+        if (tryMoveSpare?.Invoke(Path) != true)
+        {
+            Files.Open(SegmentFileNames.Log, FileOpening.CreateOrTruncate).Dispose();
+        }
     }
 
     public FileUse UseFile() => new(AcquireFile());
