@@ -235,7 +235,7 @@ public sealed class LeaderReplica
         && image.Adding.All(added => image.Isr.Contains(added) || _leading?.Proposes(added) == true);
 
     /// <summary>True if no other replica can have taken over from this one.</summary>
-    internal bool IsOnlyInSync() =>
+    public bool IsOnlyInSync() =>
         Leadership is { IsLocal: true, InSyncReplicas.Length: 1 }
         && Volatile.Read(ref _leading) is not { HasProposal: true };
 

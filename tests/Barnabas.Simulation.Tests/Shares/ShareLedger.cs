@@ -9,7 +9,7 @@ namespace Barnabas.Simulation.Tests;
 /// Locks end with their leader and with their session, which a member learns only later. So two holders are a finding
 /// if the same leadership has delivered to both, and a later response shows that the first session still existed.
 /// </remarks>
-internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster, ClusterPlan plan, Findings findings)
+internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster, Findings findings)
 {
     private static readonly TimeSpan LockDuration = TimeSpan.FromSeconds(2);
 
@@ -26,7 +26,7 @@ internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster
         Fate fate = FateOf(partition, offset);
         Term term = TermOf(sent.Session.Broker, partition);
         string name = $"{partition} at {offset} from broker {sent.Session.Broker}";
-        if (fate.ConfirmedAt < sent.At && !MayBeReplaced(sent.Terms[partition], term, partition))
+        if (fate.ConfirmedAt < sent.At)
         {
             findings.Add($"{name} is delivered after its acceptance was confirmed (I-106, I-108)");
         }
@@ -98,14 +98,6 @@ internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster
             findings.Add($"{partition} at {offset}: {value} was delivered, and not committed there");
         }
     }
-
-    /// <summary>
-    /// If an operator moves the leadership away from a broker that the controller still counts on, that broker goes on
-    /// until it learns of it or stores something.
-    /// </summary>
-    private bool MayBeReplaced(Term before, Term now, TopicPartition partition) =>
-        (plan.Kinds & (ClusterFaultKinds.Elections | ClusterFaultKinds.Reassignments)) != 0
-        && (before != now || now.Epoch != cluster.Newest(partition.Topic, partition.Partition)?.LeaderEpoch.Value);
 
     private Term TermOf(int broker, TopicPartition partition)
     {

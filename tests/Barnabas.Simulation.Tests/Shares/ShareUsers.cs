@@ -48,7 +48,7 @@ internal sealed class ShareUsers
     {
         (_world, _cluster, _plan, _findings) = (world, cluster, plan, findings);
         _reactor = world.AddNode("share-clients").Start().Network.Reactors[0];
-        _ledger = new ShareLedger(world, cluster, plan, findings);
+        _ledger = new ShareLedger(world, cluster, findings);
         Faults = new ShareFaults(world, cluster, plan, NewClient("share-faults"));
     }
 

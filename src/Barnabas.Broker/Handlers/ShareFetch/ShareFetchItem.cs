@@ -12,6 +12,9 @@ internal struct ShareFetchItem
 
     public ErrorCode Error;
 
+    /// <summary>See <see cref="FetchArrival"/>.</summary>
+    public Offset LogEnd;
+
     /// <summary>If it is not empty, this item holds a reference to its file.</summary>
     public FileRegion Region;
 

@@ -15,6 +15,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
     private readonly List<ShareFetchItem> _items = [];
     private readonly List<AcquiredRange> _acquired = [];
     private readonly List<LinkedListNode<IShareRequest>> _waiters = [];
+    private LeaderSharePartition? _awaited;
     private long _records;
     private bool _isWaiting;
 
@@ -50,11 +51,14 @@ internal sealed class ShareFetchItems(IShareRequest owner)
         }
     }
 
-    public bool IsLoading => _items.Exists(static item => item.Leader is { IsLoading: true });
+    /// <summary>True if a partition waits for its share coordinator before it can deliver.</summary>
+    public bool IsLoading => _awaited is not null || _items.Exists(static item => item.Leader is { IsLoading: true });
 
     /// <summary>True if another attempt would probably find something new.</summary>
-    public bool HasChanged => _items.Exists(static item =>
-        item is { Error: ErrorCode.None, Leader: { } leader } && (leader.HasRecords || leader.Error != ErrorCode.None));
+    public bool HasChanged => _awaited is { } awaited
+        ? !awaited.AwaitsProof || awaited.Error != ErrorCode.None
+        : _items.Exists(static item => item is { Error: ErrorCode.None, Leader: { } leader }
+            && (leader.HasRecords || leader.Error != ErrorCode.None));
 
     /// <summary>True if <see cref="Warm"/> is needed, so that the reactor does not wait for the device.</summary>
     public bool IsCold => _items.Exists(static item => item.IsCold || ColdRead.IsNeeded(item.Region));
@@ -76,14 +80,17 @@ internal sealed class ShareFetchItems(IShareRequest owner)
                 error = leader is null ? ErrorCode.NotLeaderOrFollower : ErrorCode.None;
             }
 
-            _items.Add(new ShareFetchItem { Entry = entry, Leader = leader, Error = error });
+            Offset end = leader?.Partition.Log.LogEndOffset ?? Offset.None;
+            _items.Add(new ShareFetchItem { Entry = entry, Leader = leader, Error = error, LogEnd = end });
         }
     }
 
     /// <summary>Tries the partitions of which nothing was acquired yet.</summary>
     /// <param name="turn">Rotates the first partition, so that none starves.</param>
-    public void Acquire(ShareDeliveryConfig config, in ShareFetchTerms terms, int turn, bool mayWait)
+    /// <param name="isOverdue">The response cannot wait any longer.</param>
+    public void Acquire(ShareDeliveryConfig config, in ShareFetchTerms terms, int turn, bool mayWait, bool isOverdue)
     {
+        _awaited = null;
         Span<ShareFetchItem> all = All;
         for (int i = 0; i < all.Length && _records < terms.Acquire.RecordsMax; i++)
         {
@@ -98,12 +105,18 @@ internal sealed class ShareFetchItems(IShareRequest owner)
                 config,
                 terms.Acquire with { RecordsMax = (int)(terms.Acquire.RecordsMax - _records) },
                 new ShareReadLimits((int)Math.Max(0, terms.BytesMax - Bytes), AtLeastOneBatch: Bytes == 0, mayWait),
-                terms.RequestedAt,
+                new FetchArrival(terms.RequestedAt, item.LogEnd),
                 _acquired);
             (item.Error, item.Region, item.IsCold) = (read.Error, read.Region, read.IsCold);
             item.RangeCount = _acquired.Count - item.FirstRange;
             _records += read.Count;
             Bytes += read.Region.Count;
+            if (read.AwaitsProof && Bytes == 0 && !isOverdue)
+            {
+                // It keeps its turn. Otherwise a slow member would stay with the partition that it acknowledges.
+                _awaited = leader;
+                return;
+            }
         }
     }
 
@@ -198,7 +211,7 @@ internal sealed class ShareFetchItems(IShareRequest owner)
 
         _items.Clear();
         _acquired.Clear();
-        (_records, Bytes, _isWaiting) = (0, 0, false);
+        (_records, Bytes, _isWaiting, _awaited) = (0, 0, false, null);
     }
 
     private static LogRead ReadAhead(LeaderSharePartition leader, int bytes, FetchIsolation isolation, bool mayWait) =>

@@ -141,7 +141,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
             return;
         }
 
-        _items.Acquire(_config, in terms, _epoch, mayWait);
+        _items.Acquire(_config, in terms, _epoch, mayWait, _isOverdue);
         if (!mayWait && _items.IsCold)
         {
             _coldRead.Start(_services.Delivery.Context.ColdReads, _mailbox);

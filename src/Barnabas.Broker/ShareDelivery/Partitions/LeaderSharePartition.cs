@@ -78,6 +78,9 @@ internal sealed class LeaderSharePartition : PartitionWaiter
 
     public bool IsLoading => _stage == Stage.Loading;
 
+    /// <summary>True until the write has ended that a fetch waits for. Takes no lock.</summary>
+    public bool AwaitsProof => _proof.NeedsWrite;
+
     /// <summary>True if a fetch would probably find something. Takes no lock.</summary>
     public bool HasRecords => _position.IsBelow(Partition.ReadLimit(_config.Isolation));
 
@@ -157,24 +160,30 @@ internal sealed class LeaderSharePartition : PartitionWaiter
     });
 
     /// <summary>Acquires records for a member, and adds their offsets to <paramref name="acquired"/>.</summary>
-    /// <param name="requestedAt">When the fetch has arrived.</param>
     public ShareRead Acquire(
         ShareDeliveryConfig config,
         in AcquireTerms terms,
         ShareReadLimits limits,
-        MonotonicTime requestedAt,
+        in FetchArrival arrival,
         List<AcquiredRange> acquired)
     {
         MonotonicTime now = _context.Time.Monotonic;
-        ShareRead read = default;
+        ShareRead read;
         Steps steps;
         lock (_lock)
         {
-            if (Refresh(config) is { CanAcquire: true } core
-                && !MayBeOutdated
-                && Partition.ReadLimit(config.Isolation) is var limit
-                && limit.Value > core.NextFetchOffset
-                && _proof.TryAdmit(requestedAt, now))
+            if (Refresh(config) is not { CanAcquire: true } core
+                || MayBeOutdated
+                || now < _proof.DeliversFrom
+                || (Partition.ReadLimit(config.Isolation) is var limit && limit.Value <= core.NextFetchOffset))
+            {
+                read = default;
+            }
+            else if (!_proof.TryAdmit(arrival, now))
+            {
+                read = new ShareRead { AwaitsProof = _proof.IsExpectedSoon(now) };
+            }
+            else
             {
                 (long from, long progress) = (core.NextFetchOffset, _position.Progress);
                 ShareAcquisition acquisition = core.BeginAcquisition(in terms, now, acquired);
@@ -347,6 +356,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
             if (IsLoading && loaded is not null)
             {
                 _stage = Stage.Open;
+                _proof.OnLoaded(_leadership.Epoch, _context.Time.Monotonic);
             }
 
             OnStateResult(state);
@@ -371,6 +381,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         Steps steps;
         (IShareRequest Request, int Number)[] waiting;
         ErrorCode error = ErrorCode.None;
+        bool wasAwaited;
         MonotonicTime now = _context.Time.Monotonic;
         lock (_lock)
         {
@@ -379,6 +390,7 @@ internal sealed class LeaderSharePartition : PartitionWaiter
                 return;
             }
 
+            wasAwaited = _proof.NeedsWrite;
             _core!.EndWrite(result.Error == ErrorCode.None);
             OnStateResult(result);
             if (result.Error == ErrorCode.None)
@@ -397,6 +409,11 @@ internal sealed class LeaderSharePartition : PartitionWaiter
         // Before others are woken, so that the member whose acknowledgements have made room need not wait for it.
         ShareConfirmations.Complete(waiting, error, result.Message);
         Execute(steps, wakes: true);
+        if (wasAwaited)
+        {
+            Waiters.WakeAll();
+        }
+
         if (result.Error != ErrorCode.None)
         {
             _context.Log.Problem(
@@ -474,7 +491,12 @@ internal sealed class LeaderSharePartition : PartitionWaiter
 
     private Steps PlanWhileOpen(SharePartition core, MonotonicTime now)
     {
-        if (core.CanAcquire && !_proof.NeedsWrite && !MayBeOutdated)
+        if (now < _proof.DeliversFrom)
+        {
+            _position.Pause();
+            _timer.RunAt(_proof.DeliversFrom);
+        }
+        else if (core.CanAcquire && !_proof.NeedsWrite && !MayBeOutdated)
         {
             _position.MoveTo(core.NextFetchOffset);
         }

@@ -12,4 +12,7 @@ internal readonly record struct ShareRead(
 {
     /// <summary>Set if nothing was acquired because the records are in remote storage.</summary>
     public RemoteFetchState Remote { get; init; }
+
+    /// <summary>There are records, which can be acquired after a write that should end soon.</summary>
+    public bool AwaitsProof { get; init; }
 }
