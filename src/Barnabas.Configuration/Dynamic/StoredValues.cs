@@ -25,12 +25,15 @@ public static class StoredValues
     public static IEnumerable<(string Key, string Value)> ForUnreadable(bool isBroker)
     {
         (string log, string cleaner) = isBroker ? ("log.", "log.cleaner.") : ("", "");
+
+        // Topics that inherit the policy can have their own limits. A topic's own policy stays, so that a compacted
+        // one still refuses records without a key, which would be dropped later.
+        (string, string)[] policy = isBroker ? [("log.cleanup.policy", "")] : [];
         return
         [
             ($"{log}retention.ms", "-1"),
             ($"{log}retention.bytes", "-1"),
-            // With "delete", a topic that inherits "compact" would lose records by its own retention.ms.
-            ($"{log}cleanup.policy", isBroker ? "" : "delete"),
+            .. policy,
             ($"{cleaner}delete.retention.ms", Never),
             ($"{cleaner}min.compaction.lag.ms", Never),
             ($"{cleaner}max.compaction.lag.ms", Never),

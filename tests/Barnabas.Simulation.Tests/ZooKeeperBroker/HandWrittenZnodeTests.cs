@@ -160,6 +160,39 @@ public sealed class HandWrittenZnodeTests
     }
 
     [Theory]
+    [InlineData("}}}")]
+    [InlineData("}")]
+    public void A_compacted_topic_keeps_its_policy_while_its_znode_is_malformed(string end)
+    {
+        const string Start = """{"version":1,"config":{"cleanup.policy":"compact" """;
+        BrokerRig rig = new BrokerRig(1).Start();
+        rig.CreateTopic(1, [1]);
+        Edit(rig, "/config/topics/t", Start + "}}");
+
+        Edit(rig, "/config/topics/t", Start + end);
+
+        ImmutableSortedDictionary<string, string> values = rig[1].Image.ConfigsOf(ConfigResource.Topic("t"));
+        Assert.Equal(("compact", $"{long.MaxValue}"), (values["cleanup.policy"], values["min.compaction.lag.ms"]));
+    }
+
+    [Fact]
+    public void A_malformed_znode_prolongs_no_pause_and_still_keeps_its_records()
+    {
+        BrokerRig rig = new BrokerRig(1, "log.retention.check.interval.ms=500").Start();
+        rig.CreateTopic(1, [1]);
+        Edit(rig, "/config/topics/t", """{"version":1,"config":{"retention.ms":"1000"}}}""");
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        rig.AwaitLine(1, "are paused");
+
+        rig.Tree.Delete(ZnodePaths.RetentionPaused);
+
+        rig.AwaitLine(1, "are resumed");
+        rig.World.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Equal((0, 1), (rig.Offset(1, -2), rig.Offset(1, -1)));
+    }
+
+    [Theory]
     [InlineData("Consume")]
     [InlineData("ALTER_CONFIGS")]
     public void An_unknown_operation_grants_nothing_and_hides_no_revocation(string operation)

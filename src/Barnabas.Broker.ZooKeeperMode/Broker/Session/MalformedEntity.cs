@@ -19,8 +19,9 @@ internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, Config
         var path when EntityPaths.IsAcl(path) && AclZnode.DecodeKnown(path, data).Problem is null =>
             "Only its valid entries apply, and what it denied before",
         var path when ZnodePaths.IsBelow(path, ZnodePaths.Tokens) => "The token admits nobody",
-        var path when EntityPaths.IsAcl(path) || !IsUnparsable => "What it said before stays in force",
-        _ when resource is null => "Only the credentials that can be read apply. Unreadable quotas stay as they were",
+        var path when ZnodePaths.ParentOf(path) == ZnodePaths.UserConfigs =>
+            "Only the credentials that can be read apply. Unreadable quotas stay as they were",
+        _ when resource is null || !IsUnparsable => "What it said before stays in force",
         _ => "Until it is repaired, it lets no records be deleted or compacted, so the disks fill up. Other values "
             + "that cannot be read stay as they were; if those are unknown, acks=all needs all replicas",
     };
@@ -31,4 +32,12 @@ internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, Config
             .Where(config => config.Key != "min.insync.replicas" || image.ConfigsOf(owner).IsEmpty)
             .Select(config => ImageRecords.ConfigChange(owner, config.Key, config.Value).Message)
         : [];
+
+    /// <summary>True if the record is for a key that has a safe value, until the znode is repaired.</summary>
+    public bool Overrides(IRecordMessage record, MetadataImage image) =>
+        record is ConfigRecord config
+        && resource is { } owner
+        && IsUnparsable
+        && image.ConfigsOf(owner).TryGetValue(config.Name, out string? used)
+        && StoredValues.ForUnreadable(owner.Type == ConfigResourceType.Broker).Contains((config.Name, used));
 }

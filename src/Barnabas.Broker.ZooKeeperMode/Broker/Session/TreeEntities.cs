@@ -137,12 +137,17 @@ internal sealed class TreeEntities
             record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Topic } config
             && !image.Topics.TryGet(config.ResourceName, out _);
 
+        List<ZnodeProblem> problems = [];
+        List<IRecordMessage> records = EntityChanges.ToImage(tree, image, _passwords, paths: null, problems);
+        ILookup<string, MalformedEntity> malformed =
+            problems.ToLookup(static problem => problem.Path, problem => EntityOf(tree, problem));
         return
         [
-            .. EntityChanges.ToImage(tree, image, _passwords, paths: null, problems: [])
+            .. records
                 .Where(record => !IsIgnored(record) && !IsOfUnknownTopic(record))
                 .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (Path: path, record)))
-                .Where(found => !IsOfOtherBroker(found.Path)),
+                .Where(found => !IsOfOtherBroker(found.Path)
+                    && !malformed[found.Path].Any(entity => entity.Overrides(found.record, image))),
         ];
     }
 
@@ -324,7 +329,7 @@ internal sealed class TreeEntities
         NoteInvalidValues(tree, paths ?? EntityPaths.In(tree));
         foreach (ZnodeProblem problem in problems.Where(problem => !IsOfOtherBroker(problem.Path)))
         {
-            MalformedEntity entity = new(problem, tree.Find(problem.Path)?.Data, ResourceOf(problem.Path));
+            MalformedEntity entity = EntityOf(tree, problem);
             records.AddRange(entity.SafeValues(_images.Image));
             _warnings[problem.Path] = entity.Warning;
         }
@@ -358,6 +363,9 @@ internal sealed class TreeEntities
             }
         }
     }
+
+    private MalformedEntity EntityOf(ZnodeTree tree, ZnodeProblem problem) =>
+        new(problem, tree.Find(problem.Path)?.Data, ResourceOf(problem.Path));
 
     private ConfigResource? ResourceOf(string path)
     {

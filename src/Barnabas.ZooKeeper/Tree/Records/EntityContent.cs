@@ -53,6 +53,10 @@ internal sealed class EntityContent
 
     public List<ZnodeProblem> Problems { get; } = [];
 
+    /// <summary>Why a znode with ACLs or a configuration cannot be parsed; null if it can.</summary>
+    public static ZnodeProblem? ProblemOf(string path, byte[]? data) =>
+        EntityPaths.IsAcl(path) ? AclZnode.Decode(path, data).Problem : ConfigZnode.Decode(path, data).Problem;
+
     /// <summary>True if the znode may contain the item, but cannot be understood there.</summary>
     public bool IsUnknown(EntityItem item) => _malformedKeys.Contains(item.Key) || _hidden switch
     {
@@ -143,7 +147,12 @@ internal sealed class EntityContent
             }
             catch (FormatException e)
             {
-                _malformedKeys.Add(key);
+                // A password that was overwritten with anything else is revoked.
+                if (ScramText.MechanismOf(key) == 0)
+                {
+                    _malformedKeys.Add(key);
+                }
+
                 Problems.Add(new ZnodeProblem(_path, $"the value of {key} cannot be read: {e.Message}"));
             }
         }

@@ -32,6 +32,8 @@ public sealed class EntityScope
     /// <summary>The entities that are named, without those that only a filter or an HMAC selects.</summary>
     internal IReadOnlyCollection<string> Entities => _entities;
 
+    internal bool DeletesAcls { get; private set; }
+
     private IEnumerable<string> Topics => _entities.Select(TopicOf).OfType<string>();
 
     public static EntityScope Of(IEnumerable<string?> entityPaths)
@@ -144,6 +146,7 @@ public sealed class EntityScope
             ? EntityPaths.OfAcls(filter.ResourceTypeFilter, filter.PatternTypeFilter, name)
             : null);
         EntityScope scope = Of(paths);
+        scope.DeletesAcls = true;
         if (paths.Contains(null))
         {
             scope._folders.UnionWith([ZnodePaths.LiteralAcls, ZnodePaths.PrefixedAcls]);

@@ -53,8 +53,9 @@ public sealed partial class EntityWriter
         writer.Read(writer.Decide);
     }
 
-    private static ZnodeProblem? ProblemOf(string path, byte[]? data) =>
-        EntityPaths.IsAcl(path) ? AclZnode.Decode(path, data).Problem : ConfigZnode.Decode(path, data).Problem;
+    /// <summary>What keeps the change from being decided on a znode.</summary>
+    private ZnodeProblem? ProblemOf(string path, byte[]? data) =>
+        _scope.DeletesAcls && AclZnode.Without(path, data, []) is not null ? null : EntityContent.ProblemOf(path, data);
 
     private void Read(Action<ZnodeTree> then)
     {

@@ -15,7 +15,7 @@ internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, Wr
         byte[]? stored = tree.Find(path)?.Data;
         try
         {
-            byte[]? data = EntityPaths.IsAcl(path) ? WithAcls(path, stored, items)
+            byte[]? data = EntityPaths.IsAcl(path) ? WithAcls(path, stored, [.. items])
                 : ZnodePaths.IsBelow(path, ZnodePaths.Tokens) ? WithToken(items.Last())
                 : WithValues(path, stored, items);
             if (data is null)
@@ -36,13 +36,27 @@ internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, Wr
     private static byte[]? WithToken(EntityItem item) =>
         item is { Value: not null, Record: DelegationTokenRecord token } ? new TokenZnode(token).Encode() : null;
 
-    private byte[]? WithAcls(string path, byte[]? stored, IEnumerable<EntityItem> items)
+    private static AclZnodeEntry EntryOf(EntityItem item)
     {
-        List<AclZnodeEntry> entries = [.. Stored(AclZnode.Decode(path, stored))?.Entries ?? []];
+        var acl = (AccessControlEntryRecord)item.Record;
+        return new AclZnodeEntry(acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
+    }
+
+    private byte[]? WithAcls(string path, byte[]? stored, List<EntityItem> items)
+    {
+        Decoded<AclZnode> decoded = AclZnode.Decode(path, stored);
+        if (decoded.Problem is not null
+            && !ReplacesMalformed
+            && items.TrueForAll(static item => item.Value is null)
+            && AclZnode.Without(path, stored, items.ConvertAll(EntryOf)) is { } reduced)
+        {
+            return reduced;
+        }
+
+        List<AclZnodeEntry> entries = [.. Stored(decoded)?.Entries ?? []];
         foreach (EntityItem item in items)
         {
-            var acl = (AccessControlEntryRecord)item.Record;
-            var entry = new AclZnodeEntry(acl.Principal, acl.Host, acl.Operation, acl.PermissionType);
+            AclZnodeEntry entry = EntryOf(item);
             if (item.Value is null)
             {
                 entries.Remove(entry);

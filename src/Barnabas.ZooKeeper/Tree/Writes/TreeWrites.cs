@@ -82,10 +82,14 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
             : delta.DeletedTopics.Values.Select(static topic => topic.Name);
         obsolete.ToList().ForEach(topics.Remove);
 
-        IEnumerable<EntityItem> items = EntityChanges
-            .Between(tree, image, passwords, ChangedEntities(written, image, delta), [])
-            .Select(static found => found.InImage ?? found.InTree! with { Path = found.Path, Value = null });
-        AddItems(items, new EntityWrites(tree, passwords, _plan) { ReplacesMalformed = true }, image);
+        List<ZnodeProblem> problems = [];
+        List<EntityItem> items = EntityChanges
+            .Between(tree, image, passwords, ChangedEntities(written, image, delta), problems)
+            .ConvertAll(static found => found.InImage ?? found.InTree! with { Path = found.Path, Value = null });
+        EntityWrites entities = new(tree, passwords, _plan) { ReplacesMalformed = true };
+        AddItems(items, entities, image);
+        ClearMalformedAccess(
+            problems.Select(static found => found.Path).Except(items.Select(static item => item.Path ?? "")), entities);
         AddChangedTopics(topics, delta, image);
         AddProducerIds(BrokerId.None, image.NextProducerId);
     }
@@ -157,6 +161,28 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
         // Apache Kafka reads both spellings at its start, so an empty znode could replace the entity's values.
         renamed.ForEach(Delete);
         renamed.ConvertAll(EntityPaths.Canonical).ForEach(_plan.Announce);
+    }
+
+    /// <summary>
+    /// A malformed znode does not differ from an image that has nothing for it, but brokers may still take grants or
+    /// passwords from it.
+    /// </summary>
+    private void ClearMalformedAccess(IEnumerable<string> paths, EntityWrites entities)
+    {
+        foreach (string path in paths.Where(path =>
+            (EntityPaths.IsAcl(path) || ZnodePaths.ParentOf(path) == ZnodePaths.UserConfigs)
+            && EntityContent.ProblemOf(path, tree.Find(path)?.Data) is not null))
+        {
+            if (path == EntityPaths.Canonical(path))
+            {
+                entities.Add(path, [], notifies: true);
+            }
+            else
+            {
+                Delete(path);
+                _plan.Announce(EntityPaths.Canonical(path));
+            }
+        }
     }
 
     private void AddProducerIds(BrokerId broker, long next)

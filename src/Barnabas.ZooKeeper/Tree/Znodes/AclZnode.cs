@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 
 namespace Barnabas.ZooKeeper;
@@ -10,8 +11,9 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
     private static readonly AclZnodeEntry Placeholder =
         new("Malformed:entry", "*", AclNames.Operations.NumberOf("All"), AclNames.Deny);
 
-    public static Decoded<AclZnode> Decode(string path, byte[]? data) => Decode(path, data, static entry =>
+    public static Decoded<AclZnode> Decode(string path, byte[]? data) => Decode(path, data, static json =>
     {
+        AclZnodeEntry entry = Read(json);
         ZnodeJson.Require(entry.Operation >= 0, "an 'operation' is unknown");
         ZnodeJson.Require(entry.PermissionType >= 0, "a 'permissionType' is neither Allow nor Deny");
         return entry;
@@ -23,11 +25,9 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
     /// </summary>
     public static Decoded<AclZnode> DecodeKnown(string path, byte[]? data)
     {
-        Decoded<AclZnode> known = Decode(
-            path,
-            ZnodeJson.FirstValue(data, out bool isWhole),
-            static entry => entry is { Operation: >= 0, PermissionType: >= 0 } ? entry : Placeholder);
-        return isWhole || data is null or []
+        byte[] first = ZnodeJson.FirstValue(data, out byte[] rest);
+        Decoded<AclZnode> known = Decode(path, first, ReadKnown);
+        return (first, rest) is ([_, ..], []) || data is null or []
             ? known
             : new(new AclZnode([.. known.Value?.Entries ?? [], Placeholder]), null);
     }
@@ -49,15 +49,49 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
         json.WriteNumber("version", 1);
     });
 
-    private static Decoded<AclZnode> Decode(string path, byte[]? data, Func<AclZnodeEntry, AclZnodeEntry> check) =>
+    /// <summary>
+    /// Removes entries from a malformed znode, and keeps the text of the others and any trailing bytes. Null if its
+    /// list cannot be read, or lacks one of the entries.
+    /// </summary>
+    internal static byte[]? Without(string path, byte[]? data, List<AclZnodeEntry> removed)
+    {
+        byte[] first = ZnodeJson.FirstValue(data, out byte[] rest);
+        if (first is []
+            || !Decode(path, first, ReadKnown).TryGet(out AclZnode? known)
+            || removed.Exists(entry => entry == Placeholder || !known.Entries.Contains(entry)))
+        {
+            return null;
+        }
+
+        using JsonDocument document = JsonDocument.Parse(first);
+        IEnumerable<string> kept = document.RootElement.Items("acls")
+            .Where(item => !removed.Contains(ReadKnown(item)))
+            .Select(static item => item.GetRawText());
+        return [.. Encoding.UTF8.GetBytes($$"""{"version":1,"acls":[{{string.Join(',', kept)}}]}"""), .. rest];
+    }
+
+    private static Decoded<AclZnode> Decode(string path, byte[]? data, Func<JsonElement, AclZnodeEntry> read) =>
         data is null or []
             ? new(new AclZnode([]), null)
             : ZnodeJson.Decode(path, data, json =>
             {
-                var acls = new AclZnode([.. json.Items("acls").Select(Read).Select(check).Distinct()]);
+                var acls = new AclZnode([.. json.Items("acls").Select(read).Distinct()]);
                 ZnodeJson.Require(json.Int("version") == 1, "'version' is not 1");
                 return acls;
             });
+
+    private static AclZnodeEntry ReadKnown(JsonElement json)
+    {
+        try
+        {
+            return Read(json) is { Operation: >= 0, PermissionType: >= 0 } entry ? entry : Placeholder;
+        }
+        catch (InvalidOperationException)
+        {
+            // An unpaired surrogate, which Apache Kafka accepts.
+            return Placeholder;
+        }
+    }
 
     private static AclZnodeEntry Read(JsonElement json)
     {

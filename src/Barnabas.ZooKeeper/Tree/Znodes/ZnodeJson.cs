@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Unicode;
 using Barnabas.Kernel;
 
 namespace Barnabas.ZooKeeper;
@@ -23,7 +25,7 @@ internal static class ZnodeJson
 
         try
         {
-            using JsonDocument document = JsonDocument.Parse(WithoutBom(data));
+            using JsonDocument document = JsonDocument.Parse(AsUtf8(data));
             return document.RootElement.ValueKind == JsonValueKind.Object
                 ? new Decoded<T>(read(document.RootElement), null)
                 : Malformed<T>(path, "the data is not a JSON object");
@@ -43,24 +45,12 @@ internal static class ZnodeJson
     }
 
     /// <summary>The first JSON value, after which Apache Kafka ignores everything. Empty if there is none.</summary>
-    /// <param name="isWhole">True if the data is valid JSON.</param>
-    public static byte[] FirstValue(byte[]? data, out bool isWhole)
+    /// <param name="rest">What follows it, without white space at the end. Both are UTF-8.</param>
+    public static byte[] FirstValue(byte[]? data, out byte[] rest)
     {
-        ReadOnlySpan<byte> text = WithoutBom(data).Span;
-        Utf8JsonReader reader = new(text);
-        try
-        {
-            reader.Read();
-            reader.Skip();
-        }
-        catch (JsonException)
-        {
-            isWhole = false;
-            return [];
-        }
-
-        int length = (int)reader.BytesConsumed;
-        isWhole = !text[length..].ContainsAnyExcept(" \t\r\n"u8);
+        ReadOnlySpan<byte> text = AsUtf8(data).Span;
+        int length = LengthOfFirstValue(text);
+        rest = text[length..].TrimEnd(" \t\r\n"u8).ToArray();
         return text[..length].ToArray();
     }
 
@@ -145,9 +135,41 @@ internal static class ZnodeJson
     public static void WriteQuoted(this Utf8JsonWriter json, string name, long value) =>
         json.WriteString(name, value.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Editors on Windows write a byte order mark, and Apache Kafka skips it.</summary>
-    private static ReadOnlyMemory<byte> WithoutBom(ReadOnlyMemory<byte> data) =>
-        data.Span.StartsWith("\uFEFF"u8) ? data[3..] : data;
+    /// <summary>
+    /// Tools on Windows write UTF-16, or a byte order mark. Apache Kafka detects the encoding by that mark, or by the
+    /// zeros in the first character.
+    /// </summary>
+    private static ReadOnlyMemory<byte> AsUtf8(byte[]? data)
+    {
+        Encoding? wide = data switch
+        {
+            [0, 0, _, _, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: false),
+            [0xFF, 0xFE, 0, 0, ..] or [_, 0, 0, 0, ..] => Encoding.UTF32,
+            [0xFE, 0xFF, ..] or [0, _, ..] => Encoding.BigEndianUnicode,
+            [0xFF, 0xFE, ..] or [_, 0, ..] => Encoding.Unicode,
+            _ => null,
+        };
+        ReadOnlyMemory<byte> text = wide is null ? data : Encoding.Convert(wide, Encoding.UTF8, data!);
+        return text.Span.StartsWith("\uFEFF"u8) ? text[3..] : text;
+    }
+
+    private static int LengthOfFirstValue(ReadOnlySpan<byte> text)
+    {
+        Utf8JsonReader reader = new(text);
+        try
+        {
+            reader.Read();
+            reader.Skip();
+        }
+        catch (JsonException)
+        {
+            return 0;
+        }
+
+        // The reader does not check the bytes within strings.
+        int length = (int)reader.BytesConsumed;
+        return Utf8.IsValid(text[..length]) ? length : 0;
+    }
 
     private static JsonElement Field(this JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out JsonElement field)
