@@ -65,7 +65,7 @@ internal sealed class NodeReasons
                 return;
             }
 
-            if (Answers().All(static result => result is not null))
+            if (Responses().All(static result => result is not null))
             {
                 timers.Disarm(this);
                 Fire();
@@ -79,7 +79,7 @@ internal sealed class NodeReasons
         public override void Fire()
         {
             _isDone = true;
-            NodeReason[]?[] responses = [.. Answers()];
+            NodeReason[]?[] responses = [.. Responses()];
             // Reasons of single partitions must not crowd out those of the node.
             NodeReason[] all =
             [
@@ -88,7 +88,7 @@ internal sealed class NodeReasons
             done([.. all.Take(ReasonsMax)], all.Length <= ReasonsMax && !responses.Contains(null));
         }
 
-        private IEnumerable<NodeReason[]?> Answers() =>
+        private IEnumerable<NodeReason[]?> Responses() =>
             Enumerable.Range(0, _results.Length).Select(source => Volatile.Read(ref _results[source]));
     }
 }

@@ -6,12 +6,13 @@ using Barnabas.Replication;
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Turns metadata images into orders for <see cref="LocalReplicas"/>, applies configurations, publishes the image, and
-/// finally informs the coordinators. Only from the blocking metadata mailbox.
+/// Applies metadata images, like Apache Kafka's BrokerMetadataPublisher: makes <see cref="LocalReplicas"/> lead or
+/// follow, applies configurations, publishes the image, and finally informs the coordinators. Only from the blocking
+/// metadata mailbox.
 /// </summary>
 /// <remarks>
-/// With ZooKeeper, control requests give the orders, and an image is only a cache: nothing is deleted because it is
-/// missing there.
+/// With ZooKeeper, LeaderAndIsr and StopReplica control the replicas, and an image is only a cache: nothing is deleted
+/// because it is missing there.
 /// </remarks>
 internal sealed class MetadataApplier(
     ClusterView cluster,
@@ -54,10 +55,10 @@ internal sealed class MetadataApplier(
         ApplyConfigs(image, delta);
         if (metadata.IsImageAuthoritative)
         {
-            GiveOrders(image, delta);
+            ApplyTopicChanges(image, delta);
         }
 
-        // Last, so that whoever finds a topic in the image also finds its partitions here.
+        // Last, so that a request that finds a topic in the image also finds its local partitions.
         cluster.Publish(image);
         replicas.PublishReports();
         InformCoordinators(delta);
@@ -90,7 +91,7 @@ internal sealed class MetadataApplier(
         replicas.FinishStartup(IsAssigned);
     }
 
-    /// <summary>Gives the orders that had to wait for the recovery of these logs.</summary>
+    /// <summary>Applies the partition states that had to wait for the recovery of these logs.</summary>
     private void OnRecovered(List<(StoredReplica Replica, bool IsOpen)> finished)
     {
         // Files that could not be opened may be those of another topic. They are kept, and set aside later.
@@ -147,7 +148,7 @@ internal sealed class MetadataApplier(
     /// <summary>
     /// True if the topic has more partitions or other replicas than before, which consumer groups depend on.
     /// </summary>
-    private static bool ConcernsAssignments(TopicDelta topic) => topic.ChangedPartitions.Any(changed =>
+    private static bool AffectsAssignments(TopicDelta topic) => topic.ChangedPartitions.Any(changed =>
         !topic.Before.TryGetPartition(changed.Key, out PartitionImage? before)
         || !before.Replicas.SequenceEqual(changed.Value.Replicas));
 
@@ -171,7 +172,7 @@ internal sealed class MetadataApplier(
         return before.ChangedAt != after.ChangedAt && !isOnlyCordoning;
     }
 
-    private void GiveOrders(MetadataImage image, MetadataDelta delta)
+    private void ApplyTopicChanges(MetadataImage image, MetadataDelta delta)
     {
         if (MayHaveBeenFenced(image, delta))
         {
@@ -265,7 +266,7 @@ internal sealed class MetadataApplier(
             coordinators.OnApplied(topic.Name);
         }
 
-        if (delta.DeletedTopics.Count > 0 || delta.ChangedTopics.Values.Any(ConcernsAssignments))
+        if (delta.DeletedTopics.Count > 0 || delta.ChangedTopics.Values.Any(AffectsAssignments))
         {
             Groups?.OnTopicsChanged();
         }

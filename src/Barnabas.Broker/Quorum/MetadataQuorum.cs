@@ -29,7 +29,7 @@ internal sealed class MetadataQuorum : IControllerChannel
     private readonly IMailbox _files;
     private readonly MetadataPublisher _publisher;
     private readonly CommandInbox _inbox;
-    private readonly RoomWatch _room = new();
+    private readonly FullDiskWatch _fullDisk = new();
     private readonly QuorumAddresses _addresses;
     private readonly TurnItem _turn;
     private readonly TurnTimer _timer;
@@ -130,7 +130,7 @@ internal sealed class MetadataQuorum : IControllerChannel
     /// <summary>
     /// Called when the disk of the metadata log becomes full, with the reason, and with null when there is space again.
     /// </summary>
-    public Action<string?>? RoomChanged { get => _room.Changed; set => _room.Changed = value; }
+    public Action<string?>? RoomChanged { get => _fullDisk.Changed; set => _fullDisk.Changed = value; }
 
     /// <summary>
     /// Called when there is no active controller, with the reason, and with null when there is one again. Set before
@@ -211,7 +211,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnDiskFull(full.Message, _mailbox.Now);
+            _fullDisk.OnDiskFull(full.Message, _mailbox.Now);
             otherwise();
         }
     });
@@ -322,7 +322,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         catch (DiskException full) when (full.IsTransient)
         {
             // The replica repeats the interrupted step.
-            _room.OnDiskFull(full.Message, _mailbox.Now);
+            _fullDisk.OnDiskFull(full.Message, _mailbox.Now);
         }
     }
 
@@ -359,7 +359,7 @@ internal sealed class MetadataQuorum : IControllerChannel
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnDiskFull(full.Message, _mailbox.Now);
+            _fullDisk.OnDiskFull(full.Message, _mailbox.Now);
             _inbox.FailAll(ErrorCode.KafkaStorageError, full.Message);
             return false;
         }
@@ -368,15 +368,15 @@ internal sealed class MetadataQuorum : IControllerChannel
     private QuorumMember Assemble(LoadedMetadata loaded)
     {
         var self = new ReplicaKey(_options.Controller.NodeId, _directory.Id);
-        var disks = new VoterDisks(self.Id, _seams, _directory, _room);
+        var disks = new VoterDisks(self.Id, _seams, _directory, _fullDisk);
         var peers =
             new QuorumPeers(_options, self, _network, _addresses, disks, _mailbox, OnResponse, Counters.Traffic);
-        var replica = new QuorumReplica(_options, _seams, self, loaded, peers, _room, Counters);
+        var replica = new QuorumReplica(_options, _seams, self, loaded, peers, _fullDisk, Counters);
         var voters = new VoterAdministration(replica, self, _options, peers);
         return new QuorumMember
         {
             Replica = replica,
-            Controller = new ActiveController(_options, _configs, _seams, loaded.Bootstrap, _room, _inbox, voters)
+            Controller = new ActiveController(_options, _configs, _seams, loaded.Bootstrap, _fullDisk, _inbox, voters)
             {
                 CommandFaulted = (command, fault) =>
                 {
@@ -392,7 +392,7 @@ internal sealed class MetadataQuorum : IControllerChannel
             Snapshots = new MetadataSnapshots(_options, _seams, replica, _files, Run),
             Publisher = _publisher,
             AppliedFiles = _appliedFiles,
-            Room = _room,
+            FullDisk = _fullDisk,
             Disks = disks,
             Reach = new QuorumReach(self.Id, _options.FetchTimeout * 2)
             {
@@ -411,7 +411,7 @@ internal sealed class MetadataQuorum : IControllerChannel
             return;
         }
 
-        MonotonicTime next = _member?.Deadline ?? _room.RetryAt ?? MonotonicTime.Never;
+        MonotonicTime next = _member?.Deadline ?? _fullDisk.RetryAt ?? MonotonicTime.Never;
         next = _stopsAt < next ? _stopsAt.Value : next;
         if (next < MonotonicTime.Never)
         {

@@ -29,7 +29,7 @@ internal sealed class QuorumMember
 
     public required AppliedRecordWriter AppliedFiles { get; init; }
 
-    public required RoomWatch Room { get; init; }
+    public required FullDiskWatch FullDisk { get; init; }
 
     public required VoterDisks Disks { get; init; }
 
@@ -51,7 +51,7 @@ internal sealed class QuorumMember
         {
             ReadOnlySpan<MonotonicTime> deadlines =
             [
-                Replica.IsInterrupted ? Room.RetryAt ?? default : Replica.Deadline,
+                Replica.IsInterrupted ? FullDisk.RetryAt ?? default : Replica.Deadline,
                 Controller.Deadline,
                 Fetches.Deadline,
                 Voters.Deadline,
@@ -77,7 +77,7 @@ internal sealed class QuorumMember
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            Room.OnDiskFull(full.Message, now);
+            FullDisk.OnDiskFull(full.Message, now);
             Controller.RefuseWaiting(full.Message);
             return;
         }
@@ -88,7 +88,7 @@ internal sealed class QuorumMember
         Publish();
         OwnVote.Turn(now);
         Fetches.Wake(now);
-        Reach.Turn(Replica.Core, Replica.Log, isFull: Room.RetryAt is not null, now);
+        Reach.Turn(Replica.Core, Replica.Log, isFull: FullDisk.RetryAt is not null, now);
         Snapshots.BeginIfDue(now);
     }
 

@@ -19,7 +19,7 @@ namespace Barnabas.Broker;
 internal sealed class QuorumReplica
 {
     /// <summary>The interval of retries of this node's own writes when the disk is full.</summary>
-    public static readonly TimeSpan RoomRetryInterval = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan FullDiskRetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The interval of fetches while the disk is full: the node learns of new leaders this late.</summary>
     private static readonly TimeSpan FullDiskFetchInterval = TimeSpan.FromMilliseconds(250);
@@ -28,7 +28,7 @@ internal sealed class QuorumReplica
     private readonly TimeProvider _time;
     private readonly ReplicaKey _self;
     private readonly IQuorumPeers _peers;
-    private readonly RoomWatch _room;
+    private readonly FullDiskWatch _fullDisk;
     private readonly QuorumCounters _counters;
     private readonly CommitTimes _commitTimes;
     private readonly MetadataLog _log;
@@ -49,14 +49,14 @@ internal sealed class QuorumReplica
         ReplicaKey self,
         LoadedMetadata loaded,
         IQuorumPeers peers,
-        RoomWatch room,
+        FullDiskWatch fullDisk,
         QuorumCounters counters)
     {
         _options = options;
         _time = seams.Time;
         _self = self;
         _peers = peers;
-        _room = room;
+        _fullDisk = fullDisk;
         _counters = counters;
         _commitTimes = new CommitTimes(counters.CommitLatency, seams.Time);
         _log = loaded.Log;
@@ -197,7 +197,7 @@ internal sealed class QuorumReplica
         }
         catch (DiskException full) when (full.IsTransient && !IsInterrupted)
         {
-            _room.OnDiskFull(full.Message, now);
+            _fullDisk.OnDiskFull(full.Message, now);
             bool hasRecords = received.Request is QuorumRequest.Fetch { IsCheck: false };
             if (hasRecords)
             {
@@ -206,7 +206,7 @@ internal sealed class QuorumReplica
             }
 
             _lacksCommitted = !hasRecords || CommittedInMemory < response.Reply.HighWatermark;
-            outcome = new QuorumInput.PayloadRefused(hasRecords ? FullDiskFetchInterval : RoomRetryInterval);
+            outcome = new QuorumInput.PayloadRefused(hasRecords ? FullDiskFetchInterval : FullDiskRetryInterval);
         }
 
         CarryOut(_core.Step(outcome, now));
@@ -230,11 +230,11 @@ internal sealed class QuorumReplica
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            _room.OnDiskFull(full.Message, Now);
+            _fullDisk.OnDiskFull(full.Message, Now);
             throw;
         }
 
-        _room.OnRoom();
+        _fullDisk.OnSpaceAvailable();
         Commits.Add(batches, records);
         _counters.Appended.Add(EndOffset - before);
         _commitTimes.OnAppended(EndOffset, began);
@@ -371,7 +371,7 @@ internal sealed class QuorumReplica
         byte[] batch = ControlBatches.LeaderChange(
             at, Epoch, _time.UnixMilliseconds, _self.Id, voters, granting, mustWrite ? KRaftVersion : null);
         _log.Append(batch, Epoch, _time.UnixMilliseconds, durable: true);
-        _room.OnRoom();
+        _fullDisk.OnSpaceAvailable();
         Commits.Add(new RecordBatch(batch), []);
         if (mustWrite)
         {
@@ -428,7 +428,7 @@ internal sealed class QuorumReplica
         catch (SnapshotDamagedException)
         {
             // The snapshot was damaged in transit or on the leader's disk; another leader may have an intact one.
-            return new QuorumInput.PayloadRefused(RoomRetryInterval);
+            return new QuorumInput.PayloadRefused(FullDiskRetryInterval);
         }
 
         _log.ReplaceBySnapshot(snapshot, _time.UnixMilliseconds);
@@ -473,7 +473,7 @@ internal sealed class QuorumReplica
             return false;
         }
 
-        _room.OnRoom();
+        _fullDisk.OnSpaceAvailable();
         _counters.Fetched.Add(EndOffset - before);
         bool votersChanged = false;
         foreach (RecordBatch batch in new RecordBatchIterator(records))

@@ -9,7 +9,7 @@ namespace Barnabas.Broker;
 /// only a controller, and it seems to keep up while its records fit into the last page. The free bytes show neither
 /// quotas nor inodes, so while a tool asks, the leader also has each voter test a write. On the quorum's mailbox.
 /// </summary>
-internal sealed class VoterDisks(BrokerId self, NodeSeams seams, LogDirectory directory, RoomWatch room)
+internal sealed class VoterDisks(BrokerId self, NodeSeams seams, LogDirectory directory, FullDiskWatch fullDisk)
 {
     private const long FreeBytesMin = 1_000_000;
 
@@ -36,7 +36,7 @@ internal sealed class VoterDisks(BrokerId self, NodeSeams seams, LogDirectory di
             Test();
         }
 
-        return _hasFailedTest || room.RetryAt is not null || IsLow();
+        return _hasFailedTest || fullDisk.RetryAt is not null || IsLow();
     }
 
     public void OnFetch(BrokerId voter, bool isFull) => _ = isFull ? _full.Add(voter) : _full.Remove(voter);

@@ -275,10 +275,10 @@ internal sealed class ReplicaMoves(
                 step = Core.Finish(owner.Time.UnixMilliseconds);
             }
 
-            GoOn(step);
+            Continue(step);
         }
 
-        private void GoOn(MoveStep step)
+        private void Continue(MoveStep step)
         {
             switch (step)
             {

@@ -119,7 +119,7 @@ internal sealed class AddPartitionsToTxnCall(
         public override ErrorCode Check() =>
             _transaction.TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
 
-        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(TransactionShard shard, CoordinatorTime now, long committed)
         {
             var producer = new ProducerIdAndEpoch(_transaction.ProducerId, _transaction.ProducerEpoch);
             if (_transaction.VerifyOnly)

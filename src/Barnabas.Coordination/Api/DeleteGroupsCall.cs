@@ -33,7 +33,7 @@ internal sealed class DeleteGroupsCall(
         DeleteGroupsResponse.DeletableGroupResult result)
         : Part(whole, partition)
     {
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             var records = new List<CoordinatorRecord>();
             if (!shard.Groups.TryFind(result.GroupId, out ShareGroup? group))

@@ -36,7 +36,7 @@ internal sealed class DescribeEpochGroupsCall<TResponse, TDescribed>(
     {
         public override ErrorCode Check() => groupId.Length == 0 ? ErrorCode.InvalidGroupId : ErrorCode.None;
 
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             // The described state may not be committed yet, so the response waits until it is.
             whole.Describe(shard, place);

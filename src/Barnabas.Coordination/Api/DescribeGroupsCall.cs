@@ -25,7 +25,7 @@ internal sealed class DescribeGroupsCall(
     private sealed class DescribePart(DescribeGroupsCall whole, int partition, int place, short apiVersion)
         : Part(whole, partition)
     {
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             string groupId = whole.Response.Groups[place].GroupId;
             whole.Response.Groups[place] = shard.Queries.Describe(groupId, apiVersion, committed);

@@ -57,7 +57,7 @@ internal sealed class DescribeShareGroupOffsetsCall(
     private sealed class AllPart(DescribeShareGroupOffsetsCall whole, int partition, DescribedGroup described)
         : Part(whole, partition)
     {
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             shard.Groups.TryFind(described.GroupId, out ShareGroup? group);
             foreach ((Uuid topicId, ShareTopic topic) in (group?.Topics ?? ShareTopics.None).Initialized)

@@ -27,7 +27,7 @@ internal sealed class DescribeTransactionsCall(
 
         public override ErrorCode Check() => TransactionalId.Length == 0 ? ErrorCode.InvalidRequest : ErrorCode.None;
 
-        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(TransactionShard shard, CoordinatorTime now, long committed)
         {
             whole.Response.TransactionStates[place] = shard.Queries.Describe(TransactionalId, committed);
             Complete(ErrorCode.None);

@@ -97,7 +97,7 @@ internal abstract class GatheringCall<TShard, TResponse>(
         {
             lock (whole._gate)
             {
-                return Answer(shard, now, committed);
+                return ExecutePart(shard, now, committed);
             }
         }
 
@@ -112,7 +112,7 @@ internal abstract class GatheringCall<TShard, TResponse>(
         void ICoordinatorCompletion.Complete(ErrorCode error, CoordinatorTime now) => Complete(error);
 
         /// <inheritdoc cref="CoordinatorCall{TShard}.Execute"/>
-        protected abstract CoordinatorResult Answer(TShard shard, CoordinatorTime now, long committed);
+        protected abstract CoordinatorResult ExecutePart(TShard shard, CoordinatorTime now, long committed);
 
         /// <summary>
         /// Adds an error to the response; without an error, this part of the response is complete already.

@@ -33,7 +33,7 @@ internal sealed class ListGroupsCall(
 
     private sealed class ListPart(ListGroupsCall whole, int partition) : Part(whole, partition)
     {
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             shard.Queries.List(whole.Request, whole.Response, committed);
             Complete(ErrorCode.None);

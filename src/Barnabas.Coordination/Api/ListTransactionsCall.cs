@@ -71,7 +71,7 @@ internal sealed class ListTransactionsCall(
 
     private sealed class ListPart(ListTransactionsCall whole, int partition) : Part(whole, partition)
     {
-        protected override CoordinatorResult Answer(TransactionShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(TransactionShard shard, CoordinatorTime now, long committed)
         {
             shard.Queries.List(whole.Request, whole._pattern, whole.Response, now.UnixMilliseconds, committed);
             Complete(ErrorCode.None);

@@ -240,7 +240,7 @@ internal sealed class OffsetFetchCall(
         OffsetWalk? all = null)
         : Part(whole, GroupPartition.Of(group.GroupId, partitions))
     {
-        protected override CoordinatorResult Answer(GroupShard shard, CoordinatorTime now, long committed)
+        protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
             // With RequireStable the response waits until everything written is committed; otherwise the committed
             // offsets are returned immediately.

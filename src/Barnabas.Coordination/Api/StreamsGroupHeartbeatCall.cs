@@ -25,26 +25,31 @@ internal sealed class StreamsGroupHeartbeatCall(
 
     protected override GroupRefusal? Validate()
     {
-        int epoch = request.MemberEpoch;
-        string? problem =
-            request.Topology?.Subtopologies.Exists(static subtopology => subtopology.SourceTopicRegex.Count > 0) == true
-                ? "Regular expressions for source topics are not supported yet."
-            : IsBlank(request.MemberId) ? "MemberId can't be empty."
-            : IsBlank(request.GroupId) ? "GroupId can't be empty."
-            : IsBlank(request.InstanceId) ? "InstanceId can't be empty."
-            : IsBlank(request.RackId) ? "RackId can't be empty."
-            : epoch == EpochMember.AwayEpoch && request.InstanceId is null ? "InstanceId can't be null."
-            : epoch < EpochMember.AwayEpoch ? $"MemberEpoch is {epoch}, but must be greater than or equal to -2."
-            : (epoch == EpochMember.JoinEpoch ? ValidateJoin() : null)
-                ?? ValidateTasks()
-                ?? ValidateOffsets(request.TaskOffsets)
-                ?? ValidateOffsets(request.TaskEndOffsets)
-                ?? ValidateTags()
-                ?? (epoch != EpochMember.JoinEpoch && request.Topology is not null
-                    ? "Topology can only be provided when (re-)joining."
-                    : null);
+        bool isJoining = request.MemberEpoch == EpochMember.JoinEpoch;
+        string? problem = ValidateSources()
+            ?? ValidateMember(request.MemberEpoch)
+            ?? (isJoining ? ValidateJoin() : null)
+            ?? ValidateTasks()
+            ?? ValidateOffsets(request.TaskOffsets)
+            ?? ValidateOffsets(request.TaskEndOffsets)
+            ?? ValidateTags()
+            ?? (isJoining || request.Topology is null ? null : "Topology can only be provided when (re-)joining.");
         return problem is null ? null : new GroupRefusal(ErrorCode.InvalidRequest, problem);
     }
+
+    private string? ValidateSources() =>
+        request.Topology?.Subtopologies.Exists(static subtopology => subtopology.SourceTopicRegex.Count > 0) == true
+            ? "Regular expressions for source topics are not supported yet."
+            : null;
+
+    private string? ValidateMember(int epoch) =>
+        IsBlank(request.MemberId) ? "MemberId can't be empty."
+        : IsBlank(request.GroupId) ? "GroupId can't be empty."
+        : IsBlank(request.InstanceId) ? "InstanceId can't be empty."
+        : IsBlank(request.RackId) ? "RackId can't be empty."
+        : epoch == EpochMember.AwayEpoch && request.InstanceId is null ? "InstanceId can't be null."
+        : epoch < EpochMember.AwayEpoch ? $"MemberEpoch is {epoch}, but must be greater than or equal to -2."
+        : null;
 
     private string? ValidateJoin() =>
         request.RebalanceTimeoutMs == -1 ? "RebalanceTimeoutMs must be provided in first request."

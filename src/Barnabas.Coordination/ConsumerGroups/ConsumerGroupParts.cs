@@ -45,5 +45,5 @@ internal sealed class ConsumerGroupParts : EpochGroupParts<ConsumerGroup>
         ConsumerGroupReplay.Apply(group, record);
 
     protected override CoordinatorResult Expel(ConsumerGroup group, string memberId, string why, CoordinatorTime now) =>
-        _removals.Remove(group, [group.Members[memberId]], why, answered: null, now);
+        _removals.Remove(group, [group.Members[memberId]], why, completion: null, now);
 }

@@ -17,12 +17,12 @@ internal sealed class ConsumerHeartbeats(
     IEntropy entropy)
 {
     /// <param name="refusal">The error if the request is refused. Then there is nothing to write.</param>
-    /// <param name="answered">Called when the state in the response is committed.</param>
+    /// <param name="completion">Called when the state in the response is committed.</param>
     public CoordinatorResult Heartbeat(
         ConsumerGroupHeartbeatRequest request,
         in RequestContext context,
         ConsumerGroupHeartbeatResponse response,
-        ICoordinatorCompletion answered,
+        ICoordinatorCompletion completion,
         CoordinatorTime now,
         out GroupRefusal? refusal)
     {
@@ -30,7 +30,7 @@ internal sealed class ConsumerHeartbeats(
         refusal = FindGroup(request, records, now, out ConsumerGroup group);
         if (refusal is null && request.MemberEpoch < EpochMember.JoinEpoch)
         {
-            return Leave(group, request, response, answered, now, out refusal);
+            return Leave(group, request, response, completion, now, out refusal);
         }
 
         if (refusal is not null)
@@ -55,7 +55,7 @@ internal sealed class ConsumerHeartbeats(
         sessions.Renew(group, next, now);
         response.HeartbeatIntervalMs = IntervalMs(group, request.MemberEpoch == EpochMember.JoinEpoch, isSettled);
         FillResponse(response, change, next, IsWhole(request));
-        return CoordinatorResult.Write(records, answered);
+        return CoordinatorResult.Write(records, completion);
     }
 
     private int IntervalMs(ConsumerGroup group, bool joins, bool isSettled)
@@ -136,7 +136,7 @@ internal sealed class ConsumerHeartbeats(
         ConsumerGroup group,
         ConsumerGroupHeartbeatRequest request,
         ConsumerGroupHeartbeatResponse response,
-        ICoordinatorCompletion answered,
+        ICoordinatorCompletion completion,
         CoordinatorTime now,
         out GroupRefusal? refusal)
     {
@@ -150,7 +150,7 @@ internal sealed class ConsumerHeartbeats(
         response.MemberEpoch = request.MemberEpoch;
         if (request.MemberEpoch != EpochMember.AwayEpoch)
         {
-            return removals.Remove(group, [member], $"member {member.Id} left", answered, now);
+            return removals.Remove(group, [member], $"member {member.Id} left", completion, now);
         }
 
         // The member keeps its partitions until its session expires, so that a restart does not cause a rebalance.
@@ -160,7 +160,7 @@ internal sealed class ConsumerHeartbeats(
             Assigned = member.Assigned.InEpoch(0),
             PendingRevocation = AssignedPartitions.None,
         });
-        return CoordinatorResult.Write([away], answered);
+        return CoordinatorResult.Write([away], completion);
     }
 
     /// <summary>The member with the data of the request, in which null means no change.</summary>

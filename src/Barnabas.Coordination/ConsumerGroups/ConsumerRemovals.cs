@@ -7,17 +7,17 @@ namespace Barnabas.Coordination;
 internal sealed class ConsumerRemovals(GroupEpochs epochs, GroupDowngrades downgrades)
 {
     /// <summary>Removes members. Their partitions are free when the records have been appended.</summary>
-    /// <param name="answered">Called when the records are committed; may be null.</param>
+    /// <param name="completion">Called when the records are committed; may be null.</param>
     public CoordinatorResult Remove(
         ConsumerGroup group,
         IReadOnlyCollection<ConsumerMember> leaving,
         string why,
-        ICoordinatorCompletion? answered,
+        ICoordinatorCompletion? completion,
         CoordinatorTime now)
     {
         if (downgrades.IsDue(group, leaving, coming: null))
         {
-            return downgrades.Downgrade(group, leaving, coming: null, why, answered, now);
+            return downgrades.Downgrade(group, leaving, coming: null, why, completion, now);
         }
 
         var records = new List<CoordinatorRecord>();
@@ -28,7 +28,7 @@ internal sealed class ConsumerRemovals(GroupEpochs epochs, GroupDowngrades downg
         }
 
         epochs.Remove(group, leaving, topics, why, records, now);
-        return CoordinatorResult.Write(records, answered);
+        return CoordinatorResult.Write(records, completion);
     }
 
     /// <summary>
@@ -38,12 +38,12 @@ internal sealed class ConsumerRemovals(GroupEpochs epochs, GroupDowngrades downg
         ConsumerGroup group,
         ConsumerMember former,
         ConsumerMember coming,
-        ICoordinatorCompletion answered,
+        ICoordinatorCompletion completion,
         CoordinatorTime now)
     {
         string why = $"member {coming.Id} came back with the classic protocol";
         return downgrades.IsDue(group, [former], coming)
-            ? downgrades.Downgrade(group, [former], (coming, former.Id), why, answered, now)
+            ? downgrades.Downgrade(group, [former], (coming, former.Id), why, completion, now)
             : null;
     }
 }

@@ -39,11 +39,11 @@ internal sealed class GroupMemberships(
 
     /// <summary>Removes the members, followed by a single rebalance.</summary>
     public CoordinatorResult Leave(
-        LeaveGroupRequest request, LeaveGroupResponse response, ICoordinatorCompletion answered, CoordinatorTime now)
+        LeaveGroupRequest request, LeaveGroupResponse response, ICoordinatorCompletion completion, CoordinatorTime now)
     {
         if (groups.TryFind(request.GroupId, out ConsumerGroup? consumers))
         {
-            return consumerGroups.Leave(consumers, request, response, answered, now);
+            return consumerGroups.Leave(consumers, request, response, completion, now);
         }
 
         groups.TryFind(request.GroupId, out ClassicGroup? group);
@@ -74,8 +74,8 @@ internal sealed class GroupMemberships(
         }
 
         return rebalance.Records.Count == 0
-            ? CoordinatorResult.After(answered)
-            : CoordinatorResult.Persist(rebalance.Records[0], answered);
+            ? CoordinatorResult.After(completion)
+            : CoordinatorResult.Persist(rebalance.Records[0], completion);
     }
 
     private ErrorCode LeaveOne(ClassicGroup group, LeaveGroupRequest.MemberIdentity leaving)

@@ -88,7 +88,7 @@ internal sealed class ClassicMemberRequests(
         ConsumerGroup group,
         LeaveGroupRequest request,
         LeaveGroupResponse response,
-        ICoordinatorCompletion answered,
+        ICoordinatorCompletion completion,
         CoordinatorTime now)
     {
         var leaving = new List<ConsumerMember>();
@@ -109,9 +109,13 @@ internal sealed class ClassicMemberRequests(
         }
 
         return leaving.Count == 0
-            ? CoordinatorResult.After(answered)
+            ? CoordinatorResult.After(completion)
             : removals.Remove(
-                group, leaving, $"{string.Join(", ", leaving.Select(static member => member.Id))} left", answered, now);
+                group,
+                leaving,
+                $"{string.Join(", ", leaving.Select(static member => member.Id))} left",
+                completion,
+                now);
     }
 
     /// <param name="memberId">Empty if an admin client removes a static member by its instance id.</param>

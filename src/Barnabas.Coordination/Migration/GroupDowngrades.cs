@@ -24,13 +24,13 @@ internal sealed class GroupDowngrades(
     }
 
     /// <param name="coming">Gets the assignment of the member that it replaces.</param>
-    /// <param name="answered">Called when the classic group is committed; may be null.</param>
+    /// <param name="completion">Called when the classic group is committed; may be null.</param>
     public CoordinatorResult Downgrade(
         ConsumerGroup group,
         IReadOnlyCollection<ConsumerMember> leaving,
         (ConsumerMember Member, string FormerId)? coming,
         string why,
-        ICoordinatorCompletion? answered,
+        ICoordinatorCompletion? completion,
         CoordinatorTime now)
     {
         var classic = new ClassicGroup(group.Id, now.UnixMilliseconds);
@@ -50,7 +50,7 @@ internal sealed class GroupDowngrades(
         var records = new List<CoordinatorRecord>();
         group.AddTombstones(records);
         records.Add(GroupRecords.Metadata(group.Id, Describe(classic, group.Epoch, targets, now)));
-        return CoordinatorResult.Write(records, new Written(this, classic, why, answered));
+        return CoordinatorResult.Write(records, new Written(this, classic, why, completion));
     }
 
     private static ClassicMember ToClassic(ConsumerMember member) => new(
@@ -120,14 +120,14 @@ internal sealed class GroupDowngrades(
     }
 
     private sealed class Written(
-        GroupDowngrades owner, ClassicGroup template, string why, ICoordinatorCompletion? answered)
+        GroupDowngrades owner, ClassicGroup template, string why, ICoordinatorCompletion? completion)
         : ICoordinatorCompletion
     {
         public void Complete(ErrorCode error, CoordinatorTime now)
         {
             // Also after an error, because the records may be in the log. Then the group is a classic one.
             owner.Begin(template, why, now);
-            answered?.Complete(error, now);
+            completion?.Complete(error, now);
         }
     }
 }

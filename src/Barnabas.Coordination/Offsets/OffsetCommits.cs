@@ -112,14 +112,14 @@ internal sealed class OffsetCommits(
         {
             bool isSubscribed = group.IsSubscribedTo(topic.Name);
             bool isTopic = topics.TryGetId(topic.Name, out Uuid id);
-            var answered = new OffsetDeleteResponse.OffsetDeleteResponseTopic { Name = topic.Name };
-            response.Topics.Add(answered);
+            var topicResult = new OffsetDeleteResponse.OffsetDeleteResponseTopic { Name = topic.Name };
+            response.Topics.Add(topicResult);
             foreach (OffsetDeleteRequest.OffsetDeleteRequestPartition partition in topic.Partitions)
             {
                 ErrorCode error = !isTopic || !topics.HasPartition(id, partition.PartitionIndex)
                     ? ErrorCode.UnknownTopicOrPartition
                     : isSubscribed ? ErrorCode.GroupSubscribedToTopic : ErrorCode.None;
-                answered.Partitions.Add(new OffsetDeleteResponse.OffsetDeleteResponsePartition
+                topicResult.Partitions.Add(new OffsetDeleteResponse.OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = (short)error,

@@ -46,20 +46,20 @@ internal sealed class OffsetFetches(
         foreach (OffsetFetchRequest.OffsetFetchRequestTopics topic in request.Topics)
         {
             // Up to version 9, topics are requested by name.
-            var answered = NewTopic(topic.Name, topic.TopicId.IsZero ? IdOf(topic.Name) : topic.TopicId);
-            response.Topics.Add(answered);
+            var topicResult = NewTopic(topic.Name, topic.TopicId.IsZero ? IdOf(topic.Name) : topic.TopicId);
+            response.Topics.Add(topicResult);
             foreach (int partition in topic.PartitionIndexes)
             {
                 CommittedOffset? committed = exists
                     ? offsets.Find(request.GroupId, topic.Name, partition, epoch)
                     : null;
-                if (committed is { } found && !IsSameTopic(found.TopicId, answered.TopicId))
+                if (committed is { } found && !IsSameTopic(found.TopicId, topicResult.TopicId))
                 {
                     committed = null;
                 }
 
                 bool isUnstable = requireStable && transactional.IsPending(request.GroupId, topic.Name, partition);
-                answered.Partitions.Add(ResultOf(partition, committed, isUnstable));
+                topicResult.Partitions.Add(ResultOf(partition, committed, isUnstable));
             }
         }
 
@@ -69,26 +69,26 @@ internal sealed class OffsetFetches(
     private void FetchMore(
         OffsetWalk all, OffsetFetchResponse.OffsetFetchResponseGroup response, bool requireStable, long epoch)
     {
-        OffsetFetchResponse.OffsetFetchResponseTopics? answered = null;
+        OffsetFetchResponse.OffsetFetchResponseTopics? topicResult = null;
         foreach ((string topic, int partition, CommittedOffset committed) in all.Continue(offsets, epoch))
         {
-            if (answered?.Name != topic)
+            if (topicResult?.Name != topic)
             {
-                answered = NewTopic(topic, IdOf(topic));
+                topicResult = NewTopic(topic, IdOf(topic));
             }
 
-            if (!IsSameTopic(committed.TopicId, answered.TopicId))
+            if (!IsSameTopic(committed.TopicId, topicResult.TopicId))
             {
                 continue;
             }
 
-            if (answered.Partitions.Count == 0)
+            if (topicResult.Partitions.Count == 0)
             {
-                response.Topics.Add(answered);
+                response.Topics.Add(topicResult);
             }
 
             bool isUnstable = requireStable && transactional.IsPending(response.GroupId, topic, partition);
-            answered.Partitions.Add(ResultOf(partition, committed, isUnstable));
+            topicResult.Partitions.Add(ResultOf(partition, committed, isUnstable));
         }
     }
 

@@ -36,8 +36,8 @@ internal sealed class TransactionalCommits(
         foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic in request.Topics)
         {
             ErrorCode unknown = Resolve(topic, apiVersion, topics, out string name, out Uuid id);
-            var answered = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic { Name = name, TopicId = id };
-            response.Topics.Add(answered);
+            var topicResult = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic { Name = name, TopicId = id };
+            response.Topics.Add(topicResult);
             foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition partition in topic.Partitions)
             {
                 ErrorCode outcome = unknown != ErrorCode.None ? unknown
@@ -45,7 +45,7 @@ internal sealed class TransactionalCommits(
                     : partition.CommittedMetadata?.Length > options.OffsetMetadataBytesMax
                         ? ErrorCode.OffsetMetadataTooLarge
                         : ErrorCode.None;
-                answered.Partitions.Add(new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+                topicResult.Partitions.Add(new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = (short)outcome,
@@ -81,15 +81,15 @@ internal sealed class TransactionalCommits(
         var response = new TxnOffsetCommitResponse();
         foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic topic in request.Topics)
         {
-            var answered = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
+            var topicResult = new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
             };
-            response.Topics.Add(answered);
+            response.Topics.Add(topicResult);
             foreach (TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition partition in topic.Partitions)
             {
-                answered.Partitions.Add(new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+                topicResult.Partitions.Add(new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = (short)reported,

@@ -106,7 +106,7 @@ internal sealed class ShareOffsets(GroupDirectory groups, ICoordinatorTopics top
         AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic topic, ShareStateChange change)
     {
         bool exists = topics.TryGetId(topic.TopicName, out Uuid topicId);
-        var answered = new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
+        var topicResult = new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
         {
             TopicName = topic.TopicName,
             TopicId = topicId,
@@ -118,7 +118,7 @@ internal sealed class ShareOffsets(GroupDirectory groups, ICoordinatorTopics top
                     ? (ErrorCode.UnknownTopicOrPartition, NoSuchPartition)
                 : partition.StartOffset < -1 ? (ErrorCode.InvalidRequest, "The start offset cannot be less than -1.")
                 : (ErrorCode.None, null);
-            answered.Partitions.Add(
+            topicResult.Partitions.Add(
                 new() { PartitionIndex = partition.PartitionIndex, ErrorCode = (short)error, ErrorMessage = message });
             if (error == ErrorCode.None)
             {
@@ -127,6 +127,6 @@ internal sealed class ShareOffsets(GroupDirectory groups, ICoordinatorTopics top
             }
         }
 
-        return answered;
+        return topicResult;
     }
 }

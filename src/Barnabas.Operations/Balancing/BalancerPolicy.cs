@@ -59,12 +59,25 @@ internal sealed class BalancerPolicy(BalancerJournal journal)
     }
 
     /// <summary>During a round: why it should start no more moves; null if it may.</summary>
-    public string? Supervise(ClusterStatus cluster, BalancerSettings settings) =>
-        !TryObserve(cluster, settings) ? null
-        : _history.Interference.Time == cluster.Time ? _history.Interference.Reason
-        : _replaced.Length > 0 ? (_replaced.All(Journal.DownSince.ContainsKey) ? null : "the broker is back")
-        : _history.Instability.Time == cluster.Time ? _history.Instability.Reason
-        : null;
+    public string? Supervise(ClusterStatus cluster, BalancerSettings settings)
+    {
+        if (!TryObserve(cluster, settings))
+        {
+            return null;
+        }
+
+        if (_history.Interference.Time == cluster.Time)
+        {
+            return _history.Interference.Reason;
+        }
+
+        if (_replaced.Length > 0)
+        {
+            return _replaced.All(Journal.DownSince.ContainsKey) ? null : "the broker is back";
+        }
+
+        return _history.Instability.Time == cluster.Time ? _history.Instability.Reason : null;
+    }
 
     private static MovePlan PlanOf(IEnumerable<PlannedMove> moves, BalancerSettings settings) =>
         new([], [.. moves], [], [], settings.BytesPerSecond, 0)

@@ -67,7 +67,7 @@ public sealed partial class ReplicaFetcher(
         followed.Partition = partition;
         followed.Epoch = epoch;
         followed.Pause = TimeSpan.Zero;
-        GoOn(followed);
+        ResumeFetching(followed);
     }
 
     public void Leave(TopicIdPartition id)
@@ -306,7 +306,7 @@ public sealed partial class ReplicaFetcher(
         else
         {
             // The missing records have arrived in the meantime.
-            GoOn(asked.Followed);
+            ResumeFetching(asked.Followed);
         }
     }
 
@@ -319,7 +319,7 @@ public sealed partial class ReplicaFetcher(
 
         if (error == ErrorCode.None)
         {
-            GoOn(repair.Followed);
+            ResumeFetching(repair.Followed);
         }
         else
         {
@@ -414,7 +414,7 @@ public sealed partial class ReplicaFetcher(
         SessionEpoch = FetchSession.InitialEpoch;
     }
 
-    private void GoOn(FollowedPartition followed)
+    private void ResumeFetching(FollowedPartition followed)
     {
         followed.Step = FollowerStep.Fetching;
         List(followed);
@@ -499,7 +499,7 @@ public sealed partial class ReplicaFetcher(
                 _pausing.RemoveAt(_pausing.Count - 1);
                 if (!IsHeldBack(followed, now))
                 {
-                    GoOn(followed);
+                    ResumeFetching(followed);
                 }
             }
         }

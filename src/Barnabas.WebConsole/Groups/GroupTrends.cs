@@ -46,10 +46,22 @@ internal sealed class GroupTrends
         double? produced = time < Step ? null : (now.End - first.End) / time.TotalSeconds;
         double? gained = time < Step ? null : (first.Lag - now.Lag) / time.TotalSeconds;
         double? consumed = produced + gained;
-        return now.Lag == 0 ? new Trend("caught-up", consumed, produced, 0)
-            : gained > 0 ? new Trend("catching-up", consumed, produced, (long)Math.Ceiling(now.Lag / gained.Value))
-            : new Trend(
-                time < StallMin ? "unknown" : consumed > 0 ? "falling-behind" : "stalled", consumed, produced, null);
+        if (now.Lag == 0)
+        {
+            return new Trend("caught-up", consumed, produced, 0);
+        }
+
+        if (gained > 0)
+        {
+            return new Trend("catching-up", consumed, produced, (long)Math.Ceiling(now.Lag / gained.Value));
+        }
+
+        if (time < StallMin)
+        {
+            return new Trend("unknown", consumed, produced, null);
+        }
+
+        return new Trend(consumed > 0 ? "falling-behind" : "stalled", consumed, produced, null);
     }
 
     /// <param name="End">The sum of the end offsets.</param>

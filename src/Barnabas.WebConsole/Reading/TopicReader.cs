@@ -110,10 +110,20 @@ internal sealed class TopicReader
             {
                 skippedTo = 0;
                 long? next = await StepAsync(scanner, partition, new(probe, end), static (in _, in _) => false);
-                (low, high) = skippedTo == end ? (low, probe)
-                    : next is null ? (high, high)
-                    : next == probe ? (low, high)
-                    : (probe + 1, high);
+                if (skippedTo == end)
+                {
+                    // The probe is inside the gap.
+                    high = probe;
+                }
+                else if (next is null)
+                {
+                    // The partition cannot be read, so the search ends.
+                    low = high;
+                }
+                else if (next != probe)
+                {
+                    low = probe + 1;
+                }
             }
 
             if (high < end)

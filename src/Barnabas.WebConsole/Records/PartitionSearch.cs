@@ -44,9 +44,13 @@ internal sealed class PartitionSearch(int partition, OffsetRange range, bool isB
     public long NextTime => NeedsRead ? _readTo : _matches.Peek().Timestamp;
 
     /// <summary>The offset that separates the matches that were taken from all others.</summary>
-    public long Position => isBackward
-        ? HasMatch ? _matches.Peek().Offset + 1 : _unread.End
-        : HasMatch ? _matches.Peek().Offset : _unread.Start;
+    public long Position => (isBackward, HasMatch) switch
+    {
+        (true, true) => _matches.Peek().Offset + 1,
+        (true, false) => _unread.End,
+        (false, true) => _matches.Peek().Offset,
+        (false, false) => _unread.Start,
+    };
 
     public long Taken { get; private set; }
 

@@ -6,11 +6,19 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal readonly record struct SeenControllerEpoch(int Epoch, long Zxid)
 {
     /// <summary>Null if the znode is malformed.</summary>
-    public static SeenControllerEpoch? Of(Znode? node) => node is null ? default(SeenControllerEpoch)
-        : ControllerEpochZnode.Decode(node.Data).Value is { } value ? new SeenControllerEpoch(value.Epoch, node.Mzxid)
-        : null;
+    public static SeenControllerEpoch? Of(Znode? node)
+    {
+        if (node is null)
+        {
+            return default(SeenControllerEpoch);
+        }
 
-    /// <summary>Each election raises the epoch, so only a tool deletes the znode or writes it otherwise.</summary>
+        return ControllerEpochZnode.Decode(node.Data).Value is { } value
+            ? new SeenControllerEpoch(value.Epoch, node.Mzxid)
+            : null;
+    }
+
+    /// <summary>True if the znode was deleted, or written without a higher epoch. No election does that.</summary>
     public bool IsSetBackFrom(SeenControllerEpoch earlier) =>
         earlier.Zxid > 0 && Zxid != earlier.Zxid && Epoch <= earlier.Epoch;
 }

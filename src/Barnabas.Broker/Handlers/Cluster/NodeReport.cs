@@ -119,10 +119,17 @@ internal sealed class NodeReport(
                 return isWanted && request.Sees(Permission.Group(AccessOperation.Describe), group) ? group : null;
             }
 
-            return message.EventsOfGroup is not null ? null
-                : happened.Partitions.Length == 0 ? ""
-                : PartitionNames.Of(happened.Partitions.Where(IsShown)) is { Length: > 0 } names ? names
-                : null;
+            if (message.EventsOfGroup is not null)
+            {
+                return null;
+            }
+
+            if (happened.Partitions.Length == 0)
+            {
+                return "";
+            }
+
+            return PartitionNames.Of(happened.Partitions.Where(IsShown)) is { Length: > 0 } names ? names : null;
         }
 
         bool IsShown(TopicPartition partition)

@@ -25,7 +25,7 @@ internal sealed class FetchHandler(
     private const short FirstWithTopicIds = 13;
     private const sbyte ReadCommitted = 1;
 
-    /// <summary>A thousand partitions with long names; also limits those to be removed from a session.</summary>
+    /// <summary>Enough for a thousand partitions with long names. A larger request runs on the bulk mailbox.</summary>
     private const int BytesOfTurnMax = 128 * 1024;
 
     /// <summary>While a bulk request waits, its connection is not read from, and may have ended unnoticed.</summary>
@@ -135,21 +135,21 @@ internal sealed class FetchHandler(
         job.MaxBytes = Math.Min(Math.Max(0, reader.MaxBytes), limits.BytesMax);
         if (request.Connection.Quotas is { IsEmpty: false } quotas && reader.ReplicaId < 0)
         {
-            long most = quotas.LargestAmount(QuotaKind.Fetch, request.Context.Principal.Name, request.ClientId);
-            job.MaxBytes = (int)Math.Min(job.MaxBytes, most);
+            long quotaBytes = quotas.LargestAmount(QuotaKind.Fetch, request.Context.Principal.Name, request.ClientId);
+            job.MaxBytes = (int)Math.Min(job.MaxBytes, quotaBytes);
         }
 
         // A larger min.bytes could never be reached.
         job.MinBytes = Math.Min(reader.MinBytes, job.MaxBytes);
-        SessionReader who = ReaderOf(request, in reader);
-        job.Reader = Identify(request, in reader, who);
+        SessionReader fetcher = ReaderOf(request, in reader);
+        job.Reader = CreateReader(request, in reader, fetcher);
         if (session is not null)
         {
-            error = ContinueSession(request, job, session, ref reader, who);
+            error = ContinueSession(request, job, session, ref reader, fetcher);
         }
         else if (error == ErrorCode.None)
         {
-            BeginFull(request, job, ref reader, who);
+            BeginFullFetch(request, job, ref reader, fetcher);
         }
 
         if (error != ErrorCode.None)
@@ -158,7 +158,7 @@ internal sealed class FetchHandler(
             return;
         }
 
-        if (who.Follower is { } follower && !brokers.MayBeInSync(follower, who.BrokerEpoch))
+        if (fetcher.Follower is { } follower && !brokers.MayBeInSync(follower, fetcher.BrokerEpoch))
         {
             job.MaxWaitMs = Math.Min(job.MaxWaitMs, FencedWaitMs + (job.Count / PartitionsPerFencedWaitMs));
         }
@@ -167,20 +167,21 @@ internal sealed class FetchHandler(
     }
 
     /// <summary>Followers and consumers differ in how far they can read, and from which replicas.</summary>
-    private FetchReader Identify(Request request, scoped in FetchRequestReader reader, scoped in SessionReader who)
+    private FetchReader CreateReader(
+        Request request, scoped in FetchRequestReader reader, scoped in SessionReader fetcher)
     {
-        if (who.Follower is { } follower)
+        if (fetcher.Follower is { } follower)
         {
             return new FetchReader
             {
-                Isolation = who.Isolation,
-                Follower = new FetchingFollower(follower, who.BrokerEpoch, changes, quota),
+                Isolation = fetcher.Isolation,
+                Follower = new FetchingFollower(follower, fetcher.BrokerEpoch, changes, quota),
             };
         }
 
         return new FetchReader
         {
-            Isolation = who.Isolation,
+            Isolation = fetcher.Isolation,
             MayReadFromFollower = request.Version >= FirstWithRack,
             NearReplicas = limits.PrefersSameRack && !reader.RackId.IsEmpty
                 ? new ReadReplicas(brokers.Image, System.Text.Encoding.UTF8.GetString(reader.RackId))
@@ -188,7 +189,8 @@ internal sealed class FetchHandler(
         };
     }
 
-    private void BeginFull(Request request, FetchJob job, ref FetchRequestReader reader, scoped in SessionReader who)
+    private void BeginFullFetch(
+        Request request, FetchJob job, ref FetchRequestReader reader, scoped in SessionReader fetcher)
     {
         if (reader.SessionId != 0)
         {
@@ -198,7 +200,7 @@ internal sealed class FetchHandler(
         Collect(request, job, ref reader);
         if (reader.SessionEpoch == FetchSession.InitialEpoch && job.Count > 0)
         {
-            BeginSession(request, job, who);
+            BeginSession(request, job, fetcher);
         }
     }
 
@@ -237,7 +239,7 @@ internal sealed class FetchHandler(
     /// <summary>In a fetch any negative epoch means none.</summary>
     private static LeaderEpoch Epoch(int number) => number < 0 ? LeaderEpoch.None : new LeaderEpoch(number);
 
-    private void BeginSession(Request request, FetchJob job, in SessionReader who)
+    private void BeginSession(Request request, FetchJob job, in SessionReader fetcher)
     {
         FetchSession? session = sessions.TryCreate(
             job.Count,
@@ -251,7 +253,7 @@ internal sealed class FetchHandler(
 
         lock (session.Sync)
         {
-            session.Begin(who);
+            session.Begin(fetcher);
             foreach (ref FetchItem item in job.Items)
             {
                 item.Remembered = session.GetOrAdd(item.Key);
@@ -270,11 +272,15 @@ internal sealed class FetchHandler(
     }
 
     private ErrorCode ContinueSession(
-        Request request, FetchJob job, FetchSession session, ref FetchRequestReader reader, scoped in SessionReader who)
+        Request request,
+        FetchJob job,
+        FetchSession session,
+        ref FetchRequestReader reader,
+        scoped in SessionReader fetcher)
     {
         lock (session.Sync)
         {
-            session.Begin(who);
+            session.Begin(fetcher);
             UpdateSession(request, session, ref reader);
             if (session.Count > FetchRequestReader.PartitionsMax)
             {

@@ -30,9 +30,9 @@ internal sealed class PartitionEnds(ClusterView cluster, LocalTopics topics, Int
     public void ReadEpochEnds(
         LeaderEpoch epoch,
         IReadOnlyList<(TopicPartition Partition, Action<(ErrorCode Error, LeaderEpoch Epoch, Offset End)> Done)>
-            requested)
+            query)
         => SendRequest<(ErrorCode, LeaderEpoch, Offset), OffsetForLeaderEpochResponse>(
-            requested,
+            query,
             static error => (error, LeaderEpoch.None, Offset.None),
             partition =>
             {
@@ -86,7 +86,7 @@ internal sealed class PartitionEnds(ClusterView cluster, LocalTopics topics, Int
         where TResponse : class, IMessage<TResponse>, new()
     {
         MetadataImage image = cluster.Image;
-        Dictionary<BrokerId, Asked<T, TResponse>> remote = [];
+        Dictionary<BrokerId, LeaderQuery<T, TResponse>> remote = [];
         foreach ((TopicPartition id, Action<T> done) in partitions)
         {
             if (!image.Topics.TryGet(id.Topic, out TopicImage? topic)
@@ -106,19 +106,19 @@ internal sealed class PartitionEnds(ClusterView cluster, LocalTopics topics, Int
             }
             else
             {
-                remote.TryAdd(state.Leader, new Asked<T, TResponse>(results, failure(ErrorCode.NetworkException)));
+                remote.TryAdd(state.Leader, new(results, failure(ErrorCode.NetworkException)));
                 remote[state.Leader].Partitions.Add(id, done);
             }
         }
 
-        foreach ((BrokerId leader, Asked<T, TResponse> requested) in remote)
+        foreach ((BrokerId leader, LeaderQuery<T, TResponse> query) in remote)
         {
-            channels.Send(leader, request(requested.Partitions.Keys), requested);
+            channels.Send(leader, request(query.Partitions.Keys), query);
         }
     }
 
-    private sealed class Asked<T, TResponse>(Func<TResponse, IEnumerable<(TopicPartition, T)>> results, T unanswered)
-        : IReplyTo<TResponse?>
+    private sealed class LeaderQuery<T, TResponse>(
+        Func<TResponse, IEnumerable<(TopicPartition, T)>> results, T fallback) : IReplyTo<TResponse?>
         where TResponse : class
     {
         public Dictionary<TopicPartition, Action<T>> Partitions { get; } = [];
@@ -135,7 +135,7 @@ internal sealed class PartitionEnds(ClusterView cluster, LocalTopics topics, Int
 
             foreach (Action<T> done in Partitions.Values)
             {
-                done(unanswered);
+                done(fallback);
             }
         }
     }

@@ -12,10 +12,10 @@ namespace Barnabas.Broker;
 /// For all slices together. Afterwards none is submitted: the client may have given up, and sent something newer
 /// elsewhere.
 /// </param>
-internal abstract class SlicedRequest<TSlice, TAnswer>(Request request, Queue<TSlice> slices, TimeSpan timeout)
-    : WorkItem, IReplyTo<TAnswer>
+internal abstract class SlicedRequest<TSlice, TResult>(Request request, Queue<TSlice> slices, TimeSpan timeout)
+    : WorkItem, IReplyTo<TResult>
 {
-    private TAnswer _result = default!;
+    private TResult _result = default!;
 
     /// <summary>When the slice that is being handled has to end, too.</summary>
     protected MonotonicTime Deadline { get; } = request.Connection.Clock + timeout;
@@ -27,7 +27,7 @@ internal abstract class SlicedRequest<TSlice, TAnswer>(Request request, Queue<TS
 
     public void Start() => Submit(slices.Dequeue());
 
-    public void Reply(TAnswer result)
+    public void Reply(TResult result)
     {
         _result = result;
         request.Mailbox.Post(this);
@@ -52,7 +52,7 @@ internal abstract class SlicedRequest<TSlice, TAnswer>(Request request, Queue<TS
     /// <summary>
     /// Adds the coordinator's answer to the response. Returns the error if the slice has failed as a whole.
     /// </summary>
-    protected abstract ErrorCode Add(TAnswer result);
+    protected abstract ErrorCode Add(TResult result);
 
     /// <summary>Adds a slice that is not submitted to the response.</summary>
     protected abstract void Refuse(TSlice slice, ErrorCode error);

@@ -23,14 +23,14 @@ internal sealed class DelayedDeleteRecords : WorkItem, IParkedRequest
     public DelayedDeleteRecords(
         Request request,
         DeleteRecordsResponse response,
-        IEnumerable<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer)> deleted,
+        IEnumerable<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Result)> deleted,
         TimeSpan timeout)
     {
         _request = request;
         _response = response;
         _timeout = timeout;
         _deadline = new DeadlineTimer(this);
-        _pending = [.. deleted.Select(item => new Waiter(this, item.Partition, item.Answer))];
+        _pending = [.. deleted.Select(item => new Waiter(this, item.Partition, item.Result))];
     }
 
     public override void Run()

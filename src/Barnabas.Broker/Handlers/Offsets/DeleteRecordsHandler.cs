@@ -24,7 +24,7 @@ internal sealed class DeleteRecordsHandler(
 
     private DeleteRecordsResponse BuildResponse(
         DeleteRecordsRequest message,
-        List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer)> deleted)
+        List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Result)> deleted)
     {
         DeleteRecordsResponse response = new();
         HashSet<string> changed = new(StringComparer.Ordinal);
@@ -97,7 +97,7 @@ internal sealed class DeleteRecordsHandler(
     {
         public override void Run()
         {
-            List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer)> deleted = [];
+            List<(Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Result)> deleted = [];
             DeleteRecordsResponse response = handler.BuildResponse(message, deleted);
             TimeSpan timeout = TimeSpan.FromMilliseconds(Math.Max(0, message.TimeoutMs));
             request.Workspace.Reactor.Post(new DelayedDeleteRecords(request, response, deleted, timeout));

@@ -30,9 +30,9 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
     {
         bool acknowledges = message.Topics.Exists(static topic =>
             topic.Partitions.Exists(static partition => partition.AcknowledgementBatches.Count > 0));
-        if (FaultOf(message, acknowledges) is { } fault)
+        if (Validate(message, acknowledges) is { } problem)
         {
-            request.Reply(Refusal(ErrorCode.InvalidRequest, fault));
+            request.Reply(Refusal(ErrorCode.InvalidRequest, problem));
             return;
         }
 
@@ -62,7 +62,7 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
         job.Start(fetches ? TermsOf(request, message, session, wait) : null);
     }
 
-    private static string? FaultOf(ShareFetchRequest message, bool acknowledges) => message switch
+    private static string? Validate(ShareFetchRequest message, bool acknowledges) => message switch
     {
         { IsRenewAck: true } and not { MaxBytes: 0, MinBytes: 0, MaxRecords: 0, MaxWaitMs: 0 } =>
             "maxBytes, minBytes, maxRecords and maxWaitMs must be set to 0 if isRenewAck is true.",
@@ -136,8 +136,8 @@ internal sealed class ShareFetchHandler(GroupSupport support, Lazy<ShareServices
         int bytesMax = Math.Min(message.MaxBytes, Services.BytesMax);
         if (request.Connection.Quotas is { IsEmpty: false } quotas)
         {
-            long most = quotas.LargestAmount(QuotaKind.Fetch, request.Context.Principal.Name, request.ClientId);
-            bytesMax = (int)Math.Min(bytesMax, most);
+            long quotaBytes = quotas.LargestAmount(QuotaKind.Fetch, request.Context.Principal.Name, request.ClientId);
+            bytesMax = (int)Math.Min(bytesMax, quotaBytes);
         }
 
         return new ShareFetchTerms(

@@ -18,7 +18,7 @@ internal sealed class ActiveController(
     IConfigValidation configs,
     NodeSeams seams,
     BootstrapMetadata bootstrap,
-    RoomWatch room,
+    FullDiskWatch fullDisk,
     CommandInbox inbox,
     VoterAdministration voters)
 {
@@ -64,16 +64,16 @@ internal sealed class ActiveController(
                 return inbox.IsEmpty ? NextTick : default;
             }
 
-            return _lacksSpaceToActivate && room.RetryAt is { } retryAt ? retryAt : MonotonicTime.Never;
+            return _lacksSpaceToActivate && fullDisk.RetryAt is { } retryAt ? retryAt : MonotonicTime.Never;
         }
     }
 
-    private MonotonicTime NextTick => room.RetryAt ?? _core.NextDeadline();
+    private MonotonicTime NextTick => fullDisk.RetryAt ?? _core.NextDeadline();
 
     /// <summary>Becomes active if this node leads, executes waiting commands and does periodic work.</summary>
     public void Turn(QuorumReplica replica, MonotonicTime now)
     {
-        if (replica.IsLeader && room.IsFullFor(FullDiskMax, now) && CanBeReplaced(replica.Core, now))
+        if (replica.IsLeader && fullDisk.IsFullFor(FullDiskMax, now) && CanBeReplaced(replica.Core, now))
         {
             replica.Resign();
         }
@@ -180,7 +180,7 @@ internal sealed class ActiveController(
 
         if (now >= NextTick)
         {
-            room.PutOff(now);
+            fullDisk.PostponeRetry(now);
             // One kind of work per tick, because each may require the next.
             ControllerStep tick;
             do
@@ -202,7 +202,7 @@ internal sealed class ActiveController(
         }
         catch (DiskException full) when (full.IsTransient)
         {
-            room.OnDiskFull(full.Message, now);
+            fullDisk.OnDiskFull(full.Message, now);
             command.Fail(ErrorCode.KafkaStorageError, full.Message);
             return;
         }

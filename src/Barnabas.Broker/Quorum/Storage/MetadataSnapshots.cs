@@ -16,7 +16,7 @@ internal sealed class MetadataSnapshots(
     MetadataQuorumOptions options, NodeSeams seams, QuorumReplica replica, IMailbox files, Action<Action> onMailbox)
 {
     /// <summary>The interval of retries when the disk is full: a snapshot is large and never urgent.</summary>
-    private static readonly TimeSpan RoomRetryInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FullDiskRetryInterval = TimeSpan.FromMinutes(1);
 
     private readonly MetadataLog _log = replica.Log;
     // Counts from now, unless there is no snapshot at all.
@@ -56,7 +56,7 @@ internal sealed class MetadataSnapshots(
         if (!isWritten)
         {
             // Until then the log still contains everything; it is only longer than necessary.
-            _notBefore = replica.Now + RoomRetryInterval;
+            _notBefore = replica.Now + FullDiskRetryInterval;
             return;
         }
 

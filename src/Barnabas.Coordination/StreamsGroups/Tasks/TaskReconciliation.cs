@@ -15,11 +15,21 @@ internal sealed record TaskReconciliation(StreamsMemberChange Change, int Target
 {
     private StreamsMember Member => Change.After;
 
-    public StreamsMember Advance() =>
-        Member.IsReconciledTo(TargetEpoch) ? Member
-        : Member.State != MemberState.UnrevokedPartitions ? Next(Member.Epoch)
-        : Member.PendingRevocation.Items.Any(MayOwn) ? Member
-        : Next(Member.Epoch + 1);
+    public StreamsMember Advance()
+    {
+        if (Member.IsReconciledTo(TargetEpoch))
+        {
+            return Member;
+        }
+
+        if (Member.State != MemberState.UnrevokedPartitions)
+        {
+            return Next(Member.Epoch);
+        }
+
+        bool isStillRevoking = Member.PendingRevocation.Items.Any(MayOwn);
+        return isStillRevoking ? Member : Next(Member.Epoch + 1);
+    }
 
     private bool MayOwn(AssignedTask task) => Change.Owned?.Contains(task) ?? true;
 

@@ -5,7 +5,7 @@ namespace Barnabas.Broker;
 /// <summary>
 /// Tracks whether the disk of the metadata log is full, and reports each change once. On the quorum's mailbox.
 /// </summary>
-internal sealed class RoomWatch
+internal sealed class FullDiskWatch
 {
     private MonotonicTime _fullSince;
 
@@ -23,16 +23,16 @@ internal sealed class RoomWatch
             Changed?.Invoke(reason);
         }
 
-        RetryAt = now + QuorumReplica.RoomRetryInterval;
+        RetryAt = now + QuorumReplica.FullDiskRetryInterval;
     }
 
     public bool IsFullFor(TimeSpan time, MonotonicTime now) => RetryAt is not null && now - _fullSince >= time;
 
     /// <summary>A retry begins; unless it succeeds, the next one follows after the interval.</summary>
-    public void PutOff(MonotonicTime now) =>
-        RetryAt = RetryAt is null ? null : now + QuorumReplica.RoomRetryInterval;
+    public void PostponeRetry(MonotonicTime now) =>
+        RetryAt = RetryAt is null ? null : now + QuorumReplica.FullDiskRetryInterval;
 
-    public void OnRoom()
+    public void OnSpaceAvailable()
     {
         if (RetryAt is not null)
         {
