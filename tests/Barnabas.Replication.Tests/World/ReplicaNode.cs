@@ -58,7 +58,7 @@ internal sealed class ReplicaNode(int id, ulong seed)
             _disk.SyncDirectory("/");
         }
 
-        CompressionCodecs codecs = new();
+        CompressionCodecs codecs = new(new GzipCodec());
         RecordScratchPool scratch = new(1);
         LogServices services = new(_disk, random, new RecordBatchValidator(codecs, scratch), codecs, scratch);
         _directories = LogDirectories.Open(new LogDirectoriesOptions([Root], Id.Value), services);

@@ -170,6 +170,46 @@ public class TreeWritesTests
         _rig.Until(() => problem is not null);
     }
 
+#pragma warning disable CS0618 // Programs for an earlier release use these, and must still work.
+    [Fact]
+    public void The_obsolete_write_of_fixed_records_is_repeated_after_a_conflict()
+    {
+        int attempts = 0;
+        Store.LoseRequest = _ =>
+        {
+            if (++attempts == 1)
+            {
+                Store.Put(User, Store.Get(User)!.Text!.Replace("9000000000", "77"));
+            }
+
+            return false;
+        };
+        IRecordMessage quota = new ClientQuotaKey([new("user", "zöe/a b")], "request_percentage").ToRecord(50).Message;
+
+        ErrorCode error = Await<ErrorCode>(done => EntityWriter.Write(
+            _client.Calls, SampleTrees.Encoder(), MetadataImage.Empty, [quota], (result, _) => done(result)));
+
+        Assert.Equal((ErrorCode.None, 2), (error, attempts));
+        Assert.Contains("\"producer_byte_rate\":\"77\",\"request_percentage\":\"50.0\"", Store.Get(User)!.Text);
+        Assert.Single(Store.Children(ZnodePaths.ConfigChanges));
+    }
+
+    [Fact]
+    public void The_obsolete_release_is_one_multi_that_also_removes_stale_requests()
+    {
+        const string Deletion = ZnodePaths.DeleteTopics + "/prices";
+        Store.Put(ZnodePaths.Controller, new ControllerZnode(new(3000), 0, 1).Encode(), ZnodeMode.Persistent);
+        Store.Put(ZnodePaths.Migration, new MigrationZnode(3000, 1, 10, 1).Encode(), ZnodeMode.Persistent);
+        Store.Put(Deletion, null);
+        ZnodeTree tree = Read();
+
+        Assert.Null(Run([ControllerHandover.Release(tree, TreeContents.Of(tree, SampleTrees.Encoder()))]));
+
+        Assert.Equal("7", Store.Get(ZnodePaths.ControllerEpoch)!.Text);
+        Assert.Empty(Store.Paths.Intersect([ZnodePaths.Controller, ZnodePaths.Migration, Deletion]));
+    }
+#pragma warning restore CS0618
+
     private static MetadataImage With(MetadataImage image, IRecordMessage[] records)
     {
         MetadataDelta delta = new(image);
