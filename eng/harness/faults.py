@@ -41,6 +41,8 @@ class Faults:
             if self.random.random() < 0.7:
                 self.cluster.wait_in_sync()
         self.cluster.wait_in_sync()
+        # The replicas can be in sync although a controller has crashed.
+        self.cluster.check_running()
 
     def told(self) -> str:
         return ", ".join(f"{count} x {name.replace('_', ' ')}" for name, count in sorted(self.counts.items()))

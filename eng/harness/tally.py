@@ -30,6 +30,9 @@ class Tally:
 
     def finish(self) -> int:
         """Prints the last line and returns the exit code."""
+        if self.passed + self.failed + self.skipped == 0:
+            print("WRONG no leg has run; is a name misspelled?")
+            self.failed += 1
         if self.failed:
             print(f"      kept: {self.folder}")
         else:

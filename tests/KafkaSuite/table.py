@@ -31,6 +31,12 @@ def read_known():
     return {(row[0], row[1]): row[2] for row in rows}
 
 
+def was_cut_short(folder):
+    """The class reached its time limit, or its JVM crashed. The tests that never started leave no row."""
+    with open(os.path.join(folder, "summary.txt"), encoding="utf-8") as file:
+        return re.search(r" (TIMEOUT|rc=\d+)$", file.read(), re.M) is not None
+
+
 def read_results(folder):
     """One (class, method, invocation, result, message) per test, in the order of the run."""
     results = []
@@ -52,6 +58,8 @@ def read_results(folder):
         results += [key + outcome for key, outcome in ended.items()]
         if not ended:
             results.append((class_of_folder, "", "", "FAILED", "no test of the class ran"))
+        elif was_cut_short(os.path.dirname(path)):
+            results.append((class_of_folder, "", "", "FAILED", "the class was stopped before all of its tests ran"))
     return results
 
 
