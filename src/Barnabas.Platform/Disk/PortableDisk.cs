@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Platform;
 
@@ -12,9 +13,6 @@ public sealed class PortableDisk : IDisk
 
     /// <summary>The pauses double up to this one, so a file may be in use for about two seconds.</summary>
     private const int PauseMaxMs = 1024;
-
-    /// <summary>EWOULDBLOCK of macOS and the BSDs.</summary>
-    private const int WouldBlock = 35;
 
     public IDiskFile Open(string path, FileOpening opening)
     {
@@ -38,9 +36,14 @@ public sealed class PortableDisk : IDisk
 
     public void DeleteFile(string path) => Change("deleting", path, static name =>
     {
-        if (File.Exists(name))
+        try
         {
+            // Without asking first: File.Exists is also false when the disk fails.
             File.Delete(name);
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // Then the file does not exist either.
         }
     });
 
@@ -54,7 +57,11 @@ public sealed class PortableDisk : IDisk
 
     public void Rename(string from, string to) => Change("rename", from, name =>
     {
-        if (Directory.Exists(name))
+        if (!OperatingSystem.IsWindows())
+        {
+            UnixFiles.Rename(name, to);
+        }
+        else if (Directory.Exists(name))
         {
             Directory.Move(name, SystemPath(to));
         }
@@ -87,19 +94,22 @@ public sealed class PortableDisk : IDisk
             return new LinuxDisk().TryLock(path);
         }
 
-        return Call("locking", Path.Combine(path, PortableLock.FileName), name =>
+        return Call("locking", Path.Combine(path, PortableLock.FileName), TryOpenExclusively) is { } file
+            ? new PortableLock(this, path, file)
+            : null;
+    }
+
+    private static SafeFileHandle? TryOpenExclusively(string name)
+    {
+        try
         {
-            try
-            {
-                return new PortableLock(
-                    this, path, File.OpenHandle(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
-            }
-            catch (IOException held) when (
-                held.HResult is WindowsFiles.SharingViolation or WouldBlock or Errno.TryAgain)
-            {
-                return null;
-            }
-        });
+            SafeFileHandle file = File.OpenHandle(name, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return OperatingSystem.IsWindows() ? file : UnixFiles.LockOrClose(file, name);
+        }
+        catch (IOException failure) when (DiskFailure.IsLocked(failure))
+        {
+            return null;
+        }
     }
 
     private static string SystemPath(string path) => OperatingSystem.IsWindows() ? WindowsFiles.Extend(path) : path;
@@ -124,7 +134,9 @@ public sealed class PortableDisk : IDisk
             }
             catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
             {
-                if (!OperatingSystem.IsWindows() || !WindowsFiles.MayBeInUse(failure) || pauseMs > PauseMaxMs)
+                bool mayBeInUse =
+                    OperatingSystem.IsWindows() ? WindowsFiles.MayBeInUse(failure) : DiskFailure.IsLocked(failure);
+                if (!mayBeInUse || pauseMs > PauseMaxMs)
                 {
                     throw DiskFailure.FromException(failure, action, path);
                 }

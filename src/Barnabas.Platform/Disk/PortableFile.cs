@@ -8,7 +8,20 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
 {
     public string Path { get; } = path;
 
-    public long Length => RandomAccess.GetLength(handle);
+    public long Length
+    {
+        get
+        {
+            try
+            {
+                return RandomAccess.GetLength(handle);
+            }
+            catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
+            {
+                throw DiskFailure.FromException(failure, "asking for the length", Path);
+            }
+        }
+    }
 
     public int Read(Span<byte> destination, long position)
     {
@@ -44,6 +57,10 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
         {
             throw DiskFailure.FromException(failure, "write", Path);
         }
+        catch (ArgumentOutOfRangeException) when (position >= 0)
+        {
+            throw TooLarge("write");
+        }
     }
 
     public void SetLength(long length)
@@ -56,6 +73,10 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
         {
             throw DiskFailure.FromException(failure, "setting the length", Path);
         }
+        catch (ArgumentOutOfRangeException) when (length >= 0)
+        {
+            throw TooLarge("setting the length");
+        }
     }
 
     public void Reserve(long length)
@@ -64,19 +85,13 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
 
     public void Sync()
     {
-        if (!OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsFiles.Sync(handle, Path);
+        }
+        else
         {
             UnixFiles.Sync(handle, Path);
-            return;
-        }
-
-        try
-        {
-            RandomAccess.FlushToDisk(handle);
-        }
-        catch (Exception failure) when (DiskFailure.IsOfFileSystem(failure))
-        {
-            throw DiskFailure.FromException(failure, "sync", Path);
         }
     }
 
@@ -87,4 +102,7 @@ internal sealed class PortableFile(string path, SafeFileHandle handle) : IDiskFi
     public bool IsResident(long position, int count) => true;
 
     public void Dispose() => handle.Dispose();
+
+    /// <summary>The class library reports EFBIG as a wrong argument.</summary>
+    private DiskException TooLarge(string action) => new(DiskError.NoSpace, Path, $"{action} failed: File too large");
 }

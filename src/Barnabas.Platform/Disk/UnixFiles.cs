@@ -4,8 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Barnabas.Platform;
 
 /// <summary>
-/// Syncs on macOS, Alpine and other Unix systems. <see cref="RandomAccess.FlushToDisk"/> will not do: there, .NET 10
-/// reports a failed <c>fsync</c> as a success.
+/// The calls whose errors the class library hides on macOS, Alpine and other Unix systems.
 /// </summary>
 internal static partial class UnixFiles
 {
@@ -16,6 +15,13 @@ internal static partial class UnixFiles
     private const int NoSuchControl = 25;
     private const int NotSupportedOnMac = 45;
 
+    // LOCK_EX and LOCK_NB.
+    private const int ExclusiveNow = 2 | 4;
+
+    /// <summary>EWOULDBLOCK.</summary>
+    public static int WouldBlock => OperatingSystem.IsLinux() ? Errno.TryAgain : 35;
+
+    /// <summary>In .NET 10, <see cref="RandomAccess.FlushToDisk"/> takes a failed <c>fsync</c> for a success.</summary>
     public static void Sync(SafeFileHandle file, string path)
     {
         if (TrySync(file) is not 0 and var error)
@@ -36,6 +42,35 @@ internal static partial class UnixFiles
         {
             throw DiskFailure.FromErrno(error, "fsync", path);
         }
+    }
+
+    /// <summary>
+    /// The class library reports a source that it cannot examine as missing, and moves a file to another file system by
+    /// a copy that it does not sync.
+    /// </summary>
+    public static void Rename(string from, string to)
+    {
+        if (Libc.Rename(from, to) < 0)
+        {
+            throw DiskFailure.FromErrno(Errno.Last, "rename", from);
+        }
+    }
+
+    /// <summary>
+    /// <see cref="FileShare.None"/> ignores a failure to lock, and does nothing with
+    /// <c>System.IO.DisableFileLocking</c>.
+    /// </summary>
+    /// <returns>The file, or null if it is locked already.</returns>
+    public static SafeFileHandle? LockOrClose(SafeFileHandle file, string path)
+    {
+        if (LockFile(file, ExclusiveNow) == 0)
+        {
+            return file;
+        }
+
+        int error = Errno.Last;
+        file.Dispose();
+        return error == WouldBlock ? null : throw DiskFailure.FromErrno(error, "locking", path);
     }
 
     /// <returns>The error number, or 0.</returns>
@@ -61,4 +96,7 @@ internal static partial class UnixFiles
     // Without a variadic argument, which Apple's arm64 would expect on the stack.
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle file, int command);
+
+    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
+    private static partial int LockFile(SafeFileHandle file, int operation);
 }

@@ -38,6 +38,19 @@ internal static partial class WindowsFiles
     public static bool MayBeInUse(Exception failure) =>
         failure.HResult is AccessDenied or SharingViolation or DirectoryNotEmpty;
 
+    /// <summary>
+    /// Fails for a file that is open only for reading, where <see cref="RandomAccess.FlushToDisk"/> does nothing.
+    /// </summary>
+    public static void Sync(SafeFileHandle file, string path)
+    {
+        if (FlushFileBuffers(file) == 0)
+        {
+            int error = Marshal.GetLastPInvokeError();
+            throw DiskFailure.FromException(
+                new IOException(Marshal.GetPInvokeErrorMessage(error), Win32Error | error), "sync", path);
+        }
+    }
+
     /// <summary>Does nothing on file systems that cannot do it, or without the right to write there.</summary>
     public static void SyncDirectory(string path)
     {
