@@ -9,7 +9,14 @@ internal static class PrivateFile
     public static void Write(string path, bool replaces, Action<Stream> write)
     {
         string partial = $"{path}.{Path.GetRandomFileName()}.tmp";
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        FileStreamOptions options = new()
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            // On Unix, the flush does not report a failed fsync.
+            Options = FileOptions.WriteThrough,
+            BufferSize = 1024 * 1024,
+        };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = Mode;

@@ -169,7 +169,9 @@ public sealed class SecureSetup(string folder)
     private static void Write(string path, string content, bool isSecret = true)
     {
         string temporary = $"{path}.tmp";
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        // Written through, because on Unix the flush does not report a failed fsync.
+        FileStreamOptions options =
+            new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, Options = FileOptions.WriteThrough };
         if (isSecret && !OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
