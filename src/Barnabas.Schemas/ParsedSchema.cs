@@ -59,6 +59,14 @@ public abstract class ParsedSchema
         };
     }
 
+    /// <summary>
+    /// A check for new Protobuf schemas. Parsing omits it, so that stored schemas stay usable whoever accepted them.
+    /// </summary>
+    /// <exception cref="InvalidSchemaException">The schema and its imports define a name twice.</exception>
+    public virtual void RequireUniqueNames(WorkBudget budget)
+    {
+    }
+
     /// <summary>Why this schema cannot read all data of <paramref name="writer"/>; empty if it can.</summary>
     /// <exception cref="InvalidSchemaException">The check exceeds a limit.</exception>
     public IReadOnlyList<string> ProblemsReading(ParsedSchema writer, WorkBudget? budget = null)

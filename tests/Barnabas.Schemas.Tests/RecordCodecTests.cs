@@ -269,8 +269,14 @@ public class RecordCodecTests
         RecordCodec codec = open.With(counting);
         byte[] data = Encode(codec, "{'a':7}", "O.A");
         Assert.Equal((hex, "{'a':7}", null), (Convert.ToHexString(data), Decode(codec, data), codec.AmbiguityOf(data)));
+        Assert.Contains("O.A", open.NamesOf(data, budget: null));
         Assert.Contains("no message O.KEntry", Refusal(() => Encode(codec, "{}", "O.KEntry")));
     }
+
+    [Fact]
+    public void The_escapes_of_a_json_name_are_read() => Assert.Equal(
+        "{'abc':1}",
+        Decode(Samples.Codec(Protobuf, @"message M { optional int32 f = 1 [json_name = 'a\x62' 'c']; }"), [0, 8, 1]));
 
     [Fact]
     public void A_schema_that_is_stored_as_a_descriptor_reads_records()

@@ -109,6 +109,7 @@ internal sealed class Candidate
     /// <summary>Why it cannot follow these versions, which are in ascending order; empty if it can.</summary>
     public IReadOnlyList<string> ProblemsWith(IEnumerable<SchemaVersion> versions)
     {
+        RequireValid().RequireUniqueNames(_loader.Budget);
         if (Config.Text("compatibilityGroup") is { Length: > 0 } group)
         {
             versions = versions.Where(version =>

@@ -30,8 +30,7 @@ public abstract class RecordCodec
         {
             // Only the grammar is required, so that the schemas of any registry can be read.
             ProtoMessages messages = new(budget);
-            return new ProtobufCodec(
-                Load<ProtoFile>(schema, find, (candidate, _) => messages.Add(candidate.Text)), messages);
+            return new ProtobufCodec(Load<ProtoFile>(schema, find, messages.Add), messages);
         }
 
         ParsedSchema parsed = Load<ParsedSchema>(schema, find, (candidate, imports) => ParsedSchema.Parse(

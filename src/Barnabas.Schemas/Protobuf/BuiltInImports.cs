@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Barnabas.Schemas;
 
 /// <summary>The files that a schema may import without a reference. Most are known by names only.</summary>
@@ -66,14 +68,20 @@ internal static class BuiltInImports
     private static readonly Lazy<ProtoNames> OfDescriptor = new(static () => Parse(Descriptor));
     private static readonly Lazy<ProtoNames> OfMeta = new(static () => Parse(Meta));
 
+    /// <summary>A file that is imported in two ways must have the same types in both.</summary>
+    private static readonly ConcurrentDictionary<string, ProtoNames> OfOthers = new();
+
+    /// <summary>Clients have one file under two names.</summary>
+    public static string CanonicalPath(string path) =>
+        path == "confluent/types/decimal.proto" ? "confluent/type/decimal.proto" : path;
+
     /// <param name="kind">File, Message, Field and so on.</param>
     public static ProtoType OptionsOf(string kind) => OfDescriptor.Value.Types[$".google.protobuf.{kind}Options"];
 
     /// <summary>Null if the file is not built in.</summary>
     public static ProtoNames? NamesOf(string path)
     {
-        // Clients have this file under both names.
-        if (TypesOf(path == "confluent/types/decimal.proto" ? "confluent/type/decimal.proto" : path) is not { } types)
+        if (TypesOf(CanonicalPath(path)) is not { } types)
         {
             return path == "google/protobuf/descriptor.proto" ? OfDescriptor.Value
                 : path == "confluent/meta.proto" ? OfMeta.Value
@@ -82,7 +90,7 @@ internal static class BuiltInImports
 
         ProtoNames names = new(new WorkBudget());
         types.ToList().ForEach(type => names.Types.Add(type.FullName, type));
-        return names;
+        return OfOthers.GetOrAdd(CanonicalPath(path), names);
     }
 
     private static ProtoNames Parse(string text) => new ProtobufSchema(text, [], new WorkBudget()).Exported;

@@ -9,6 +9,9 @@ internal sealed class ProtoNames(WorkBudget budget)
 
     public Dictionary<string, Extension> Extensions { get; } = [];
 
+    /// <summary>A name was included with different definitions, of which the first counts.</summary>
+    public bool DependsOnOrder { get; private set; }
+
     public ProtoType? FindType(string name, string scope) => Find(Types, name, scope);
 
     public Extension? FindExtension(string name, string scope) => Find(Extensions, name, scope);
@@ -21,13 +24,13 @@ internal sealed class ProtoNames(WorkBudget budget)
         foreach ((string name, ProtoType type) in other.Types)
         {
             budget.Spend(WorkBudget.NodeSteps + name.Length);
-            Types.TryAdd(name, type);
+            DependsOnOrder |= !Types.TryAdd(name, type) && Types[name] != type;
         }
 
         foreach ((string name, Extension extension) in other.Extensions)
         {
             budget.Spend(WorkBudget.NodeSteps + name.Length);
-            Extensions.TryAdd(name, extension);
+            DependsOnOrder |= !Extensions.TryAdd(name, extension) && Extensions[name] != extension;
         }
     }
 

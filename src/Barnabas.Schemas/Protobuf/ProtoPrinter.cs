@@ -20,7 +20,9 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoNames? names)
             Line($"package {file.Root.FullName[1..]};");
         }
 
-        Lines(file.Imports.Select(static import => $"import {import.Modifier}{Quote(import.Path)};"));
+        Lines(
+            file.Imports.Select(static import => $"import {import.Modifier}{Quote(import.Path)};"),
+            keepsOrder: names is { DependsOnOrder: true });
         WriteBody(file.Root, "File");
         file.Services.ForEach(service => Block($"service {service.Name}", () => WriteService(service)));
         return _text.ToString();
@@ -140,10 +142,10 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoNames? names)
         Line("}");
     }
 
-    /// <summary>Lines whose order has no meaning.</summary>
-    private void Lines(IEnumerable<string> lines)
+    /// <summary>The normal form sorts them, unless their order has a meaning.</summary>
+    private void Lines(IEnumerable<string> lines, bool keepsOrder = false)
     {
-        foreach (string line in names is null ? lines : lines.Order(StringComparer.Ordinal))
+        foreach (string line in names is null || keepsOrder ? lines : lines.Order(StringComparer.Ordinal))
         {
             Line(line);
         }

@@ -13,16 +13,14 @@ internal sealed class ProtobufSchema : ParsedSchema
         : base(imports)
     {
         _file = ProtoFile.Parse(text, budget);
-        (_visible, Exported) = (new ProtoNames(budget), new ProtoNames(budget));
-        List<ProtoType> own = [.. _file.Root.Descendants()];
-        if (own.Find(type => !Exported.Types.TryAdd(type.FullName, type)) is { } twice)
+        ProtoFileNames names = new(_file, path => FindImport(path, budget)?.Exported, budget);
+        if (names.Problem is { } problem)
         {
-            throw new InvalidSchemaException($"the type {twice.FullName} is defined twice");
+            throw new InvalidSchemaException(problem);
         }
 
-        _visible.Include(Exported);
-        _file.Imports.ForEach(Include);
-        own.Add(_file.Root);
+        (_visible, Exported) = (names.Visible, names.Exported);
+        List<ProtoType> own = [.. _file.Root.Descendants(), _file.Root];
         own.ForEach(Check);
         Numbering = NumberingOf(own);
         if (Numbering != "")
@@ -52,6 +50,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     /// <summary>The own names and those of public imports.</summary>
     public ProtoNames Exported { get; }
 
+    public ProtoFile File => _file;
+
     /// <summary>Reads a .proto file or a descriptor in base64.</summary>
     public static ProtobufSchema Read(string text, IReadOnlyList<SchemaImport> imports, WorkBudget budget)
     {
@@ -65,6 +65,15 @@ internal sealed class ProtobufSchema : ParsedSchema
 
         ProtobufSchema With(ProtoNames names) => new(ProtoFile.TextOfDescriptor(text, names), imports, budget);
     }
+
+    /// <summary>The reference with this name, or null.</summary>
+    public ProtobufSchema? FindImport(string path, WorkBudget budget)
+    {
+        budget.Spend(Imports.Count + 1L);
+        return Imports.FirstOrDefault(candidate => candidate.Name == path)?.Schema as ProtobufSchema;
+    }
+
+    public override void RequireUniqueNames(WorkBudget budget) => new ProtoNameConflicts(budget).Check(this);
 
     private protected override string Print(bool normalize) =>
         (normalize ? null : _unfolded?.Text) ?? new ProtoPrinter(_file, normalize ? _visible : null).Print();
@@ -118,20 +127,6 @@ internal sealed class ProtobufSchema : ParsedSchema
         }
 
         type.Types.RemoveAll(folded.Contains);
-    }
-
-    private void Include(ProtoFile.Import import)
-    {
-        _visible.Budget.Spend(Imports.Count);
-        ProtoNames names =
-            (Imports.FirstOrDefault(candidate => candidate.Name == import.Path)?.Schema as ProtobufSchema)?.Exported
-            ?? BuiltInImports.NamesOf(import.Path)
-            ?? throw new InvalidSchemaException($"the import {import.Path} is not among the references");
-        _visible.Include(names);
-        if (import.Modifier == "public ")
-        {
-            Exported.Include(names);
-        }
     }
 
     private void Check(ProtoType type)

@@ -43,6 +43,7 @@ internal sealed class MessageCandidates(ProtoFile file, MapEntryCounting? counti
     {
         public void AddCandidates(long index, List<ProtoType> found)
         {
+            int first = found.Count;
             ProtoType? literal = (ulong)index < (ulong)Indexed.Length ? Indexed[index] : null;
             if (literal is { IsMapEntry: false })
             {
@@ -55,6 +56,13 @@ internal sealed class MessageCandidates(ProtoFile file, MapEntryCounting? counti
                 {
                     found.Add(Messages[at]);
                 }
+            }
+
+            // A text can have both declared entry types and map fields, and Go counts them all.
+            if (Maps > 0 && Messages.Length > 0 && (ulong)(index - Maps) < (ulong)Indexed.Length
+                && Indexed[index - Maps] is { IsMapEntry: false } shifted && found.IndexOf(shifted, first) < 0)
+            {
+                found.Add(shifted);
             }
         }
     }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Barnabas.Schemas;
 
 /// <summary>The types of a .proto file and its imports. Only <see cref="Add"/> is not thread-safe.</summary>
@@ -35,34 +37,41 @@ internal sealed class ProtoMessages
         """,
     ];
 
-    private readonly ProtoNames _names;
+    /// <summary>The types of all files, whether or not they import each other.</summary>
+    private readonly ProtoNames _all;
+    private readonly Dictionary<ProtoFile, ProtoNames> _exports = [];
     private readonly Dictionary<ProtoType, ProtoMessage> _messages = [];
 
     public ProtoMessages(WorkBudget budget)
     {
-        _names = new ProtoNames(budget);
-        Array.ForEach(WellKnown, text => Add(text));
+        _all = new ProtoNames(budget);
+        Array.ForEach(WellKnown, text => Add(new(SchemaFormat.Protobuf, text, []), []));
     }
 
     public ProtoMessage this[ProtoType declared] => _messages[declared];
 
-    /// <summary>Its imports must have been added.</summary>
-    public ProtoFile Add(string text)
+    /// <param name="imports">The files of its references, which have been added.</param>
+    public ProtoFile Add(StoredSchema schema, List<ProtoFile> imports)
     {
-        _names.Budget.Spend(text.Length);
+        (string text, WorkBudget budget) = (schema.Text, _all.Budget);
+        budget.Spend(text.Length);
         // An imported schema can be stored as a descriptor.
         ProtoFile file = ProtoFile.Parse(
-            text != "" && ProtoFile.IsDescriptor(text) ? ProtoFile.TextOfDescriptor(text, _names) : text,
-            _names.Budget);
+            text != "" && ProtoFile.IsDescriptor(text) ? ProtoFile.TextOfDescriptor(text, _all) : text, budget);
+        ILookup<string, ProtoNames> exports = schema.References.Zip(imports)
+            .ToLookup(static pair => pair.First.Name, pair => _exports[pair.Second]);
+        ProtoFileNames names = new(file, path => exports[path].FirstOrDefault(), budget);
+        _exports[file] = names.Exported;
         List<ProtoType> types = [.. file.Root.Descendants()];
-        types.ForEach(type => (_names.Types[type.FullName], _messages[type]) = (type, new ProtoMessage(type)));
+        types.ForEach(type => (_all.Types[type.FullName], _messages[type]) = (type, new ProtoMessage(type)));
         foreach (ProtoType type in types)
         {
             ProtoMessage message = _messages[type];
             foreach (ProtoField declared in type.Fields)
             {
-                ProtoMessage.Field field =
-                    type.IsEnum ? new(declared.Name, declared.Number, "") : Describe(declared, type, file);
+                ProtoMessage.Field field = type.IsEnum
+                    ? new(declared.Name, declared.Number, "")
+                    : Describe(declared, type, file, names.Visible);
                 message.ByNumber.TryAdd(field.Number, field);
                 message.ByName[field.Name] = field;
                 message.ByName.TryAdd(field.JsonName, field);
@@ -78,14 +87,26 @@ internal sealed class ProtoMessages
 
     private static bool Has(ProtoField field, string option) => field.Options.Contains(option);
 
-    private ProtoMessage.Field Describe(ProtoField field, ProtoType scope, ProtoFile file)
+    private static string JsonNameOf(ProtoField field) => field.Options.Select(static option => option.Split(" = ", 2))
+        .FirstOrDefault(static parts => parts is ["json_name", ['"' or '\'', ..]]) is [_, var literal]
+            ? Encoding.UTF8.GetString(ProtoLiteral.ReadString(new(literal)))
+            : field.DefaultJsonName;
+
+    /// <summary>
+    /// The registry's choice; of a built-in import, which has only names, the definition. Other registries accept types
+    /// that are not imported, so these are searched last.
+    /// </summary>
+    private ProtoType? FindType(string name, ProtoType scope, ProtoNames visible) =>
+        visible.FindType(name, scope.FullName) is not { } found ? _all.FindType(name, scope.FullName)
+        : _messages.ContainsKey(found) ? found
+        : _all.Types.GetValueOrDefault(found.FullName);
+
+    private ProtoMessage.Field Describe(ProtoField field, ProtoType scope, ProtoFile file, ProtoNames visible)
     {
-        const string JsonName = "json_name = ";
-        ProtoType? found =
-            ProtoField.EncodingOf(field.Type) is null ? _names.FindType(field.Type, scope.FullName) : null;
+        ProtoType? found = ProtoField.EncodingOf(field.Type) is null ? FindType(field.Type, scope, visible) : null;
         if (field.Label == "repeated" && found is { IsMapEntry: true, Fields: [var key, var value] })
         {
-            return Describe(field with { Label = "", KeyType = key.Type, Type = value.Type }, scope, file);
+            return Describe(field with { Label = "", KeyType = key.Type, Type = value.Type }, scope, file, visible);
         }
 
         ProtoMessage? target = found is null ? null : _messages[found];
@@ -95,8 +116,7 @@ internal sealed class ProtoMessages
         };
         return plain with
         {
-            JsonName = field.Options.Find(static option => option.StartsWith(JsonName, StringComparison.Ordinal))
-                ?[JsonName.Length..].Trim('"', '\'') ?? field.DefaultJsonName,
+            JsonName = JsonNameOf(field),
             Entry = field.KeyType is null ? null : new ProtoMessage(new ProtoType($"{scope.FullName}.{field.Name}"))
             {
                 ByNumber =

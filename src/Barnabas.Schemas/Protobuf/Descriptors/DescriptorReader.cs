@@ -117,7 +117,7 @@ internal sealed class DescriptorReader(WireMessage file, ProtoNames names)
             var scalar => scalar,
         };
         ProtoField field = new(label, type, null, Required(source, Name), source.Integer(FieldNumber) ?? 0, [], oneof);
-        FieldAttributes attributes = new(source.Text(FieldDefault), source.Text(FieldJsonName), []);
+        FieldAttributes attributes = new(source.Bytes(FieldDefault), source.Bytes(FieldJsonName), []);
         return field with { Options = attributes.Print(field, Options("Field", source, FieldOption)) };
     }
 

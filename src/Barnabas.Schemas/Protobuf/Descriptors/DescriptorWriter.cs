@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using static Barnabas.Schemas.DescriptorFields;
 
 namespace Barnabas.Schemas;
@@ -90,7 +91,7 @@ internal sealed class DescriptorWriter(ProtoFile file, ProtoNames names)
             .Add(FieldTypeName, typeName)
             .Add(FieldDefault, attributes.Default)
             .Add(FieldOption, Options("Field", attributes.Options, scope))
-            .Add(FieldJsonName, attributes.JsonName ?? field.DefaultJsonName)
+            .Add(FieldJsonName, attributes.JsonName ?? Encoding.UTF8.GetBytes(field.DefaultJsonName))
             .Add(FieldProto3Optional, Flag(IsProto3Optional(field)));
     }
 

@@ -3,8 +3,8 @@ using System.Text;
 namespace Barnabas.Schemas;
 
 /// <summary>Separates the two attributes that a .proto file writes like options, and a descriptor does not.</summary>
-/// <param name="Default">As a descriptor spells it.</param>
-internal sealed record FieldAttributes(string? Default, string? JsonName, List<string> Options)
+/// <param name="Default">As a descriptor spells it. Strings need not be valid UTF-8.</param>
+internal sealed record FieldAttributes(byte[]? Default, byte[]? JsonName, List<string> Options)
 {
     public static FieldAttributes Of(ProtoField field)
     {
@@ -14,16 +14,10 @@ internal sealed record FieldAttributes(string? Default, string? JsonName, List<s
             switch (option.Split(" = ", 2))
             {
                 case ["json_name", var literal]:
-                    split = split with { JsonName = TextOf(literal) };
+                    split = split with { JsonName = ProtoLiteral.ReadString(new(literal)) };
                     break;
                 case ["default", var literal]:
-                    split = split with
-                    {
-                        Default = field.Type == "string" ? TextOf(literal)
-                            : field.Target is not null ? literal
-                            : ProtoLiteral.Print(ProtoLiteral.Read(new(literal), field), field) is var text
-                                && field.Type == "bytes" ? text[1..^1] : text,
-                    };
+                    split = split with { Default = DefaultOf(field, literal) };
                     break;
                 default:
                     split.Options.Add(option);
@@ -37,21 +31,34 @@ internal sealed record FieldAttributes(string? Default, string? JsonName, List<s
     public List<string> Print(ProtoField field, List<string> options)
     {
         List<string> all = [.. options];
-        if (JsonName is not null && JsonName != field.DefaultJsonName)
+        if (JsonName is not null && Encoding.UTF8.GetString(JsonName) != field.DefaultJsonName)
         {
-            all.Insert(0, $"json_name = {Quote(JsonName)}");
+            all.Insert(0, $"json_name = {ProtoLiteral.Quote(JsonName)}");
         }
 
         if (Default is not null)
         {
-            string value = field.Type switch { "string" => Quote(Default), "bytes" => $"\"{Default}\"", _ => Default };
+            string value = field.Type switch
+            {
+                "string" => ProtoLiteral.Quote(Default),
+                "bytes" => $"\"{Encoding.UTF8.GetString(Default)}\"",
+                _ => Encoding.UTF8.GetString(Default),
+            };
             all.Insert(0, $"default = {value}");
         }
 
         return all;
     }
 
-    private static string TextOf(string literal) => Encoding.UTF8.GetString(ProtoLiteral.ReadString(new(literal)));
+    private static byte[] DefaultOf(ProtoField field, string literal)
+    {
+        if (field.Type == "string")
+        {
+            return ProtoLiteral.ReadString(new(literal));
+        }
 
-    private static string Quote(string text) => ProtoLiteral.Quote(Encoding.UTF8.GetBytes(text));
+        string text =
+            field.Target is null ? ProtoLiteral.Print(ProtoLiteral.Read(new(literal), field), field) : literal;
+        return Encoding.UTF8.GetBytes(field.Type == "bytes" ? text[1..^1] : text);
+    }
 }

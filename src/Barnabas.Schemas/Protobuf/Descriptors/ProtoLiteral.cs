@@ -92,15 +92,38 @@ internal static class ProtoLiteral
 
         if (text[0] is 'u' or 'U')
         {
-            bytes.AddRange(Encoding.UTF8.GetBytes(Rune.IsValid(value) ? char.ConvertFromUtf32(value) : "\uFFFD"));
+            return AddCodePoint(value, text[end..], bytes);
+        }
+
+        int letter = EscapeLetters.IndexOf(text[0]);
+        bytes.Add((byte)(end > start ? value : letter >= 0 ? EscapedSigns[letter] : text[0]));
+        return text[end..];
+    }
+
+    /// <summary>Like protoc, joins a surrogate pair and encodes a lone surrogate. Returns what follows.</summary>
+    private static ReadOnlySpan<char> AddCodePoint(int value, ReadOnlySpan<char> rest, List<byte> bytes)
+    {
+        if (value is >= 0xD800 and <= 0xDBFF && rest is ['\\', 'u', _, _, _, _, ..]
+            && ushort.TryParse(rest[2..6], NumberStyles.AllowHexSpecifier, Invariant, out ushort low)
+            && char.IsLowSurrogate((char)low))
+        {
+            value = char.ConvertToUtf32((char)value, (char)low);
+            rest = rest[6..];
+        }
+
+        if (value is >= 0xD800 and <= 0xDFFF)
+        {
+            bytes.Add(0xED);
+            bytes.Add((byte)(0x80 | ((value >> 6) & 0x3F)));
+            bytes.Add((byte)(0x80 | (value & 0x3F)));
         }
         else
         {
-            int letter = EscapeLetters.IndexOf(text[0]);
-            bytes.Add((byte)(end > start ? value : letter >= 0 ? EscapedSigns[letter] : text[0]));
+            bytes.AddRange(Encoding.UTF8.GetBytes(
+                Rune.IsValid(value) ? char.ConvertFromUtf32(value) : $"\\U{value.ToString("x8", Invariant)}"));
         }
 
-        return text[end..];
+        return rest;
     }
 
     private static int DigitOf(char sign) =>
@@ -132,7 +155,13 @@ internal static class ProtoLiteral
     /// <summary>The point and the sign of an exponent are tokens of their own.</summary>
     private static double ReadFloat(ProtoTokens tokens)
     {
-        string text = (tokens.TryTake("-") ? "-" : "") + (tokens.Next == "." ? "0" : tokens.Take());
+        bool isNegative = tokens.TryTake("-");
+        if (tokens.Next is ['0', 'x' or 'X', ..] || (tokens.Next is ['0', _, ..] && tokens.Next.All(char.IsAsciiDigit)))
+        {
+            return (isNegative ? -1 : 1) * (double)tokens.Integer(0, ulong.MaxValue);
+        }
+
+        string text = (isNegative ? "-" : "") + (tokens.Next == "." ? "0" : tokens.Take());
         text += tokens.TryTake(".") && tokens.Next is [>= '0' and <= '9', ..] ? $".{tokens.Take()}" : "";
         text += text is [.., 'e' or 'E'] ? tokens.Take() + tokens.Take() : "";
         return double.TryParse(text.Replace("inf", "Infinity"), NumberStyles.Float, Invariant, out double number)

@@ -65,6 +65,8 @@ internal sealed class WireMessage
 
     public string? Text(int number) => Texts(number).LastOrDefault();
 
+    public byte[]? Bytes(int number) => All(number).LastOrDefault()?.Bytes.ToArray();
+
     public IEnumerable<WireMessage> Children(int number) => All(number).Select(static value => Parse(value.Bytes));
 
     /// <summary>Like the other overloads, it adds nothing for null.</summary>
@@ -73,6 +75,9 @@ internal sealed class WireMessage
 
     public WireMessage Add(int number, string? text) =>
         text is null ? this : Add(new Value(number, Delimited, 0, Encoding.UTF8.GetBytes(text)));
+
+    public WireMessage Add(int number, byte[]? bytes) =>
+        bytes is null ? this : Add(new Value(number, Delimited, 0, bytes));
 
     public WireMessage Add(int number, WireMessage? child) =>
         child is null ? this : Add(new Value(number, Delimited, 0, child.ToBytes()));
