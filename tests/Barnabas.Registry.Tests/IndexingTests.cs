@@ -32,6 +32,37 @@ public class IndexingTests
         Assert.Contains("version 1 of s1 takes too long", Assert.Single(_warnings));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_schema_is_found_when_its_indirect_reference_has_arrived(bool isIndexed)
+    {
+        const string ToMiddle = "'references':[{'name':'M','subject':'middle','version':1}],";
+        RegistryState state = new();
+        Replay("top", Body("[ 'null', 'M' ]", $"'id':1,{ToMiddle}"));
+        Replay("middle", Body(
+            "{'type':'record','name':'M','fields':[{'name':'l','type':'L'}]}",
+            "'id':2,'references':[{'name':'L','subject':'late','version':1}],"));
+        if (isIndexed)
+        {
+            SlicesOf(state.Index, TimeSpan.Zero);
+        }
+
+        Assert.Equal("40403", Post("top").Field("error_code"));
+
+        Replay("late", Body("{'type':'fixed','name':'L','size':1}", "'id':3,"));
+        Assert.Equal(("1", "1"), (Post("top").Field("id"), Post("other/versions").Field("id")));
+        Replay("top", null);
+        Assert.Equal("4", Post("other/versions").Field("id"));
+
+        void Replay(string subject, string? value) => state.Replay(new RegistryRecord(
+            Bytes($"{{'keytype':'SCHEMA','subject':'{subject}','version':1,'magic':1}}"),
+            value is null ? null : Bytes(value)));
+
+        RegistryResponse Post(string path) => RestApi.Decide(
+            state, Request($"POST /subjects/{path}", Body("['null','M']", ToMiddle)), _registry.Clock).Response;
+    }
+
     private RegistryState Store(int count, Func<int, string> schema)
     {
         for (int id = 1; id <= count; id++)

@@ -15,7 +15,7 @@ public class ValidationTests
 
     private readonly SimulatedWorld _world = new(1);
     private readonly SimulatedRegistry[] _nodes;
-    private Uuid _topicId;
+    private readonly Dictionary<string, Uuid> _topicIds = [];
 
     public ValidationTests()
     {
@@ -174,20 +174,32 @@ public class ValidationTests
     [Fact]
     public void A_body_with_a_duplicate_id_must_fit_the_schema_of_its_own_subject()
     {
-        RecordBatchBuilder foreign = new(SimulatedRegistry.Codecs, 1 << 20);
-        foreign.Reset(new RecordBatchTemplate());
-        foreach ((string subject, string schema) in new[] { ("t-value", "'boolean'"), ("u-value", "'string'") })
-        {
-            foreign.TryAppend(
-                0,
-                Bytes($"{{'keytype':'SCHEMA','subject':'{subject}','version':1,'magic':1}}"),
-                Bytes(Body(schema, "'id':7,")));
-        }
-
-        Assert.Equal(0, Produce(foreign.Build(), "_schemas", node: 3).ErrorCode);
+        AppendForeign("t-value", Body("'boolean'", "'id':7,"));
+        AppendForeign("u-value", Body("'string'", "'id':7,"));
         Create("t", 2, $"{Bodies}=true");
         Assert.Equal(
             (ErrorCode.None, ErrorCode.InvalidRecord), (ErrorOf(Value(7, [1])), ErrorOf(Value(7, [2, (byte)'x']))));
+    }
+
+    [Fact]
+    public void A_duplicate_id_counts_also_if_it_arrives_after_the_id_was_used()
+    {
+        AppendForeign("u-value", Body("'string'", "'id':7,"));
+        Create("t", 2, $"{Bodies}=true");
+        Assert.Equal(ErrorCode.InvalidRecord, ErrorOf(Value(7, [1])));
+        AppendForeign("t-value", Body("'boolean'", "'id':7,"));
+        Assert.Equal(
+            (ErrorCode.None, ErrorCode.InvalidRecord), (ErrorOf(Value(7, [1])), ErrorOf(Value(7, [2, (byte)'x']))));
+    }
+
+    [Fact]
+    public void Records_pass_as_soon_as_a_missing_reference_arrives()
+    {
+        AppendForeign("t-value", Body("['a.Order']", "'id':7,'references':[{'name':'o','subject':'o','version':1}],"));
+        Create("t", 2, $"{Bodies}=true");
+        Assert.Equal(ErrorCode.InvalidRecord, ErrorOf(Value(7, [0, 2])));
+        Assert.Equal("8", Register("o", Order));
+        Assert.Equal(ErrorCode.None, ErrorOf(Value(7, [0, 2])));
     }
 
     [Fact]
@@ -232,6 +244,14 @@ public class ValidationTests
         return _nodes[0].Call($"POST /subjects/{subject}/versions", Body(schema)).Field("id");
     }
 
+    private void AppendForeign(string subject, string value)
+    {
+        RecordBatchBuilder batch = new(SimulatedRegistry.Codecs, 1 << 20);
+        batch.Reset(new RecordBatchTemplate());
+        batch.TryAppend(0, Bytes($"{{'keytype':'SCHEMA','subject':'{subject}','version':1,'magic':1}}"), Bytes(value));
+        Assert.Equal(0, Produce(batch.Build(), "_schemas", node: 3).ErrorCode);
+    }
+
     private void Create(string name, int leader, params string[] configs)
     {
         CreateTopicsRequest request = new() { TimeoutMs = 3000 };
@@ -247,18 +267,18 @@ public class ValidationTests
         CreateTopicsResponse.CreatableTopicResult created =
             _nodes[0].Send<CreateTopicsResponse>(request).Topics.First();
         Assert.Equal(0, created.ErrorCode);
-        _topicId = created.TopicId;
+        _topicIds[name] = created.TopicId;
         _world.RunFor(TimeSpan.FromSeconds(1));
     }
 
     private ErrorCode ErrorOf(byte[] value) => (ErrorCode)Produce(Batch(CompressionType.None, [value])).ErrorCode;
 
-    /// <summary>The topic must be the one that was created last.</summary>
     private Result Produce(Memory<byte> batch, string topic = "t", int node = 2) =>
         _nodes[node - 1].Send<ProduceResponse>(new ProduceRequest
         {
             Acks = -1,
             TimeoutMs = 3000,
-            TopicData = [new() { Name = topic, TopicId = _topicId, PartitionData = [new() { Records = batch }] }],
+            TopicData =
+                [new() { Name = topic, TopicId = _topicIds[topic], PartitionData = [new() { Records = batch }] }],
         }).Responses.First().PartitionResponses[0];
 }

@@ -19,7 +19,7 @@ internal sealed class RegistryState
 
     public SchemaIndex Index { get; }
 
-    /// <summary>Grows whenever an id may have stopped being valid under a subject.</summary>
+    /// <summary>Grows whenever an id may have stopped being valid under a subject, or changed its meaning.</summary>
     public int Revocations => Volatile.Read(ref _revocations);
 
     public RegistrySettings Configs { get; } = new(RegistryRecord.ConfigType);
@@ -117,6 +117,7 @@ internal sealed class RegistryState
         else if (Find(key) is { } former)
         {
             Remove(former);
+            RefreshReferrers(key);
         }
     }
 
@@ -161,6 +162,28 @@ internal sealed class RegistryState
         }
 
         Index.Add(version);
+        RefreshReferrers(version.Key);
+    }
+
+    /// <summary>In the records of another registry, a reference can arrive late, change or disappear.</summary>
+    private void RefreshReferrers(VersionKey changed)
+    {
+        if (!_referrers.ContainsKey(changed))
+        {
+            return;
+        }
+
+        Interlocked.Increment(ref _revocations);
+        HashSet<SchemaVersion> seen = [];
+        for (Queue<VersionKey> open = new([changed]); open.Count > 0;)
+        {
+            foreach (SchemaVersion referrer in ReferrersOf(open.Dequeue()).Where(seen.Add))
+            {
+                Index.Refresh(referrer);
+                referrer.SerializedResponse = null;
+                open.Enqueue(referrer.Key);
+            }
+        }
     }
 
     private void Remove(SchemaVersion version)

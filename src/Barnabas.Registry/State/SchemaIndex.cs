@@ -19,13 +19,25 @@ internal sealed class SchemaIndex(Func<VersionKey, SchemaVersion?> find)
 
     public void Remove(SchemaVersion version)
     {
-        foreach (string key in version.Fingerprint is null ? [] : KeysOf(version))
+        foreach (string key in version.IsIndexed ? KeysOf(version) : [])
         {
             if (_versions.TryGetValue(key, out List<SchemaVersion>? equal) && equal.Remove(version) && equal is [])
             {
                 _versions.Remove(key);
             }
         }
+    }
+
+    /// <summary>One of its direct or indirect references has changed, so it is parsed again.</summary>
+    public void Refresh(SchemaVersion version)
+    {
+        if (version.IsIndexed)
+        {
+            Remove(version);
+            Add(version);
+        }
+
+        (version.IsIndexed, version.Fingerprint, version.IndexTimeouts) = (false, null, 0);
     }
 
     /// <param name="checkpoint">May throw to cancel; then the version stays the next one.</param>
@@ -40,6 +52,8 @@ internal sealed class SchemaIndex(Func<VersionKey, SchemaVersion?> find)
                 _versions.TryAdd(key, new(capacity: 1));
                 _versions[key].Add(version);
             }
+
+            version.IsIndexed = true;
         }
 
         _pending.Dequeue();

@@ -24,6 +24,9 @@ internal sealed class SchemaVersion(VersionKey key, int id, byte[] value, Versio
     /// <summary>Set by <see cref="SchemaIndex"/>.</summary>
     public string? Fingerprint { get; set; }
 
+    /// <summary>It has left the queue of <see cref="SchemaIndex"/>.</summary>
+    public bool IsIndexed { get; set; }
+
     /// <summary>How often <see cref="SchemaIndex"/> has run out of time for it.</summary>
     public int IndexTimeouts { get; set; }
 
