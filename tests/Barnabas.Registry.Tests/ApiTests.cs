@@ -116,6 +116,26 @@ public class ApiTests
     }
 
     [Fact]
+    public void An_alias_does_not_change_what_a_reference_means()
+    {
+        _registry.Register("f", Named);
+        _registry.Register("g", "{'type':'fixed','name':'F','size':2}");
+        _registry.Ok("PUT /config/f", "{'alias':'g'}");
+        Assert.Equal("2", _registry.Call("GET /subjects/f/versions/1").Field("id"));
+        Assert.Contains(
+            "an alias hides", _registry.Refuses(42201, "POST /subjects/a/versions", Body("['F']", ToNamed)));
+
+        _registry.Ok("DELETE /config/f");
+        Assert.Equal("3", _registry.Register("a", "['F']", ToNamed));
+        _registry.Ok("PUT /config/f", "{'alias':'g'}");
+        Assert.Equal("1", _registry.Call("GET /subjects/f/versions/1").Field("id"));
+        Assert.Equal("2", _registry.Call("GET /subjects/f/versions/latest").Field("id"));
+        Assert.Equal("3", _registry.Register("a", "['F']", ToNamed));
+        _registry.Access = static (_, resource, _) => resource != "f";
+        _registry.Refuses(40301, "GET /subjects/f/versions/1");
+    }
+
+    [Fact]
     public void The_registration_of_a_descriptor_is_answered_with_it()
     {
         string sent = Schemas.ParsedSchema.Parse(Schemas.SchemaFormat.Protobuf, "message A {}").SerializedText;

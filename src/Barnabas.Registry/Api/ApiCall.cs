@@ -27,7 +27,7 @@ internal sealed class ApiCall(RegistryState state, RegistryRequest request, Dead
     {
         Subject subject = request.SubjectOf(name);
         Require(subject, operation);
-        if (state.Configs.Own(subject)?.Text("alias") is { Length: > 0 } alias)
+        if (AliasOf(subject) is { } alias)
         {
             if (operation == AccessOperation.Delete && state.VersionsOf(subject, withDeleted: true) is not [])
             {
@@ -42,6 +42,26 @@ internal sealed class ApiCall(RegistryState state, RegistryRequest request, Dead
 
         return subject;
     }
+
+    /// <summary>
+    /// The version of a path. Clients fetch references this way, so an alias does not hide a referenced version.
+    /// </summary>
+    public SchemaVersion AuthorizeVersion(string name, string version)
+    {
+        Subject subject = request.SubjectOf(name);
+        bool isKept = AliasOf(subject) is not null && ParseVersion(version) is { } number
+            && state.Find(new VersionKey(subject, number)) is { } own && state.ReferrersOf(own.Key).Any();
+        if (isKept)
+        {
+            Require(subject, AccessOperation.Describe);
+        }
+
+        return VersionOf(isKept ? subject : Authorize(name), version, WithDeleted);
+    }
+
+    /// <summary>The subject that this one is an alias of, or null.</summary>
+    public string? AliasOf(Subject subject) =>
+        state.Configs.Own(subject)?.Text("alias") is { Length: > 0 } alias ? alias : null;
 
     public bool CanSee(Subject subject) =>
         request.IsAllowed(Permission.Topic(AccessOperation.Describe), subject.Resource, loggedAs: null);

@@ -36,6 +36,12 @@ internal sealed class Registration(ApiCall call, Subject subject)
         }
 
         _candidate.RequireValid();
+        if (_candidate.Sent.References.Select(reference => reference.KeyIn(subject.Context).Subject)
+            .FirstOrDefault(target => call.AliasOf(target) is not null) is { } hidden)
+        {
+            throw new InvalidSchemaException($"it has a reference to {hidden}, whose own versions an alias hides");
+        }
+
         return _id is { } id ? Import(id) : Add(live);
     }
 

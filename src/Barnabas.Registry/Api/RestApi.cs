@@ -75,7 +75,7 @@ internal static class RestApi
             _ => null,
         };
 
-        SchemaVersion Find(ApiCall call) => call.VersionOf(call.Authorize(subject), path[1], call.WithDeleted);
+        SchemaVersion Find(ApiCall call) => call.AuthorizeVersion(subject, path[1]);
     }
 
     private static Func<SettingsApi, Decision>? SettingRoute(string method, string kind) => (method, kind) switch
