@@ -4,12 +4,13 @@ using Barnabas.Schemas;
 namespace Barnabas.Cli;
 
 /// <summary>
-/// Checks the references of an import to subjects that it does not copy. A reference is only a name and a version, so
+/// Checks the references of an import to versions that it does not copy. A reference is only a name and a version, so
 /// an unrelated schema with these in the target would change what the imported id means.
 /// </summary>
 internal sealed class OutsideReferences(RegistryConnection source, RegistryConnection target)
 {
     private const string DefaultPrefix = ":.:";
+    private const string Latest = "-1";
 
     private readonly HashSet<string> _seen = [];
 
@@ -17,11 +18,15 @@ internal sealed class OutsideReferences(RegistryConnection source, RegistryConne
     /// <exception cref="CommandFailure">The target lacks a referenced schema, or has another in its place.</exception>
     public async Task RequireSameAsync(IReadOnlyList<(string Subject, JsonNode Json)> versions)
     {
-        HashSet<string> copied = [.. versions.Select(static version => Qualified(version.Subject))];
+        HashSet<(string Subject, string Version)> copied =
+        [
+            .. versions.SelectMany(static version => new[] { version.Json.Field("version"), Latest }
+                .Select(number => (Qualified(version.Subject), number))),
+        ];
         bool movesDefaultContext = target.Context is not (null or "");
         Queue<Reference> pending = new(versions
             .SelectMany(static version => ReferencesOf(version.Subject, version.Json))
-            .Where(reference => !copied.Contains(reference.Subject)
+            .Where(reference => !copied.Contains((reference.Subject, reference.Version))
                 || (movesDefaultContext && reference.NamesDefaultContext)));
         while (pending.TryDequeue(out Reference? reference))
         {
@@ -38,7 +43,7 @@ internal sealed class OutsideReferences(RegistryConnection source, RegistryConne
             if (original.Field("schema") != copy.Field("schema")
                 || !ReferencesOf(reference.Subject, original).SequenceEqual(ReferencesOf(reference.Subject, copy)))
             {
-                throw Refusal(reference, $"{target} has another schema there, with which records would be misread.");
+                throw Refusal(reference, $"{target} has another schema there, or another spelling of it.");
             }
 
             ReferencesOf(reference.Subject, original).ForEach(pending.Enqueue);

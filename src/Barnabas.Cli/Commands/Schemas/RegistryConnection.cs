@@ -100,9 +100,9 @@ internal sealed partial class RegistryConnection : IDisposable
     public static bool IsSetting(string key) =>
         key == $"{Prefix}url" || Array.Exists(Settings, name => key == name || key == Prefix + name);
 
-    /// <summary>True if both have a server with the same URL.</summary>
+    /// <summary>True if both have a server with the same URL, apart from its context.</summary>
     public bool SharesServerWith(RegistryConnection other) =>
-        _servers.Exists(own => other._servers.Exists(server => server.Address == own.Address));
+        _servers.Exists(own => other._servers.Exists(server => RootOf(server.Address) == RootOf(own.Address)));
 
     /// <summary>The path of a subject.</summary>
     public static string PathOf(string subject) => subject is "" or "." or ".."
@@ -124,6 +124,16 @@ internal sealed partial class RegistryConnection : IDisposable
     public void Dispose() => _http.Dispose();
 
     public override string ToString() => Address;
+
+    private static (string Host, int Port, string Path) RootOf(string address)
+    {
+        Uri uri = new(address);
+        string[] path = uri.AbsolutePath.TrimEnd('/').Split('/');
+        return (
+            uri.Host == "localhost" ? "127.0.0.1" : uri.Host,
+            uri.Port,
+            string.Join('/', path is [.. var root, "contexts", _] ? root : path));
+    }
 
     private static SslClientAuthenticationOptions TlsOf(Func<string, string?> setting)
     {

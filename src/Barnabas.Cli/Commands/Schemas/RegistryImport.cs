@@ -74,7 +74,8 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
 
     private void RequireUsableTarget()
     {
-        if (source.SharesServerWith(target))
+        bool copiesToOtherContext = source.Context == "" && target.Context is { Length: > 0 };
+        if (source.SharesServerWith(target) && !copiesToOtherContext)
         {
             throw new CommandFailure($"{source} is both the source and the target. Name the target with --url.");
         }
