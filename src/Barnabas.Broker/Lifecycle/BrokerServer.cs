@@ -119,7 +119,7 @@ internal sealed class BrokerServer
     /// <summary>The broker was unfenced for the first time.</summary>
     public void OnReady()
     {
-        _cluster.IsStarting = false;
+        _cluster.OnUnfenced();
         if (_configuration.Voters.Count < 2 && !_configuration.IsZooKeeperMode)
         {
             // If the cluster is just starting, the other brokers may be about to register.

@@ -15,11 +15,20 @@ internal sealed class ClusterView(
     private const int EveryBroker = int.MinValue;
 
     private MetadataImage _image = MetadataImage.Empty;
-    private volatile bool _isStarting;
+    private volatile Startup _startup;
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
     private volatile bool _isCutOff;
     private long _newestConnection = -1;
+
+    private enum Startup
+    {
+        Done,
+        Fenced,
+
+        /// <summary>A heartbeat response has reported the unfencing, but the image does not have it yet.</summary>
+        AwaitsImage,
+    }
 
     public string ClusterId { get; } = clusterId;
 
@@ -54,11 +63,11 @@ internal sealed class ClusterView(
 
     public MetadataImage Image => Volatile.Read(ref _image);
 
-    /// <summary>In KRaft mode, this process has not been unfenced yet.</summary>
+    /// <summary>In KRaft mode, no published image has unfenced this process yet.</summary>
     public bool IsStarting
     {
-        get => _isStarting;
-        set => _isStarting = value;
+        get => _startup != Startup.Done;
+        set => _startup = value ? Startup.Fenced : Startup.Done;
     }
 
     /// <summary>
@@ -95,7 +104,24 @@ internal sealed class ClusterView(
         return !IsStalled && (isNew || !IsCutOff);
     }
 
-    public void Publish(MetadataImage image) => Volatile.Write(ref _image, image);
+    /// <summary>On the metadata mailbox.</summary>
+    public void Publish(MetadataImage image)
+    {
+        Volatile.Write(ref _image, image);
+        if (_startup == Startup.AwaitsImage && IsAlive(image, Self))
+        {
+            _startup = Startup.Done;
+        }
+    }
+
+    /// <summary>The controller has unfenced this process. On the metadata mailbox.</summary>
+    public void OnUnfenced()
+    {
+        if (_startup == Startup.Fenced)
+        {
+            _startup = IsAlive(Image, Self) ? Startup.Done : Startup.AwaitsImage;
+        }
+    }
 
     /// <summary>
     /// The error for a partition of which this broker has no replica. If others have one, the client only asked the

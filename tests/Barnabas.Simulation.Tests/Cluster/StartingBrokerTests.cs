@@ -28,4 +28,27 @@ public sealed class StartingBrokerTests
 
         Assert.Equal(listed, response.Brokers.Count);
     }
+
+    [Fact]
+    public void A_request_waits_for_the_metadata_that_unfence_a_ready_broker()
+    {
+        for (ulong seed = 1; seed <= 50; seed++)
+        {
+            SimulatedWorld world = new(seed);
+            ScriptedClient client = new(world);
+            SimulatedCluster cluster = new(world, new ClusterLayout(0, 1, 1), new Findings(world));
+            SimulatedBroker broker = cluster.Brokers.Single();
+            cluster.Revive();
+            Assert.True(world.RunUntil(() => broker.IsReady, TimeSpan.FromSeconds(30)));
+            if (broker.Image.Brokers.Values.All(static registration => registration.Fenced))
+            {
+                broker.Node.Block("metadata", TimeSpan.FromSeconds(1));
+
+                Assert.Single(client.Ask<MetadataResponse>(broker, new MetadataRequest(), 12).Brokers);
+                return;
+            }
+        }
+
+        Assert.Fail("With no seed did the heartbeat response arrive before the metadata.");
+    }
 }
