@@ -38,7 +38,7 @@ internal sealed class Scenarios(int brokers, int topics, int perTopic)
         costs.AddRange(
             _cluster.Measure("it joins all ISRs", 1, _ => expansions.ForEach(AlterPartitions)),
             _cluster.Measure("it gets its leaderships back", 1, _ => _cluster.Pass(TimeSpan.FromMinutes(6))));
-        Require(Partitions().All(static one => one.State is { HasPreferredLeader: true, Isr.Length: 3 }));
+        Require(Partitions().All(static partition => partition.State is { HasPreferredLeader: true, Isr.Length: 3 }));
         costs.AddRange(
             _cluster.Measure("a broker shuts down and returns", 1, _ => ShutDown()),
             MeasureSnapshot(),
@@ -99,12 +99,13 @@ internal sealed class Scenarios(int brokers, int topics, int perTopic)
     /// <summary>One request of each leader, for all its partitions that lack a replica.</summary>
     private List<AlterPartitionRequest> Expansions() =>
     [
-        .. Partitions().Where(static one => one.State.Isr.Length < 3).GroupBy(static one => one.State.Leader).Select(
+        .. Partitions().Where(static partition => partition.State.Isr.Length < 3)
+        .GroupBy(static partition => partition.State.Leader).Select(
             led =>
             {
                 AlterPartitionRequest request = RequestOf(led.Key);
                 request.Topics.AddRange(
-                    led.Select(one => Proposal(one.Topic, one.Number, one.State, one.State.Replicas)));
+                    led.Select(entry => Proposal(entry.Topic, entry.Number, entry.State, entry.State.Replicas)));
                 return request;
             }),
     ];

@@ -65,7 +65,7 @@ internal static class Measurement
             await Task.Delay(200, cancellation);
             Dictionary<TopicPartition, long> committed =
                 (await admin.ListGroupOffsetsAsync(application, cancellation))
-                .ToDictionary(static one => one.Partition, static one => one.Committed.Offset.Value);
+                .ToDictionary(static listing => listing.Partition, static listing => listing.Committed.Offset.Value);
             IReadOnlyDictionary<TopicPartition, ListedOffset> ends = await admin.ListOffsetsAsync(
                 input.Union(committed.Keys).ToDictionary(static partition => partition, static _ => OffsetSpec.Latest),
                 cancellation: cancellation);

@@ -110,7 +110,8 @@ internal sealed class Thumbnails(ClientOptions client, string name, TextWriter o
         consumer.Assign([new(DeadLetters, 0)]);
         await foreach (ConsumeResult<string, string> letter in consumer.ConsumeAsync(stop.Token))
         {
-            RecordHeader header = letter.Headers.First(static one => one.Key == "__dlq.errors.message");
+            RecordHeader header =
+                letter.Headers.First(static recordHeader => recordHeader.Key == "__dlq.errors.message");
             string reason = Encoding.UTF8.GetString(header.Value.GetValueOrDefault().Span);
             await output.WriteLineAsync($"dead letter: {letter.Value}: {reason}");
             await CountAsync(stop);

@@ -61,7 +61,7 @@ internal static class AuditTrail
             string before = latest.TryGet(record.Key, out long price) ? $"{price}" : "nothing";
             if (before != $"{record.Value}")
             {
-                RecordHeader user = record.Headers.First(static one => one.Key == "user");
+                RecordHeader user = record.Headers.First(static header => header.Key == "user");
                 string who = Encoding.UTF8.GetString(user.Value!.Value.Span);
                 latest.Put(record.Key, record.Value);
                 Context.Forward(record.WithValue($"{who} changed {before} to {record.Value}"));

@@ -19,7 +19,7 @@ internal static class EventSourcing
         ];
         await using (KafkaProducer<string, string> producer = cluster.Producer<string, string>())
         {
-            foreach (string[] words in happened.Select(static one => one.Split(' ')))
+            foreach (string[] words in happened.Select(static text => text.Split(' ')))
             {
                 await producer.EnqueueAsync(events, words[0], $"{words[1]} {words[2]}", stop);
             }

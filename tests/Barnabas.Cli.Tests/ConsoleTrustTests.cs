@@ -45,7 +45,7 @@ public class ConsoleTrustTests
             SslClientAuthenticationOptions options = new() { CertificateChainPolicy = new X509ChainPolicy() };
             ofSession.Configure!(options);
             return options.CertificateChainPolicy.CustomTrustStore.Concat(ofSession.TrustedAuthorities!)
-                .Select(static one => one.Subject);
+                .Select(static candidate => candidate.Subject);
         }
     }
 }

@@ -28,7 +28,7 @@ public sealed class ConsumerToolsTests(OwnNode node) : IClassFixture<OwnNode>
 
         await using KafkaAdmin admin = new(new AdminOptions { BootstrapServers = node.Address });
         long committed = (await admin.ListGroupOffsetsAsync("piped"))
-            .Select(static one => one.Committed.Offset.Value).SingleOrDefault();
+            .Select(static listing => listing.Committed.Offset.Value).SingleOrDefault();
         Assert.InRange(committed, 0, Records - 1);
     }
 

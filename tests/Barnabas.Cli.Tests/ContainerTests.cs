@@ -151,7 +151,8 @@ public sealed class ContainerTests : IDisposable
         container.WithSources(NodeConfiguration.Parse(PropertiesFile.Parse(""), container.Keys));
 
     private ContainerConfiguration Read(params string[] variables) => new(
-        variables.Select(static one => one.Split('=', 2)).ToDictionary(static one => one[0], static one => one[1]),
+        variables.Select(static variable => variable.Split('=', 2))
+            .ToDictionary(static item => item[0], static item => item[1]),
         new FileInfo($"{_folder}/server.properties"),
         _folder);
 }

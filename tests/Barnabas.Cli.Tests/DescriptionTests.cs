@@ -126,7 +126,8 @@ public sealed class DescriptionTests
     public async Task The_configs_of_many_topics_take_few_requests()
     {
         int requests = 0;
-        string[] topics = [.. Enumerable.Range(0, TopicConfigs.TopicsPerRequest + 1).Select(static one => $"t{one}")];
+        string[] topics =
+            [.. Enumerable.Range(0, TopicConfigs.TopicsPerRequest + 1).Select(static number => $"t{number}")];
         Assert.Equal(topics, (await TopicConfigs.ReadAsync(topics, Answer)).Keys);
         Assert.Equal(2, requests);
 

@@ -125,9 +125,10 @@ public sealed class KubernetesTests
         new("k", 0, IsBroker: true, IsController: true, replicas, wanted)
         {
             Pods = Enumerable.Range(0, replicas)
-                .ToDictionary(static one => one, static one => new NodePod($"k-{one}", "", PodPhase.Ready, false)),
-            Claims = claims.Index().ToDictionary(static one => one.Index, static one =>
-                new VolumeClaim($"data-k-{one.Index}", one.Item, one.Item == Member ? "id" : null, "combined")
+                .ToDictionary(
+                    static number => number, static number => new NodePod($"k-{number}", "", PodPhase.Ready, false)),
+            Claims = claims.Index().ToDictionary(static entry => entry.Index, static entry =>
+                new VolumeClaim($"data-k-{entry.Index}", entry.Item, entry.Item == Member ? "id" : null, "combined")
                 {
                     Factor = 3,
                 }),

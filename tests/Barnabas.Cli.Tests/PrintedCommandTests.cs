@@ -33,7 +33,7 @@ public sealed partial class PrintedCommandTests
             // "Check its files with barnabas fsck" only names a tool.
             Assert.Empty(line is "fsck" or "dump-log" ? [] : parsed.Errors.Select(static error => error.Message));
             Command leaf = parsed.CommandResult.Command;
-            bool connects = leaf.Parents.OfType<Command>().Append(leaf).SelectMany(static one => one.Options)
+            bool connects = leaf.Parents.OfType<Command>().Append(leaf).SelectMany(static item => item.Options)
                 .Any(static option => option.Name is "--bootstrap-server" or "--bootstrap-controller");
             Assert.Equal(connects, parsed.Tokens.Any(static token => token.Value is "b:1" or "c:1"));
             Assert.Equal(connects, parsed.Tokens.Any(static token => token.Value == "--command-config"));

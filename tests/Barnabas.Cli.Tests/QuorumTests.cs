@@ -25,7 +25,7 @@ public sealed class QuorumTests : IDisposable
             await UntilAsync("2 Observer");
             Run("add-controller", "--command-config", Configuration(2));
             await UntilAsync("2 Follower");
-            string directory = Replicas().Single(static one => one.GetProperty("nodeId").GetInt32() == 2)
+            string directory = Replicas().Single(static replica => replica.GetProperty("nodeId").GetInt32() == 2)
                 .GetProperty("directoryId").GetString()!;
             Run("remove-controller", "--controller-id", "2", "--controller-directory-id", directory);
             await UntilAsync("2 Observer");
@@ -104,7 +104,7 @@ public sealed class QuorumTests : IDisposable
     private async Task UntilAsync(string status)
     {
         long began = Stopwatch.GetTimestamp();
-        while (!Replicas().Any(one => $"{one.GetProperty("nodeId")} {one.GetProperty("status")}" == status))
+        while (!Replicas().Any(replica => $"{replica.GetProperty("nodeId")} {replica.GetProperty("status")}" == status))
         {
             Assert.True(Stopwatch.GetElapsedTime(began) < Patience, $"There is no {status}.");
             await Task.Delay(100);

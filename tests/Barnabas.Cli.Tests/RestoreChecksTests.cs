@@ -123,7 +123,7 @@ public sealed class RestoreChecksTests : IDisposable
 
     private (IReadOnlyList<string> Refusals, string Warnings) Check(string lines, RestoreRequest? request = null) =>
         Restorer.With(
-            Node(lines), request ?? new("first"), static one => (one.Refusals, string.Join('\n', one.Warnings)));
+            Node(lines), request ?? new("first"), static item => (item.Refusals, string.Join('\n', item.Warnings)));
 
     private void Save(string lines, params MessageAndVersion[] records)
     {

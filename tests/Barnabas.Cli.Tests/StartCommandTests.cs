@@ -20,12 +20,12 @@ public sealed class StartCommandTests
         Assert.Equal(0, Print(overrides));
         PropertiesFile printed = PropertiesFile.Parse(output.ToString());
         Assert.Empty(printed.Repeated);
-        Assert.All(overrides, one => Assert.Equal(one.Split('=')[1], printed.Entries[one.Split('=')[0]].Value));
+        Assert.All(overrides, text => Assert.Equal(text.Split('=')[1], printed.Entries[text.Split('=')[0]].Value));
         Assert.Equal("1", printed.Entries["node.id"].Value);
         Assert.Equal(2, Print(["num.partitions=many"]));
 
         int Print(string[] pairs) => StartCommand.Create()
-            .Parse(["--print-config", .. pairs.SelectMany(static one => (string[])["--override", one])])
+            .Parse(["--print-config", .. pairs.SelectMany(static pair => (string[])["--override", pair])])
             .Invoke(new() { Output = output, Error = TextWriter.Null });
     }
 

@@ -30,7 +30,7 @@ public sealed class MessagePositionsTests
                 ("shop.v1.First", "0"), ("shop.v1.First.Inner", "0.0"), ("shop.v1.First.Inner.Innermost", "0.0.0"),
                 ("shop.v1.First.Other", "0.1"), ("shop.v1.Second", "1"), ("shop.v1.Second.Inner", "1.0"),
             ],
-            positions.Select(static one => (one.Key, one.Value)).Order());
+            positions.Select(static pair => (pair.Key, pair.Value)).Order());
     }
 
     [Theory]

@@ -110,7 +110,7 @@ public sealed class SchemaRegistryTests
         // Batches with a new id wait for the registry, while those behind them have known ones.
         var sent = await Task.WhenAll(Enumerable.Range(0, 400).Select(async index =>
             await producer.ProduceAsync(Record(index % 20 == 0 ? 1 + (index / 20) : 1))));
-        Assert.Equal(Enumerable.Range(0, 400), sent.Select(static one => (int)one.Offset.Value));
+        Assert.Equal(Enumerable.Range(0, 400), sent.Select(static record => (int)record.Offset.Value));
 
         KafkaException refusal =
             await Assert.ThrowsAnyAsync<KafkaException>(async () => await producer.ProduceAsync(Record(21)));

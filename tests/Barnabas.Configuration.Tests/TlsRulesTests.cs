@@ -27,11 +27,12 @@ public class TlsRulesTests
     {
         TlsValues[] values = Values("ssl.client.auth=required\nlistener.name.a.ssl.enabled.protocols=TLSv1.1,TLSv1.2\n"
             + "listener.name.controller.ssl.endpoint.identification.algorithm=");
-        Assert.Equal([TlsClientAuth.Required, TlsClientAuth.None], values[..2].Select(static one => one.ClientAuth));
+        Assert.Equal(
+            [TlsClientAuth.Required, TlsClientAuth.None], values[..2].Select(static tlsValues => tlsValues.ClientAuth));
         Assert.Equal(
             [SslProtocols.Tls12, SslProtocols.Tls12 | SslProtocols.Tls13],
-            values[..2].Select(static one => one.Protocols));
-        Assert.Equal([true, true, false], values.Select(static one => one.ChecksHostName));
+            values[..2].Select(static tlsValues => tlsValues.Protocols));
+        Assert.Equal([true, true, false], values.Select(static tlsValues => tlsValues.ChecksHostName));
         Assert.Equal(TlsClientAuth.Requested, Values("listener.name.b.ssl.client.auth=requested")[1].ClientAuth);
     }
 

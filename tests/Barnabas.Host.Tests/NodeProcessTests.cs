@@ -180,7 +180,8 @@ public sealed class NodeProcessTests : IDisposable
 
         Assert.Equal(ExitCodes.Success, Run(new FakeNode(), signals, $"barnabas.metrics.listener=127.0.0.1:{port}\n"));
         // In a sentence, without what the web framework has to say about it.
-        string line = Assert.Single(Text().Split('\n'), static one => one.Contains("ERROR", StringComparison.Ordinal));
+        string line =
+            Assert.Single(Text().Split('\n'), static text => text.Contains("ERROR", StringComparison.Ordinal));
         Assert.Contains("No metrics, health and readiness at 127.0.0.1", line, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", line, StringComparison.Ordinal);
     }

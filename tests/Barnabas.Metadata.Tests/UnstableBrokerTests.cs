@@ -80,7 +80,8 @@ public sealed class UnstableBrokerTests
             SecondsUntilReturn();
         }
 
-        foreach (BrokerRegistration other in _context.Image.Brokers.Values.Where(static one => one.Id.Value < Unstable))
+        foreach (BrokerRegistration other in _context.Image.Brokers.Values.Where(
+            static broker => broker.Id.Value < Unstable))
         {
             _context.Heartbeat(other.Id.Value, other.Epoch, wantFence: true);
         }
@@ -93,7 +94,8 @@ public sealed class UnstableBrokerTests
     public void A_loss_that_could_not_be_recorded_does_not_count()
     {
         _context.Pass(TimeSpan.FromSeconds(8));
-        foreach (BrokerRegistration other in _context.Image.Brokers.Values.Where(static one => one.Id.Value < Unstable))
+        foreach (BrokerRegistration other in _context.Image.Brokers.Values.Where(
+            static broker => broker.Id.Value < Unstable))
         {
             _context.Heartbeat(other.Id.Value, other.Epoch);
         }

@@ -24,12 +24,13 @@ internal static class Clusters
     public static ClusterStatus Of(
         IReadOnlyList<BrokerStatus> brokers, params IEnumerable<PartitionStatus> partitions) =>
         new("cluster", Now, brokers, [
-            .. partitions.GroupBy(static one => one.Topic)
+            .. partitions.GroupBy(static partition => partition.Topic)
                 .Select(static all => new TopicStatus(all.Key, false, [.. all])),
         ])
         {
             Controller = 1,
-            Quorum = new(1, 1, 100, [.. brokers.Take(3).Select(static one => new VoterStatus(one.Id, null, 0, 0, 0))]),
+            Quorum =
+                new(1, 1, 100, [.. brokers.Take(3).Select(static broker => new VoterStatus(broker.Id, null, 0, 0, 0))]),
         };
 
     public static ClusterStatus Of(int brokers, params IEnumerable<PartitionStatus> partitions) =>
@@ -71,18 +72,20 @@ internal static class Clusters
 
     /// <summary>After a broker was lost and the controller has reacted.</summary>
     public static ClusterStatus Without(this ClusterStatus cluster, int id) => cluster
-        .WithBroker(id, static one => one with { State = BrokerState.Down, Failure = "refused", Disks = [] })
+        .WithBroker(id, static status => status with { State = BrokerState.Down, Failure = "refused", Disks = [] })
         .WithPartitions(partition =>
         {
             ReplicaStatus[] replicas =
             [
                 .. partition.Replicas
-                    .Select(one => one.Broker != id ? one : one with { IsInSync = false, Bytes = null }),
+                    .Select(
+                        replica => replica.Broker != id ? replica : replica with { IsInSync = false, Bytes = null }),
             ];
             return partition with
             {
                 Replicas = replicas,
-                Leader = partition.Leader != id ? partition.Leader : Array.Find(replicas, one => one.IsInSync)?.Broker,
+                Leader = partition.Leader != id
+                    ? partition.Leader : Array.Find(replicas, replica => replica.IsInSync)?.Broker,
             };
         });
 
@@ -94,7 +97,8 @@ internal static class Clusters
         this ClusterStatus cluster, Func<PartitionStatus, PartitionStatus> change) =>
         cluster with
         {
-            Topics = [.. cluster.Topics.Select(one => one with { Partitions = [.. one.Partitions.Select(change)] })],
+            Topics =
+                [.. cluster.Topics.Select(topic => topic with { Partitions = [.. topic.Partitions.Select(change)] })],
         };
 
     /// <summary>After moves have ended, and their preferred leaders were elected.</summary>
@@ -103,7 +107,8 @@ internal static class Clusters
         var byPartition = moves.ToLookup(static move => move.Id);
         Dictionary<int, long> copied = moves.SelectMany(static move => move.Targets()
                 .Select(target => (target, Bytes: move.Bytes / move.Targets().Count())))
-            .GroupBy(static one => one.target).ToDictionary(static all => all.Key, all => all.Sum(one => one.Bytes));
+            .GroupBy(static entry => entry.target)
+            .ToDictionary(static all => all.Key, all => all.Sum(entry => entry.Bytes));
         return copied.Aggregate(
             cluster.WithPartitions(partition => byPartition[partition.Id].Aggregate(partition, Apply)),
             static (next, one) => next.WithBroker(one.Key, broker => broker with
@@ -115,7 +120,11 @@ internal static class Clusters
         {
             ReplicaStatus[] replicas =
                 [.. move.To.Select(id => partition.FindReplica(id) ?? new(id, true) { Bytes = partition.Bytes })];
-            return partition with { Replicas = replicas, Leader = replicas.First(static one => one.IsInSync).Broker };
+            return partition with
+            {
+                Replicas = replicas,
+                Leader = replicas.First(static replica => replica.IsInSync).Broker,
+            };
         }
     }
 

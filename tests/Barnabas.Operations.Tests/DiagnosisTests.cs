@@ -30,7 +30,8 @@ public sealed class DiagnosisTests
     public void An_offline_partition_names_the_replica_that_has_all_records_before_an_unclean_election()
     {
         ClusterStatus cluster = Of(3, Partition("t", 0, 1, 1, 2)).Without(2).Without(1).WithBroker(2, _ => NewBroker(2))
-            .WithPartitions(static one => one with { Replicas = [one.Replicas[0], new(2, false) { Bytes = 1 }] });
+            .WithPartitions(
+                static status => status with { Replicas = [status.Replicas[0], new(2, false) { Bytes = 1 }] });
         PartitionEvidence evidence = new(cluster, null, [new Dictionary<int, DescribeClusterResponse>()], None)
         {
             Eligible = [1],
@@ -55,7 +56,7 @@ public sealed class DiagnosisTests
         HealthFinding? finding = GroupDiagnosis
             .Of(Sample(group, before, 9000, 0), Sample(group, after, end, 10), None, []).Findings.SingleOrDefault();
         Assert.Equal((cause, nextStep ?? finding?.NextStep), (finding?.Cause, finding?.NextStep));
-        Assert.Equal(finding?.NextStep, finding?.Remedies.Single(static one => one.Group == "g").Text);
+        Assert.Equal(finding?.NextStep, finding?.Remedies.Single(static remedy => remedy.Group == "g").Text);
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed class DiagnosisTests
         ReportedReason delay = new(1, code, "") { Topic = "t", Partition = 0, Count = waiting, OtherTopic = "dlq.t" };
         Diagnosis why = GroupDiagnosis.Of(
             Shared(9000, lagBefore, 0), Shared(9500, lag, 10) with { Reasons = waiting > 0 ? [delay] : [] }, None, []);
-        Assert.Equal(codes, string.Join(' ', why.Findings.Select(static one => one.Code)));
+        Assert.Equal(codes, string.Join(' ', why.Findings.Select(static finding => finding.Code)));
         Assert.Equal(stopsDelivery, why.Findings[0].Severity == Severity.Critical);
 
         static GroupSample Shared(long end, long lag, int seconds) =>
@@ -138,7 +139,8 @@ public sealed class DiagnosisTests
             Spread("t", 1, 3));
         StopVerdict verdict = StopCheck.Check(cluster with { Quorum = null, ControllerProblem = "lost" }, 2);
         Assert.False(verdict.IsSafe);
-        Assert.Equal("no-controller", Assert.Single(verdict.Findings, static one => one.Severity > Severity.Info).Code);
+        Assert.Equal(
+            "no-controller", Assert.Single(verdict.Findings, static finding => finding.Severity > Severity.Info).Code);
     }
 
     [Fact]
@@ -165,7 +167,8 @@ public sealed class DiagnosisTests
     {
         IReadOnlyList<NodeEvent> merged = NodeReports.Merge(reports.Split('|').Select(static (text, minute) =>
             new NodeEvent(Now.AddMinutes(minute), text[0] - '0', "broker", 2, text[1..].Trim(), "left")));
-        Assert.Equal(expected, string.Concat(merged.Select(static one => one.Describe() == "left" ? '.' : '?')));
+        Assert.Equal(
+            expected, string.Concat(merged.Select(static nodeEvent => nodeEvent.Describe() == "left" ? '.' : '?')));
     }
 
     private static GroupDescription Group(string type, string state) =>

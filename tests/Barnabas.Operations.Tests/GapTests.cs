@@ -15,14 +15,15 @@ public sealed class GapTests
         HealthFinding finding = Assert.Single(ClusterHealth.Check(WithGaps(lacking)).Findings);
         Assert.Equal(("partition-incomplete", severity, 2), (finding.Code, finding.Severity, finding.PartitionCount));
         Assert.Equal(lacking, finding.Nodes);
-        Assert.Equal(steps, finding.Remedies.Select(static one => one.Kind));
+        Assert.Equal(steps, finding.Remedies.Select(static remedy => remedy.Kind));
     }
 
     [Fact]
     public void No_folder_is_moved_while_the_complete_replica_is_down()
     {
         HealthReport report = ClusterHealth.Check(WithGaps([1, 2]).Without(3));
-        HealthFinding finding = Assert.Single(report.Findings, static one => one.Code == "partition-incomplete");
+        HealthFinding finding =
+            Assert.Single(report.Findings, static healthFinding => healthFinding.Code == "partition-incomplete");
         Assert.Equal(RemedyKind.Wait, Assert.Single(finding.Remedies).Kind);
     }
 
@@ -92,6 +93,7 @@ public sealed class GapTests
     private static ClusterStatus WithGaps(int[] lacking) =>
         Of(3, Partition("t", 0, 1, 1, 2, 3), Partition("t", 1, 1, 1, 3, 2)).WithPartitions(partition => partition with
         {
-            Replicas = [.. partition.Replicas.Select(one => one with { HasGap = lacking.Contains(one.Broker) })],
+            Replicas =
+                [.. partition.Replicas.Select(replica => replica with { HasGap = lacking.Contains(replica.Broker) })],
         });
 }

@@ -47,7 +47,8 @@ public sealed class GroupDiagnosisTests
         HealthFinding finding =
             Assert.Single(GroupDiagnosis.Of(Sample("classic", 500, 0, [5, 5]), last, None, []).Findings);
         Assert.Equal(("group-offsets-pending", Severity.Warning), (finding.Code, finding.Severity));
-        Assert.Equal([RemedyKind.Wait, RemedyKind.AbortTransaction], finding.Remedies.Select(static one => one.Kind));
+        Assert.Equal(
+            [RemedyKind.Wait, RemedyKind.AbortTransaction], finding.Remedies.Select(static remedy => remedy.Kind));
         Assert.NotNull(finding.Remedies[^1].Loses);
     }
 
@@ -86,11 +87,11 @@ public sealed class GroupDiagnosisTests
         GroupSample first = Sample("consumer", 500, 0, [5, 500]);
         GroupSample last = Sample("consumer", 500, 10, [5, 500]);
         Assert.Equal("group-stalled", Only(first, last).Code);
-        ClusterStatus changed = last.Cluster.WithPartitions(static one => one with { LeaderEpoch = 1 });
+        ClusterStatus changed = last.Cluster.WithPartitions(static status => status with { LeaderEpoch = 1 });
         Assert.Empty(GroupDiagnosis.Of(first, last with { Cluster = changed }, None, []).Findings);
 
-        ClusterStatus silent = last.Cluster.WithPartitions(static one => one with { HighWatermark = null })
-            .WithBroker(1, static one => one with { State = BrokerState.Unreachable });
+        ClusterStatus silent = last.Cluster.WithPartitions(static status => status with { HighWatermark = null })
+            .WithBroker(1, static partition => partition with { State = BrokerState.Unreachable });
         Assert.Equal("partition-not-served", Only(first, last with { Cluster = silent }).Code);
     }
 
@@ -179,8 +180,8 @@ public sealed class GroupDiagnosisTests
         sample = sample with
         {
             LogStarts = new Dictionary<TopicPartition, long> { [Both[0]] = start },
-            Cluster = sample.Cluster.WithPartitions(static one =>
-                one with { Replicas = [.. one.Replicas.Select(static log => log with { LogEndOffset = 500 })] }),
+            Cluster = sample.Cluster.WithPartitions(static status =>
+                status with { Replicas = [.. status.Replicas.Select(static log => log with { LogEndOffset = 500 })] }),
         };
         HealthFinding finding = GroupDiagnosis.Of(sample, sample, None, []).Findings[0];
         Assert.Equal((code, Severity.Warning, "t-0"), (finding.Code, finding.Severity, finding.Partitions.Single()));

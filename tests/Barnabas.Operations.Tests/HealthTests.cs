@@ -27,7 +27,8 @@ public sealed class HealthTests
     {
         ClusterStatus cluster =
             new("c", default, [new(1, null, null, BrokerState.Down)], []) { ControllerProblem = problem };
-        HealthFinding finding = ClusterHealth.Check(cluster).Findings.Single(static one => one.Code == "broker-down");
+        HealthFinding finding =
+            ClusterHealth.Check(cluster).Findings.Single(static healthFinding => healthFinding.Code == "broker-down");
         Assert.StartsWith(summary, finding.Summary, StringComparison.Ordinal);
     }
 
@@ -57,7 +58,7 @@ public sealed class HealthTests
             ClusterHealth.Check(Of(3, [.. Spread("big", 50_000, 3), Partition("single", 0, 1, 3)]).Without(3));
         Assert.Equal(
             ["partition-offline", "broker-down", "partition-under-replicated"],
-            report.Findings.Select(one => one.Code));
+            report.Findings.Select(finding => finding.Code));
         Assert.All(report.Findings, static finding => Assert.Equal([3], finding.Nodes));
         Assert.Equal(Severity.Critical, report.Severity);
         HealthFinding many = report.Findings[2];
@@ -105,7 +106,8 @@ public sealed class HealthTests
         ClusterStatus cluster = Healthy with { Gaps = ["disks could not be read"] };
         Assert.False(ClusterHealth.Check(cluster).IsHealthy);
         Assert.False(StopCheck.Check(cluster, 1).IsSafe);
-        Assert.False(StopCheck.Check(Healthy.WithBroker(1, static one => one with { HiddenReplicas = 1 }), 1).IsSafe);
+        Assert.False(
+            StopCheck.Check(Healthy.WithBroker(1, static status => status with { HiddenReplicas = 1 }), 1).IsSafe);
         Assert.False(StopCheck.Check(Healthy with { Quorum = null, ControllerProblem = "no majority" }, 1).IsSafe);
         Assert.Throws<OperationException>(() => StopCheck.Check(Healthy, 4));
     }
@@ -124,14 +126,15 @@ public sealed class HealthTests
     [Fact]
     public void Topics_that_the_user_cannot_see_make_the_check_incomplete()
     {
-        HealthReport report = ClusterHealth.Check(Healthy.WithBroker(1, static one => one with { HiddenReplicas = 1 }));
+        HealthReport report =
+            ClusterHealth.Check(Healthy.WithBroker(1, static status => status with { HiddenReplicas = 1 }));
         Assert.Equal((true, false), (report.IsHealthy, report.IsComplete));
     }
 
     [Fact]
     public void A_topic_that_is_being_created_or_deleted_is_not_blamed_on_permissions()
     {
-        ClusterStatus cluster = Healthy.WithBroker(1, static one => one with { HiddenReplicas = 1 });
+        ClusterStatus cluster = Healthy.WithBroker(1, static status => status with { HiddenReplicas = 1 });
         Assert.All(
             [StopCheck.Check(cluster, 1).Findings.Single(), ClusterHealth.Check(cluster).Findings.Single()],
             static finding =>
@@ -146,7 +149,8 @@ public sealed class HealthTests
     public void A_broker_that_is_only_slow_may_need_a_longer_timeout()
     {
         ClusterStatus cluster =
-            Healthy.WithBroker(2, static one => one with { State = BrokerState.Unreachable, Port = PortState.Open });
+            Healthy.WithBroker(
+                2, static status => status with { State = BrokerState.Unreachable, Port = PortState.Open });
         Assert.Contains("longer --timeout", ClusterHealth.Check(cluster).Findings[0].NextStep);
     }
 
@@ -160,14 +164,16 @@ public sealed class HealthTests
     [InlineData(PortState.Open, RemedyKind.CheckNode)]
     public void Only_a_broker_whose_port_is_closed_is_told_to_start(PortState port, RemedyKind step)
     {
-        HealthReport report = ClusterHealth.Check(Healthy.Without(3).WithBroker(3, one => one with { Port = port }));
+        HealthReport report =
+            ClusterHealth.Check(Healthy.Without(3).WithBroker(3, status => status with { Port = port }));
         Assert.Equal([step, step], report.Findings.Select(static finding => finding.Remedies[0].Kind));
     }
 
     [Fact]
     public void A_voter_that_was_not_seen_to_fetch_counts_as_gone()
     {
-        VoterStatus[] voters = [.. Healthy.Quorum!.Voters.Select(static one => one with { IsConfirmed = one.Id != 3 })];
+        VoterStatus[] voters =
+            [.. Healthy.Quorum!.Voters.Select(static voter => voter with { IsConfirmed = voter.Id != 3 })];
         ClusterStatus cluster = Healthy with { Quorum = Healthy.Quorum with { Voters = voters } };
         Assert.Equal("quorum-lost", Assert.Single(StopCheck.Check(cluster, 2).Findings).Code);
         Assert.True(StopCheck.Check(cluster, 3).IsSafe);
@@ -176,10 +182,10 @@ public sealed class HealthTests
     [Fact]
     public void A_full_disk_counts_against_a_stop_before_a_write_has_failed()
     {
-        ClusterStatus cluster = Healthy.WithBroker(3, static _ => NewBroker(3, free: 0)).WithPartitions(static one =>
-            one with { Replicas = [.. one.Replicas.Select(static log => log with { Directory = "/data" })] });
+        ClusterStatus cluster = Healthy.WithBroker(3, static _ => NewBroker(3, free: 0)).WithPartitions(static status =>
+            status with { Replicas = [.. status.Replicas.Select(static log => log with { Directory = "/data" })] });
         IReadOnlyList<HealthFinding> findings = StopCheck.Check(cluster, 1).Findings;
-        Assert.Equal(["quorum-lost", "partition-below-minimum"], findings.Select(static one => one.Code));
+        Assert.Equal(["quorum-lost", "partition-below-minimum"], findings.Select(static finding => finding.Code));
         Assert.Equal(RemedyKind.FreeDiskSpace, findings[1].Remedies[0].Kind);
         Assert.True(StopCheck.Check(cluster, 3).IsSafe);
     }
@@ -188,8 +194,8 @@ public sealed class HealthTests
     public void A_failed_replica_that_counts_as_in_sync_is_reported_and_cannot_take_over()
     {
         ReportedReason reason = new(2, "replica-offline", "its log is offline");
-        ClusterStatus cluster = Of(3, Partition("t", 0, 1, 1, 2) with { MinInSync = 1 }).WithPartitions(one =>
-            one with { Replicas = [one.Replicas[0], one.Replicas[1] with { Reason = reason }] });
+        ClusterStatus cluster = Of(3, Partition("t", 0, 1, 1, 2) with { MinInSync = 1 }).WithPartitions(status =>
+            status with { Replicas = [status.Replicas[0], status.Replicas[1] with { Reason = reason }] });
         Assert.Equal("partition-follower-impaired", Assert.Single(ClusterHealth.Check(cluster).Findings).Code);
         Assert.Equal("partition-offline", Assert.Single(StopCheck.Check(cluster, 1).Findings).Code);
     }
@@ -198,9 +204,10 @@ public sealed class HealthTests
     public void A_broker_that_has_died_counts_before_the_controller_notices()
     {
         Assert.True(StopCheck.Check(Healthy, 1).IsSafe);
-        ClusterStatus cluster = Healthy.WithBroker(2, static one => one with { State = BrokerState.Unreachable });
+        ClusterStatus cluster = Healthy.WithBroker(2, static status => status with { State = BrokerState.Unreachable });
         Assert.Equal(
-            ["quorum-lost", "partition-below-minimum"], StopCheck.Check(cluster, 1).Findings.Select(one => one.Code));
+            ["quorum-lost", "partition-below-minimum"],
+                StopCheck.Check(cluster, 1).Findings.Select(finding => finding.Code));
         Assert.True(StopCheck.Check(cluster, 2).IsSafe);
     }
 

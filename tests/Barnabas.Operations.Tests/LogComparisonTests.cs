@@ -34,7 +34,7 @@ public sealed class LogComparisonTests
     public void A_verdict_says_which_logs_were_not_checked(LogCheckResult result, string? code, bool isSafe)
     {
         ClusterStatus cluster =
-            Of(3, Partition("t", 0, 1, 1, 2, 3)).WithBroker(2, one => one with { LogCheck = result });
+            Of(3, Partition("t", 0, 1, 1, 2, 3)).WithBroker(2, status => status with { LogCheck = result });
         StopVerdict verdict = StopCheck.Check(cluster, 3);
         Assert.Equal((code, isSafe), (verdict.Findings.SingleOrDefault()?.Code, verdict.IsSafe));
         Assert.Equal(code, ClusterHealth.Check(cluster).Findings.SingleOrDefault()?.Code);

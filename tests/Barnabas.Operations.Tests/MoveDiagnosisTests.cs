@@ -9,7 +9,7 @@ namespace Barnabas.Operations.Tests;
 public sealed class MoveDiagnosisTests
 {
     private static readonly ClusterStatus Moving = Of(4, Partition("t", 0, 1, 1, 2, 3)).WithPartitions(
-        static one => one with { Replicas = [.. one.Replicas, new(4, false) { IsAdding = true }] });
+        static status => status with { Replicas = [.. status.Replicas, new(4, false) { IsAdding = true }] });
 
     [Theory]
     [InlineData(BrokerState.Down, "broker 4 is down")]
@@ -18,14 +18,15 @@ public sealed class MoveDiagnosisTests
     public void A_copy_to_a_broker_that_does_not_serve_is_a_warning(BrokerState state, string cause) => Assert.All(
         Reports(Moving.WithBroker(4, broker => broker with { State = state })),
         findings => Assert.Single(
-            findings, one => (one.Code, one.Severity, one.Cause) == ("reassignment-stalled", Severity.Warning, cause)));
+            findings, finding =>
+                (finding.Code, finding.Severity, finding.Cause) == ("reassignment-stalled", Severity.Warning, cause)));
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_copy_that_has_no_log_yet_is_no_warning(bool reportsReasons) => Assert.All(
         Reports(Moving.WithBroker(4, broker => broker with { ReportsReasons = reportsReasons })),
-        static findings => Assert.DoesNotContain(findings, static one => one.Severity > Severity.Info));
+        static findings => Assert.DoesNotContain(findings, static finding => finding.Severity > Severity.Info));
 
     [Fact]
     public void A_partial_copy_does_not_count_as_complete_while_its_source_is_down()
@@ -43,7 +44,8 @@ public sealed class MoveDiagnosisTests
         }
 
         Assert.Contains(
-            ClusterHealth.Check(down).Findings, static one => one.Cause == "250 B of an unknown total are copied");
+            ClusterHealth.Check(down).Findings, static finding =>
+                finding.Cause == "250 B of an unknown total are copied");
         PartitionEvidence evidence = new(down, null, [new Dictionary<int, DescribeClusterResponse>()], new([], null));
         Assert.Equal("1 partition, at least 250 B without replication", PartitionDiagnosis.OfTopic(evidence).Facts[0]);
     }
@@ -51,7 +53,7 @@ public sealed class MoveDiagnosisTests
     [Fact]
     public void Without_the_list_of_reassignments_a_missing_replica_may_be_a_new_one() => Assert.Contains(
         ClusterHealth.Check(Moving.Without(2) with { KnowsReassignments = false }).Findings,
-        static one => one.Summary == "Under-replicated, or being reassigned: partition t-0");
+        static finding => finding.Summary == "Under-replicated, or being reassigned: partition t-0");
 
     [Theory]
     [InlineData(false, true, true, true, false)] // It begins between the two requests.
@@ -71,7 +73,8 @@ public sealed class MoveDiagnosisTests
                 new MovingLink(new NodeLink(options), [isListed, isListedLater], [isAssigned, isAssignedLater]));
             ClusterStatus status =
                 await client.ReadStatusAsync(new() { ConfirmsReplicas = confirms, Timeout = TimeSpan.FromMinutes(2) });
-            Assert.Equal(expected || !confirms, status.Partitions().Single(one => one.Topic == "t").IsUnderReplicated);
+            Assert.Equal(expected || !confirms,
+                status.Partitions().Single(partition => partition.Topic == "t").IsUnderReplicated);
         }
     }
 
@@ -88,7 +91,8 @@ public sealed class MoveDiagnosisTests
                 new MovingLink(new NodeLink(options), [false, false], [true, true], lags ? long.MaxValue : 1));
             StatusScope scope = new() { Topics = ["t"], ConfirmsReplicas = true, Timeout = TimeSpan.FromMinutes(2) };
             Assert.All(Reports(await client.ReadStatusAsync(scope)), findings => Assert.Equal(
-                lags, findings.Any(static one => one.Cause.EndsWith("may be outdated", StringComparison.Ordinal))));
+                lags, findings.Any(
+                    static finding => finding.Cause.EndsWith("may be outdated", StringComparison.Ordinal))));
         }
     }
 
@@ -102,7 +106,7 @@ public sealed class MoveDiagnosisTests
         await using ClusterClient client = new(options, new MovingLink(new NodeLink(options), [true], [true]));
         Assert.All(
             Reports(await client.ReadStatusAsync(new() { Topics = ["t"], Timeout = TimeSpan.FromMinutes(2) })),
-            static findings => Assert.Single(findings, static one => one.Code == "partition-below-minimum"));
+            static findings => Assert.Single(findings, static finding => finding.Code == "partition-below-minimum"));
     }
 
     private static IReadOnlyList<HealthFinding>[] Reports(ClusterStatus cluster)

@@ -107,9 +107,10 @@ public sealed class MoveScheduleTests
             Topics = [Three.Topics[0] with { ThrottledLeaders = ["0:1"], ThrottledFollowers = ["*"] }],
         };
         cluster = cluster
-            .WithBroker(1, static one => one with { Throttles = [new(ThrottleKeys.LeaderRate, 7, false)] })
-            .WithBroker(2, static one => one with { Throttles = [new(ThrottleKeys.LeaderRate, 7, true)] })
-            .WithBroker(3, static one => one with { Throttles = [new(ThrottleKeys.LeaderRate, 99_000_000, true)] });
+            .WithBroker(1, static status => status with { Throttles = [new(ThrottleKeys.LeaderRate, 7, false)] })
+            .WithBroker(2, static status => status with { Throttles = [new(ThrottleKeys.LeaderRate, 7, true)] })
+            .WithBroker(
+                3, static status => status with { Throttles = [new(ThrottleKeys.LeaderRate, 99_000_000, true)] });
         ThrottleChanges throttles = new();
         var added = throttles.Add([OffThree.Moves[0]], cluster, 5_000_000);
         Assert.Equal(
@@ -117,8 +118,9 @@ public sealed class MoveScheduleTests
             added[new(ConfigResourceType.Topic, "t")]);
         Assert.Equal(
             ["3", "4"],
-            added.Where(static one => one.Value.Contains(new(ThrottleKeys.LeaderRate, ConfigOperation.Set, "4999973")))
-                .Select(static one => one.Key.Name));
+            added.Where(
+                static pair => pair.Value.Contains(new(ThrottleKeys.LeaderRate, ConfigOperation.Set, "4999973")))
+                .Select(static pair => pair.Key.Name));
 
         // The status does not show the additions yet.
         Assert.Equal(

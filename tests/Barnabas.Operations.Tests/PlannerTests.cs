@@ -16,13 +16,14 @@ public sealed class PlannerTests
         {
             Random random = new(seed);
             ClusterStatus before = Generate(random);
-            int[] drained = [.. random.GetItems([.. before.Brokers.Select(static one => one.Id)], random.Next(1, 3))];
+            int[] drained =
+                [.. random.GetItems([.. before.Brokers.Select(static broker => broker.Id)], random.Next(1, 3))];
             MovePlan plan = DrainPlanner.Plan(before, drained, Usual);
             ClusterStatus after = AssertSafe(before, plan, seed);
             Assert.Equal(
-                after.Partitions().Where(one => drained.Any(id => one.FindReplica(id) is not null))
-                    .Select(static one => (one.Topic, one.Partition)).Order(),
-                plan.Blocked.Select(static one => (one.Topic, one.Partition)).Order());
+                after.Partitions().Where(partition => drained.Any(id => partition.FindReplica(id) is not null))
+                    .Select(static partition => (partition.Topic, partition.Partition)).Order(),
+                plan.Blocked.Select(static move => (move.Topic, move.Partition)).Order());
             Assert.All(plan.Moves, move => Assert.Empty(move.From.Except(move.To).Except(drained)));
             Assert.All(plan.Moves, move => Assert.Empty(move.Targets().Intersect(drained)));
         }
@@ -68,7 +69,7 @@ public sealed class PlannerTests
             Of(4, Spread("t", 3, 3)), [1], Usual with { BytesPerSecond = 10_000_000 });
         Assert.Equal(
             [MoveKind.Leader, MoveKind.Replica, MoveKind.Replica, MoveKind.Replica],
-            plan.Moves.Select(one => one.Kind));
+            plan.Moves.Select(move => move.Kind));
         Assert.Equal(3 * Gigabyte, plan.Bytes);
         Assert.InRange(plan.EstimatedSeconds, 300, 302);
     }
@@ -131,7 +132,8 @@ public sealed class PlannerTests
         Assert.Throws<OperationException>(() => BalancePlanner.Plan(cluster with { Gaps = ["disks"] }, Usual));
         Assert.Throws<OperationException>(() => BalancePlanner.Plan(cluster with { ControllerProblem = "x" }, Usual));
         Assert.Throws<OperationException>(
-            () => DrainPlanner.Plan(cluster.WithBroker(3, static one => one with { HiddenReplicas = 1 }), [3], Usual));
+            () => DrainPlanner.Plan(
+                cluster.WithBroker(3, static status => status with { HiddenReplicas = 1 }), [3], Usual));
     }
 
     /// <summary>I-121.</summary>
@@ -141,7 +143,7 @@ public sealed class PlannerTests
         foreach ((PartitionStatus old, PartitionStatus now) in before.Partitions().Zip(after.Partitions()))
         {
             string what = $"seed {seed}, {old.Id}";
-            Assert.True(now.Replicas.DistinctBy(static one => one.Broker).Count() == old.Replicas.Count, what);
+            Assert.True(now.Replicas.DistinctBy(static replica => replica.Broker).Count() == old.Replicas.Count, what);
             Assert.True(now.InSyncCount >= old.InSyncCount && RacksOf(now) >= RacksOf(old), what);
             Assert.True(old.Leader is not null || now == old, what);
         }
@@ -153,8 +155,8 @@ public sealed class PlannerTests
         }
 
         Assert.Equal(
-            ClusterHealth.Check(after).Brokers.Select(one => (seed, one.Leaders, one.Replicas)),
-            plan.Brokers.Select(one => (seed, one.LeadersAfter, one.ReplicasAfter)));
+            ClusterHealth.Check(after).Brokers.Select(broker => (seed, broker.Leaders, broker.Replicas)),
+            plan.Brokers.Select(broker => (seed, broker.LeadersAfter, broker.ReplicasAfter)));
         Assert.Equal(plan.Moves.OrderBy(static move => move.Kind), plan.Moves);
         return after;
 

@@ -21,7 +21,8 @@ public sealed class RealClusterTests
         await using ClusterClient client = new(AdminOptions.From(cluster.ClientProperties));
         ClusterStatus status = await UntilAsync(client, static all => Problems(all).Length == 0);
         Assert.All(status.Partitions(), static partition => Assert.Equal(
-            [10, 10, 10], partition.Replicas.Select(static one => one.LogEndOffset).Append(partition.HighWatermark)));
+            [10, 10, 10],
+                partition.Replicas.Select(static replica => replica.LogEndOffset).Append(partition.HighWatermark)));
 
         await cluster.Nodes[1].KillAsync();
         status = await UntilAsync(client, static all =>
@@ -31,11 +32,14 @@ public sealed class RealClusterTests
         Diagnosis why = null!;
         await UntilAsync(async () =>
             (why = await diagnoser.PartitionAsync(Topic, 1)).Findings is [{ Cause: "broker 2 is down" }]);
-        Assert.Single(why.Events, static one => one.Text == "Broker 1 became the leader: broker 2 was fenced");
-        Assert.Single(why.Events, static one => one.Text == "Broker 2 left the in-sync replicas: it was fenced");
+        Assert.Single(
+            why.Events, static nodeEvent => nodeEvent.Text == "Broker 1 became the leader: broker 2 was fenced");
+        Assert.Single(
+            why.Events, static nodeEvent => nodeEvent.Text == "Broker 2 left the in-sync replicas: it was fenced");
         Assert.Contains(
             (await NodeReports.ReadAsync(client, await client.ReadStatusAsync(Patient), new(), default)).Values
-                .SelectMany(static report => report.RecentEvents).SelectMany(static one => one.Partitions),
+                .SelectMany(static report => report.RecentEvents)
+                .SelectMany(static recentEvent => recentEvent.Partitions),
             static changed => changed.FirstEpoch > 0 && changed.LastEpoch >= changed.FirstEpoch);
 
         MoveProgress end = await new MoveExecutor(client).ExecuteAsync(DrainPlanner.Plan(status, [2], Fast), _ => { });
@@ -56,7 +60,8 @@ public sealed class RealClusterTests
         using CancellationTokenSource interrupt = new();
         MoveExecutor executor = new(client);
         Task run = executor.ExecuteAsync(DrainPlanner.Plan(status, [2], Slow), _ => { }, interrupt.Token);
-        status = await UntilAsync(client, static all => all.Partitions().Any(static one => one.IsReassigning)
+        status =
+            await UntilAsync(client, static all => all.Partitions().Any(static partition => partition.IsReassigning)
             && OwnThrottles.HasAny(all.Topics[0]) && all.Brokers[2].Throttles.Count == 2);
 
         // Another process would take it over.
@@ -66,8 +71,9 @@ public sealed class RealClusterTests
         Assert.Equal((1, 0), (executor.Cleanup!.Cancelled, executor.Cleanup.Problems.Count));
         await UntilAsync(client, static all =>
             all is { Topics: [{ ThrottledLeaders: ["0:1"], ThrottledFollowers: [] }] }
-            && all.Brokers.SelectMany(static one => one.Throttles).ToArray() is [{ BytesPerSecond: 12345 }]
-            && all.Partitions().All(static one => !one.IsReassigning && one.FindReplica(2) is not null));
+            && all.Brokers.SelectMany(static broker => broker.Throttles).ToArray() is [{ BytesPerSecond: 12345 }]
+            && all.Partitions()
+                .All(static partition => !partition.IsReassigning && partition.FindReplica(2) is not null));
     }
 
     [Fact]
@@ -203,14 +209,15 @@ public sealed class RealClusterTests
         await UntilAsync(eve, static all => all.Topics.Count == 1 && all.Gaps.Count > 0);
         Assert.Empty(await SubjectsAsync(eve));
         await UntilAsync(eve, static all => ClusterHealth.Check(all) is { IsComplete: false } health
-            && health.Findings.All(static one => one.Code != "not-checked" || one.Severity == Severity.Info));
+            && health.Findings.All(
+                static finding => finding.Code != "not-checked" || finding.Severity == Severity.Info));
         await AllowAsync(admin, AclResourceType.Cluster, "kafka-cluster");
-        await UntilAsync(eve, static all => all.Brokers.All(static one => one.Started is not null));
+        await UntilAsync(eve, static all => all.Brokers.All(static broker => broker.Started is not null));
         Assert.Equal(["", "open-0"], await SubjectsAsync(eve));
 
         async Task<string[]> SubjectsAsync(ClusterClient client) =>
         [
-            .. (await client.ReadEventsAsync(status)).SelectMany(static one => one.Subject.Split(", "))
+            .. (await client.ReadEventsAsync(status)).SelectMany(static nodeEvent => nodeEvent.Subject.Split(", "))
                 .Distinct().Order(),
         ];
     }
@@ -272,7 +279,8 @@ public sealed class RealClusterTests
             await UntilAsync(async () =>
                 (reports = await NodeReports.ReadAsync(client, status, new() { EventsOfGroup = "team" }, default))
                     .GetValueOrDefault(1) is { ReportsReasons: true, ReasonsAreIncomplete: false });
-            return [.. NodeReports.Reasons(reports).Where(static one => one.Code != GroupReasonCodes.StateWaiting)];
+            return [.. NodeReports.Reasons(reports)
+                .Where(static reportedReason => reportedReason.Code != GroupReasonCodes.StateWaiting)];
         }
     }
 
@@ -342,7 +350,7 @@ public sealed class RealClusterTests
     /// <summary>Without the disks, which are as full as this machine's.</summary>
     private static string[] Problems(ClusterStatus status) =>
     [
-        .. ClusterHealth.Check(status).Findings.Where(static one => one.Severity > Severity.Info)
+        .. ClusterHealth.Check(status).Findings.Where(static finding => finding.Severity > Severity.Info)
             .Select(static finding => finding.Code).Where(static code => code != "disk-full"),
     ];
 

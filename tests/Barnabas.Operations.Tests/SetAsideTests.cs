@@ -48,6 +48,7 @@ public sealed class SetAsideTests : IDisposable
         HealthReport health =
             ClusterHealth.Check(await client.ReadStatusAsync(new() { ChecksLinks = true, Timeout = Timeout }));
         Assert.All([why.Findings, health.Findings], findings =>
-            Assert.Equal(expected, findings.SingleOrDefault(static one => one.Code == "records-set-aside")?.Severity));
+            Assert.Equal(
+                expected, findings.SingleOrDefault(static finding => finding.Code == "records-set-aside")?.Severity));
     }
 }

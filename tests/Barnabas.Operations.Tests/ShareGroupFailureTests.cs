@@ -77,7 +77,7 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
 
         ClusterStatus status =
             await _client.ReadStatusAsync(new() { Timeout = TimeSpan.FromSeconds(60), WithOffsets = true });
-        Assert.Equal(1, status.Partitions().Single(static one => one.Topic == "dlq.jobs").HighWatermark);
+        Assert.Equal(1, status.Partitions().Single(static partition => partition.Topic == "dlq.jobs").HighWatermark);
     }
 
     [Fact]
@@ -174,11 +174,11 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
         {
             // A broker that answers late is left out.
             lost = [.. (await diagnoser.GroupAsync(Group, limit.Token)).Findings
-                .Where(static one => one.Code.StartsWith("group-records", StringComparison.Ordinal))];
+                .Where(static finding => finding.Code.StartsWith("group-records", StringComparison.Ordinal))];
         }
         while (lost.Length < 2);
 
-        Assert.Equal(["group-records-deleted", "group-records-rejected"], lost.Select(static one => one.Code));
+        Assert.Equal(["group-records-deleted", "group-records-rejected"], lost.Select(static finding => finding.Code));
         Assert.StartsWith("It has dropped 1 record of partition jobs-0", lost[1].Summary);
     }
 
@@ -241,7 +241,7 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
         while (true)
         {
             Diagnosis why = await diagnoser.GroupAsync(Group, limit.Token);
-            if (why.Findings.FirstOrDefault(one => one.Code == code) is { } finding)
+            if (why.Findings.FirstOrDefault(healthFinding => healthFinding.Code == code) is { } finding)
             {
                 return finding;
             }
@@ -282,7 +282,7 @@ public sealed class ShareGroupFailureTests : IAsyncLifetime
         while (true)
         {
             IReadOnlyList<ShareGroupOffset> all = await _client.Admin.ListShareGroupOffsetsAsync(Group, limit.Token);
-            if (all.Single(static one => one.Partition.Topic == Topic) is { Error: ErrorCode.None } progress)
+            if (all.Single(static offset => offset.Partition.Topic == Topic) is { Error: ErrorCode.None } progress)
             {
                 return (progress.StartOffset.Value, progress.Lag);
             }

@@ -54,7 +54,7 @@ public sealed class StorageTroubleTests
         Assert.Equal(cause, Assert.Single(Why(cluster)).Cause);
         Assert.Contains(
             ClusterHealth.Check(cluster).Findings,
-            one => one.Code == "partition-leader-impaired" && one.Cause == cause);
+            finding => finding.Code == "partition-leader-impaired" && finding.Cause == cause);
     }
 
     [Fact]
@@ -69,14 +69,15 @@ public sealed class StorageTroubleTests
     public void A_partition_that_its_coordinator_cannot_load_is_not_shown_as_well()
     {
         ReportedReason reason = new(1, ReasonCodes.CoordinatorFailed, "damaged") { OtherTopic = "t", Count = 0 };
-        ClusterStatus cluster = Of(3, Partition("t", 0, 1, 1)).WithBroker(1, one => one with { Reasons = [reason] });
+        ClusterStatus cluster =
+            Of(3, Partition("t", 0, 1, 1)).WithBroker(1, status => status with { Reasons = [reason] });
         Assert.Equal(reason.Code, Assert.Single(Why(cluster)).Code);
     }
 
     /// <summary>One partition, whose last replica is the given one.</summary>
     private static ClusterStatus WithReplica(ReplicaStatus last, params int[] replicas) =>
         Of(3, Partition("t", 0, 1, replicas))
-            .WithPartitions(one => one with { Replicas = [.. one.Replicas.SkipLast(1), last] });
+            .WithPartitions(status => status with { Replicas = [.. status.Replicas.SkipLast(1), last] });
 
     private static IReadOnlyList<HealthFinding> Why(ClusterStatus cluster) => PartitionDiagnosis.Of(
         cluster.Partitions().Single(),

@@ -251,7 +251,8 @@ internal sealed class SimulatedQuorum
         }
 
         // A static voter may too, one at a time. That takes longer than a leader stays without a majority.
-        bool isReplaced = !IsDynamic && Replicas.All(static one => !one.IsCatchingUp) && _entropy.OneIn(_wipeIn / 2);
+        bool isReplaced =
+            !IsDynamic && Replicas.All(static replica => !replica.IsCatchingUp) && _entropy.OneIn(_wipeIn / 2);
         if (isReplaced)
         {
             victim.Wipe(new Uuid(8, _nextDirectory++));

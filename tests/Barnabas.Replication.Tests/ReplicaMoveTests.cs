@@ -347,7 +347,7 @@ public sealed class ReplicaMoveTests
 
         public Partition Partition { get; }
 
-        public LogDirectory Other => _directories.All.First(one => one != _holder);
+        public LogDirectory Other => _directories.All.First(directory => directory != _holder);
 
         public void Lead(int epoch, bool isLocal)
         {

@@ -182,7 +182,7 @@ public sealed class ActiveIndexesTests
                 Interlocked.Increment(ref reads);
             }
         }))];
-        for (int round = 0; Volatile.Read(ref reads) < 2000 && !readers.Any(static one => one.IsFaulted); round++)
+        for (int round = 0; Volatile.Read(ref reads) < 2000 && !readers.Any(static reader => reader.IsFaulted); round++)
         {
             Append(log, 10);
             test.Directory.WriteValidatedPositions();

@@ -91,7 +91,8 @@ public sealed class DamagedCheckpointTests
         Assert.Equal(lengths, Lengths());
 
         List<int> Lengths() =>
-            [.. topic.Log.Contents.Segments.All.Select(one => AtomicFile.Read(topic.Test.Disk, one.Path).Length)];
+            [.. topic.Log.Contents.Segments.All.Select(
+                segment => AtomicFile.Read(topic.Test.Disk, segment.Path).Length)];
     }
 
     [Fact]

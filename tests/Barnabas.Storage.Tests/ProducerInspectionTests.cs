@@ -65,7 +65,7 @@ public sealed class ProducerInspectionTests
         string index = $"{Folder}/{LastFile(test, ".txnindex")}";
         byte[] before = AtomicFile.Read(test.Disk, index);
         Assert.Equal([(31, 34)], TransactionIndex.Parse(before).Select(
-            static one => (one.FirstOffset.Value, one.LastOffset.Value)));
+            static transaction => (transaction.FirstOffset.Value, transaction.LastOffset.Value)));
 
         Assert.Empty(Repair(test));
 
@@ -169,7 +169,7 @@ public sealed class ProducerInspectionTests
             topic.Test.Directory.EndCompaction(topic.Log, new Offset(i < 2 ? 29 : 30));
         }
 
-        Assert.Equal([0L, 15, 30], topic.Log.Contents.Segments.All.Select(static one => one.BaseOffset.Value));
+        Assert.Equal([0L, 15, 30], topic.Log.Contents.Segments.All.Select(static segment => segment.BaseOffset.Value));
         topic.Test.Directory.RemoveDeleted(long.MaxValue);
         Assert.True(topic.Test.Directory.Close(1));
         var saved = new ProducerState();

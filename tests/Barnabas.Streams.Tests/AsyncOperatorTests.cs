@@ -55,8 +55,9 @@ public sealed class AsyncOperatorTests
         using TopologyTestDriver driver = new(_builder.Build());
         driver.CreateInputTopic<string, int>("in").Pipe("k", 12);
         Assert.Equal(
-            Enumerable.Range(0, 12).Where(static one => one != 1).Select(static one => ($"{one}!", one * 10)),
-            driver.CreateOutputTopic<string, int>("out").ReadAll().Select(static one => (one.Key, one.Value)));
+            Enumerable.Range(0, 12).Where(static number => number != 1)
+                .Select(static number => ($"{number}!", number * 10)),
+            driver.CreateOutputTopic<string, int>("out").ReadAll().Select(static record => (record.Key, record.Value)));
     }
 
     [Fact]
@@ -99,7 +100,8 @@ public sealed class AsyncOperatorTests
         ErrorContext error = Assert.Single(errors);
         Assert.IsType<DivideByZeroException>(error.Exception);
         Assert.Equal(("divide", 1), (error.NodeName, error.Source!.Value.Offset.Value));
-        Assert.Equal([12, 4], driver.CreateOutputTopic<string, int>("out").ReadAll().Select(static one => one.Value));
+        Assert.Equal(
+            [12, 4], driver.CreateOutputTopic<string, int>("out").ReadAll().Select(static record => record.Value));
     }
 
     [Fact]

@@ -283,8 +283,8 @@ public sealed class TopologyTests
 
         XElement picture = XElement.Parse(builder.Build().Describe().ToSvg());
 
-        string[] texts = [.. picture.Descendants().Where(static one => one.Name.LocalName == "text")
-            .Select(static one => one.Value)];
+        string[] texts = [.. picture.Descendants().Where(static descendant => descendant.Name.LocalName == "text")
+            .Select(static descendant => descendant.Value)];
         Assert.Contains("lines", texts);
         Assert.Contains("counts", texts);
         Assert.Contains("<results>", texts);

@@ -94,7 +94,7 @@ internal sealed class SampleCluster : IAsyncDisposable
 
     private Task Start(Dictionary<string, string> settings)
     {
-        string properties = string.Concat(settings.Select(static one => $"{one.Key}={one.Value}\n"));
+        string properties = string.Concat(settings.Select(static pair => $"{pair.Key}={pair.Value}\n"));
         properties += _zooKeeper is null ? "" : $"zookeeper.connect={_zooKeeper.Connect}\n";
         NodeConfigurationResult parsed = NodeConfiguration.Parse(PropertiesFile.Parse(
             // Clients that write timestamps of their own use the real clock.

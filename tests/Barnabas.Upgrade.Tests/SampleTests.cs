@@ -89,20 +89,20 @@ public sealed class SampleTests
 
         // The fourth click, at the price of its time, which is not the latest one.
         string[] expected = ["price tea 70", "session tea 4", "total tea 4", "window tea 4"];
-        Sample.Partition before = cluster.Sample.Partitions.Single(static one => one.Topic == "results");
+        Sample.Partition before = cluster.Sample.Partitions.Single(static partition => partition.Topic == "results");
         List<ConsumeResult> results = [];
         await UntilAsync(async () =>
         {
             results = await ReadAsync(cluster, before, IsolationLevel.ReadCommitted);
-            results.RemoveAll(one => one.Offset.Value < before.End || one.Value is null);
+            results.RemoveAll(result => result.Offset.Value < before.End || result.Value is null);
             return running.IsCompleted || results.Count >= expected.Length;
         });
         await stop.CancelAsync();
         await running;
 
         Assert.Equal(expected, results
-            .Select(static one => $"{Encoding.UTF8.GetString(one.Key!.Value.Span)} "
-                + $"{BinaryPrimitives.ReadInt64BigEndian(one.Value!.Value.Span)}")
+            .Select(static result => $"{Encoding.UTF8.GetString(result.Key!.Value.Span)} "
+                + $"{BinaryPrimitives.ReadInt64BigEndian(result.Value!.Value.Span)}")
             .Order(StringComparer.Ordinal));
         Assert.Equal(hasStores ? 0 : 4, restoredFrom.Count(static store => store.Value == 0));
         Assert.Empty(cluster.Problems);
@@ -123,12 +123,14 @@ public sealed class SampleTests
         IReadOnlyList<TopicDescription> topics = [];
         await UntilAsync(async () => (topics = await admin.ListTopicsAsync())
             .SelectMany(static topic => topic.Partitions)
-            .All(static one => one.Leader >= 0 && one.InSyncReplicas.Count == one.Replicas.Count));
+            .All(static partition =>
+                partition.Leader >= 0 && partition.InSyncReplicas.Count == partition.Replicas.Count));
         Assert.Equal(
-            sample.Partitions.Select(static one => $"{one.Topic}-{one.Index} {string.Join(',', one.Replicas)}"),
+            sample.Partitions.Select(
+                static partition => $"{partition.Topic}-{partition.Index} {string.Join(',', partition.Replicas)}"),
             topics.Where(static topic => !topic.IsInternal)
                 .SelectMany(static topic => topic.Partitions.Select(
-                    one => $"{topic.Name}-{one.Index} {string.Join(',', one.Replicas)}"))
+                    partition => $"{topic.Name}-{partition.Index} {string.Join(',', partition.Replicas)}"))
                 .Order(StringComparer.Ordinal));
     }
 
@@ -171,7 +173,8 @@ public sealed class SampleTests
         foreach ((string group, Dictionary<string, long> offsets) in sample.Offsets)
         {
             Assert.Equal(offsets, (await admin.ListGroupOffsetsAsync(group))
-                .ToDictionary(static one => $"{one.Partition}", static one => one.Committed.Offset.Value));
+                .ToDictionary(
+                    static listing => $"{listing.Partition}", static listing => listing.Committed.Offset.Value));
         }
 
         IEnumerable<string> groups = sample.Offsets.Keys;
@@ -255,9 +258,9 @@ public sealed class SampleTests
     private static async Task<string[]> LinesAsync(
         SampleCluster cluster, Sample.Partition partition, IsolationLevel isolation)
     {
-        return [.. (await ReadAsync(cluster, partition, isolation)).Select(static one =>
-            $"{one.Offset} {one.TimestampMs} {Hex(one.Key)} {Hex(one.Value)} "
-            + string.Join(',', one.Headers.Select(static header => $"{header.Key}={Hex(header.Value)}")))];
+        return [.. (await ReadAsync(cluster, partition, isolation)).Select(static result =>
+            $"{result.Offset} {result.TimestampMs} {Hex(result.Key)} {Hex(result.Value)} "
+            + string.Join(',', result.Headers.Select(static header => $"{header.Key}={Hex(header.Value)}")))];
 
         static string Hex(ReadOnlyMemory<byte>? bytes) =>
             bytes is { } some ? Convert.ToHexStringLower(some.Span) : "null";

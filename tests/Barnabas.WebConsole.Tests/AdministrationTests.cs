@@ -30,8 +30,8 @@ public sealed class AdministrationTests(OpenNode node)
         Assert.Equal(["list-b"], (await Browser.GetAsync("topics?q=list-"))["items"].Each("name"));
 
         static List<string?> Overridden(JsonNode configs) =>
-            [.. configs["entries"]!.AsArray().Where(static one => one.At("overridden") == "true")
-                .Select(static one => one.At("value"))];
+            [.. configs["entries"]!.AsArray().Where(static jsonNode => jsonNode.At("overridden") == "true")
+                .Select(static jsonNode => jsonNode.At("value"))];
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class AdministrationTests(OpenNode node)
         using Browser browser = await console.OpenAsync();
         await cluster.CreateTopicAsync(new NewTopic("__consumer_offsets") { Assignment = [[3]] });
         await cluster.CreateTopicAsync(new NewTopic("__transaction_state") { Assignment = [[3]] });
-        await cluster.Nodes.Single(static one => one.Id == 3).StopAsync();
+        await cluster.Nodes.Single(static embeddedNode => embeddedNode.Id == 3).StopAsync();
 
         foreach (string list in new[] { "groups", "transactions" })
         {
@@ -159,7 +159,7 @@ public sealed class AdministrationTests(OpenNode node)
         // The follower learns the high watermark a moment later, and alone it could not advance it.
         await Task.Delay(500);
 
-        await cluster.Nodes.Single(static one => one.Id == 3).KillAsync();
+        await cluster.Nodes.Single(static embeddedNode => embeddedNode.Id == 3).KillAsync();
         await browser.UntilAsync("partitions?topic=moving&problems=true", static page =>
             page.At("items.0.leader") == "1" && page.At("items.0.replicas.0.online") == "false");
         JsonNode health = await browser.UntilAsync("cluster", static found => found.At("quorum") is not null);

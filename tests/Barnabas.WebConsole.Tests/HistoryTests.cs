@@ -14,7 +14,8 @@ public sealed class HistoryTests(OpenNode node)
 
         await using Served console = new(Served.OptionsFor(node.Cluster) with { NodeId = 1, History = history });
         using Browser browser = await console.OpenAsync();
-        var found = await browser.UntilAsync("cluster/history", static one => one.At("samples.0") is not null);
+        var found =
+            await browser.UntilAsync("cluster/history", static jsonNode => jsonNode.At("samples.0") is not null);
         Assert.Equal(Enumerable.Repeat("5", 360), found["samples"].Each("nodes.0.recordsPerSecond"));
         Assert.Equal("3610000", found.At("samples.0.time"));
     }

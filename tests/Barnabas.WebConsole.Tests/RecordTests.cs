@@ -107,7 +107,8 @@ public sealed class RecordTests(OpenNode node)
         {
             var events = await Browser.EventsAsync($"records/search?topic={topic}&{filter}").ToListAsync();
             var found =
-                events.Where(static one => one.Name == "records").SelectMany(static one => one.Data.Each("value.text"));
+                events.Where(static entry => entry.Name == "records")
+                    .SelectMany(static entry => entry.Data.Each("value.text"));
             return $"{string.Join(' ', found.Order(StringComparer.Ordinal))}; {events[^1].Data.At("reason")}";
         }
     }
@@ -183,7 +184,8 @@ public sealed class RecordTests(OpenNode node)
         Assert.Contains(
             ",\"'=SUM(A1)\",", await Browser.Http.GetStringAsync("api/records/export?topic=exact&format=csv"));
         Assert.Equal(
-            3, (await Browser.Http.GetStringAsync("api/records/export?topic=exact")).Count(static one => one == '\n'));
+            3, (await Browser.Http.GetStringAsync("api/records/export?topic=exact"))
+                .Count(static item => item == '\n'));
 
         await Browser.PostAsync("topics/empty", new { name = "exact", confirm = "exact" });
         Assert.Equal("404 not-found", await Browser.ErrorAsync("record?topic=exact&partition=0&offset=2"));

@@ -195,8 +195,8 @@ public sealed class SearchTests(OpenNode node)
     {
         var events = await Browser.EventsAsync($"records/search?topic={query}").ToListAsync();
         return (
-            [.. events.Where(static one => one.Name == "records")
-                .SelectMany(static one => one.Data.Each("value.text"))],
+            [.. events.Where(static entry => entry.Name == "records")
+                .SelectMany(static entry => entry.Data.Each("value.text"))],
             events[^1].Data);
     }
 }

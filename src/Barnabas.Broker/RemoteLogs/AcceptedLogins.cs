@@ -27,7 +27,7 @@ public sealed class AcceptedLogins
         {
             try
             {
-                TlsLink? link = node.TlsLinks.FirstOrDefault(one => one.Name == name);
+                TlsLink? link = node.TlsLinks.FirstOrDefault(tlsLink => tlsLink.Name == name);
                 bool needsCertificate = link is not null && AddCertificates(TlsValues.Of(link, configs), disk);
                 if (node.ProtocolOf(name) is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl)
                 {

@@ -50,7 +50,8 @@ internal sealed class DiscardedLogs(
         bool isMine = watch.Leader == context.Cluster.Self
             || (context.Now - watch.SeenAt > Patience && metadata.IsLedHere(log.Partition));
         return !isMine ? null
-            : watch.Leader is null ? log.Unfinished.Where(static one => one.State == RemoteSegmentState.DeleteStarted)
+            : watch.Leader is null
+                ? log.Unfinished.Where(static segment => segment.State == RemoteSegmentState.DeleteStarted)
             : log.Finished.Concat(log.Unfinished);
     }
 

@@ -35,9 +35,9 @@ internal sealed class RemoteMetadataTopic(
 
     /// <summary>The partitions that have remote segments, in no particular order.</summary>
     public IEnumerable<RemoteSegments> Logs =>
-        _partitions.Where(static one => one.IsLoaded).SelectMany(static one => one.Logs.Values);
+        _partitions.Where(static partition => partition.IsLoaded).SelectMany(static partition => partition.Logs.Values);
 
-    public bool IsLoaded => _partitions.All(static one => one.IsLoaded);
+    public bool IsLoaded => _partitions.All(static partition => partition.IsLoaded);
 
     /// <summary>Null until the metadata of the partition are loaded.</summary>
     public RemoteSegments? Find(string topic, TopicIdPartition id) =>
@@ -48,7 +48,8 @@ internal sealed class RemoteMetadataTopic(
 
     /// <summary>False if segments of a partition may be listed elsewhere, because the topic has grown.</summary>
     public bool FindsAllOf(TopicIdPartition id) =>
-        _partitions.All(one => one.IsLoaded && (one == PartitionOf(id) || !one.Logs.ContainsKey(id)));
+        _partitions.All(
+            partition => partition.IsLoaded && (partition == PartitionOf(id) || !partition.Logs.ContainsKey(id)));
 
     public bool IsLedHere(TopicIdPartition id) => StateOf(PartitionOf(id))?.Leader == context.Cluster.Self;
 
@@ -145,9 +146,11 @@ internal sealed class RemoteMetadataTopic(
     private void Fetch()
     {
         MonotonicTime now = context.Now;
-        foreach (var led in _partitions.Where(one => one.NextRequest <= now).GroupBy(one => StateOf(one)?.Leader))
+        foreach (var led in _partitions.Where(partition => partition.NextRequest <= now)
+            .GroupBy(partition => StateOf(partition)?.Leader))
         {
-            foreach (RemoteMetadataPartition partition in led.Where(one => led.Key is not null && one.Position is null))
+            foreach (RemoteMetadataPartition partition in led.Where(
+                partition => led.Key is not null && partition.Position is null))
             {
                 partition.NextRequest = MonotonicTime.Never;
                 ListOffset(partition, SearchedTimestamp.Earliest, (start, problem) =>
@@ -162,7 +165,8 @@ internal sealed class RemoteMetadataTopic(
             {
                 led.ToList().ForEach(static partition => partition.Problem = "it has no leader");
             }
-            else if (led.Where(static one => one.Position >= 0).ToArray() is [_, ..] due && _fetching.Add(leader))
+            else if (led.Where(static partition => partition.Position >= 0).ToArray() is [_, ..] due
+                && _fetching.Add(leader))
             {
                 Fetch(leader, due);
             }
@@ -173,7 +177,7 @@ internal sealed class RemoteMetadataTopic(
     {
         FetchRequest request = new()
         {
-            MaxWaitMs = partitions.All(static one => one.IsLoaded) ? FetchWaitMs : 0,
+            MaxWaitMs = partitions.All(static partition => partition.IsLoaded) ? FetchWaitMs : 0,
             MinBytes = 1,
             MaxBytes = 4 * PartitionBytesMax,
             Topics = [new() { Topic = Name, TopicId = _topicId }],
@@ -194,10 +198,11 @@ internal sealed class RemoteMetadataTopic(
         Send<FetchResponse>(partitions[0], request, (response, failure) =>
         {
             _fetching.Remove(leader);
-            foreach (RemoteMetadataPartition partition in partitions.Where(one => _partitions[one.Number] == one))
+            foreach (RemoteMetadataPartition partition in partitions.Where(
+                partition => _partitions[partition.Number] == partition))
             {
                 var data = response?.Responses.FirstOrDefault()?.Partitions
-                    .Find(one => one.PartitionIndex == partition.Number);
+                    .Find(item => item.PartitionIndex == partition.Number);
                 if (data is { ErrorCode: (short)ErrorCode.OffsetOutOfRange } or { DivergingEpoch.Epoch: >= 0 })
                 {
                     context.Report("rely on", $"{partition}", "it has lost records, and is read again");

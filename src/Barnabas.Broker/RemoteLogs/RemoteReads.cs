@@ -56,7 +56,8 @@ internal sealed class RemoteReads : IRemoteReads
         {
             lock (_lock)
             {
-                return _loads.Values.Sum(static loads => loads.Count(static one => one.Expiry == MonotonicTime.Never));
+                return _loads.Values.Sum(
+                    static loads => loads.Count(static load => load.Expiry == MonotonicTime.Never));
             }
         }
     }
@@ -248,7 +249,8 @@ internal sealed class RemoteReads : IRemoteReads
                 ? Records?.Slice(Shared!, from, maxBytes, atLeastOneBatch) ?? default
                 : LogRead.Failed(ErrorCode.KafkaStorageError, Problem);
             // A consumer would apply an earlier abort to the producer's next transaction.
-            return new(RemoteFetchState.Complete, read, Records?.Aborted?.FindAll(one => one.LastOffset >= from));
+            return new(RemoteFetchState.Complete, read,
+                Records?.Aborted?.FindAll(transaction => transaction.LastOffset >= from));
         }
     }
 }

@@ -167,7 +167,7 @@ internal sealed class SegmentCopier(
                 MaxTimestampMs = segment.MaxTimestamp,
                 BrokerId = context.Cluster.Self.Value,
                 EventTimestampMs = context.NowMs,
-                LeaderEpochs = [.. segment.Epochs.Select(static one => (one.Epoch.Value, one.StartOffset.Value))],
+                LeaderEpochs = [.. segment.Epochs.Select(static epoch => (epoch.Epoch.Value, epoch.StartOffset.Value))],
             });
         }
         finally

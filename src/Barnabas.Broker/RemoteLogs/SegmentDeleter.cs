@@ -24,7 +24,8 @@ internal sealed class SegmentDeleter(
         }
 
         RemoteSegment[] round = [.. unneeded.Take(SegmentsPerRound)];
-        RemoteSegment[] fresh = Array.FindAll(round, static one => one.State != RemoteSegmentState.DeleteStarted);
+        RemoteSegment[] fresh =
+            Array.FindAll(round, static segment => segment.State != RemoteSegmentState.DeleteStarted);
         _retry.Begin();
         if (round.Length == 0)
         {

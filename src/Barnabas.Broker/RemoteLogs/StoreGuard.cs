@@ -41,7 +41,8 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
         }
 
         StoreUser[] brokers =
-            [.. image.Brokers.Values.Select(static one => new StoreUser(one.Id, one.IncarnationId, !one.Fenced))];
+            [.. image.Brokers.Values.Select(
+                static broker => new StoreUser(broker.Id, broker.IncarnationId, !broker.Fenced))];
         (StoreStatus Status, string? Problem) result = (context.StoreStatus, null);
         _due = MonotonicTime.Never;
         workers.Run(

@@ -111,12 +111,14 @@ public sealed class TieredStorage
         Partition[] tiered =
         [
             .. _topics.Partitions()
-                .Where(static one => one is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
+                .Where(
+                    static partition => partition is { IsOnline: true, HasFailed: false, Log.Config.Tiering: not null })
         ];
         _metadata.Poll(isNeeded: (tiered.Length > 0 || Backup is not null) && !_context.Cluster.IsStarting);
         _guard.Run();
         _verifiers = tiered.ToDictionary(
-            static one => one, one => _verifiers.GetValueOrDefault(one) ?? new(_context, _checkers, one.Id));
+            static partition => partition,
+            partition => _verifiers.GetValueOrDefault(partition) ?? new(_context, _checkers, partition.Id));
         Array.ForEach(tiered, Update);
         // In changing order, so that all get a share of the quota.
         foreach (Leader leader in _leaders.Values.OrderBy(_ => _context.Seams.Entropy.NextUInt64()).ToList())
@@ -174,7 +176,7 @@ public sealed class TieredStorage
 
     private StoreWatch.Cause? FindDoubt() =>
         _guard.Problem is { } problem ? new("unconfirmed", problem, Topic: null, TimeSpan.Zero)
-        : _verifiers.FirstOrDefault(static one => one.Value.Problem is not null) is ({ } partition, var verifier)
+        : _verifiers.FirstOrDefault(static pair => pair.Value.Problem is not null) is ({ } partition, var verifier)
             ? new("missing segments", $"{partition.Id}: {verifier.Problem}", partition.Id.Topic, StoreWatch.Interval)
         : null;
 

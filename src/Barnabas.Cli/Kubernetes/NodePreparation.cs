@@ -151,7 +151,7 @@ internal sealed class NodePreparation(KubernetesApi api, NodeSpec spec, string f
             RestorePrinter.Print(restorer.Plan, Console.Out);
             RestorePrinter.Warn(restorer.Warnings, Console.Out);
             int needed = restorer.Plan.Brokers.LastOrDefault() + 1;
-            if (needed > release.Pools.First(static one => one.IsBroker).Wanted)
+            if (needed > release.Pools.First(static nodePool => nodePool.IsBroker).Wanted)
             {
                 throw new CommandFailure($"The backup has replicas on broker {needed - 1}. Set replicas={needed}.");
             }

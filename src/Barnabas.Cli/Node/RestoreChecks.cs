@@ -30,8 +30,9 @@ internal sealed class RestoreChecks
         (_plan, _node, _request) = (plan, node, request);
         _cipher = new(BackupKeys.SecretKey.In(node.Values) ?? "", services.Entropy);
         Secrets = ReadSecrets();
-        _configs = plan.All<ConfigRecord>().Concat(Secrets.Select(static one => one.Message).OfType<ConfigRecord>())
-            .ToLookup(static one => ((ConfigResourceType)one.ResourceType, one.ResourceName));
+        _configs = plan.All<ConfigRecord>()
+            .Concat(Secrets.Select(static secret => secret.Message).OfType<ConfigRecord>())
+            .ToLookup(static record => ((ConfigResourceType)record.ResourceType, record.ResourceName));
         BrokerConfigs configs = StoredValues.Follow(
             BrokerConfigs.Of(node),
             ConfigsOf(ConfigResourceType.Broker, ""),
@@ -62,7 +63,8 @@ internal sealed class RestoreChecks
         string.Join("; ", items.Take(ItemsMax)) + (items.Length > ItemsMax ? $"; {items.Length - ItemsMax} more" : "");
 
     private Dictionary<string, string> ConfigsOf(ConfigResourceType type, string name) => _configs[(type, name)]
-        .Where(static one => one.Value is not null).ToDictionary(static one => one.Name, static one => one.Value!);
+        .Where(static record => record.Value is not null)
+        .ToDictionary(static record => record.Name, static record => record.Value!);
 
     private void Refuse(bool isOverruled, string problem, string[] items, string remedy)
     {

@@ -71,7 +71,8 @@ internal sealed class RestoreCommand
         RestorePrinter.Warn(restorer.Warnings, error);
         if (!parsed.GetValue(_execute))
         {
-            RestorePrinter.Warn(restorer.Refusals.Select(static one => $"--execute would be refused. {one}"), error);
+            RestorePrinter.Warn(
+                restorer.Refusals.Select(static refusal => $"--execute would be refused. {refusal}"), error);
             output.WriteLine("Nothing was written. To restore this node, add --execute.");
             return ExitCodes.Success;
         }

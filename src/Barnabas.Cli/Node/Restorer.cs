@@ -120,8 +120,9 @@ internal sealed class Restorer
     private static List<string> FeaturesOf(RestorePlan plan) =>
     [
         // Those without a record were off. Of two entries the later counts.
-        .. Feature.All.Where(static one => one.Name != Feature.KRaftVersionName).Select(static one => $"{one.Name}=0"),
-        .. plan.All<FeatureLevelRecord>().Select(static one => $"{one.Name}={one.FeatureLevel}"),
+        .. Feature.All.Where(static feature => feature.Name != Feature.KRaftVersionName)
+        .Select(static feature => $"{feature.Name}=0"),
+        .. plan.All<FeatureLevelRecord>().Select(static record => $"{record.Name}={record.FeatureLevel}"),
     ];
 
     private static void WriteReplicas(RestorePlan plan, NodeConfiguration node, IDisk disk)

@@ -32,7 +32,7 @@ internal sealed class TieringMetrics(MetricRegistry registry, BrokerNode broker,
         {
             string unit = count is RemoteCount.RemoteCopyBytes or RemoteCount.RemoteFetchBytes ? "bytes" : "requests";
             Add($"{Topics}{count}PerSec", MetricKind.Count, unit, tiering => tiering.Counters.ByTopic(count)
-                .Select(static one => Sample.Of(one.Value, ("topic", one.Topic)))
+                .Select(static entry => Sample.Of(entry.Value, ("topic", entry.Topic)))
                 .Prepend(Sample.Of(tiering.Counters.Total(count))));
         }
 
@@ -63,11 +63,12 @@ internal sealed class TieringMetrics(MetricRegistry registry, BrokerNode broker,
         foreach (string domain in (string[])["kafka.log.remote", "org.apache.kafka.storage.internals.log"])
         {
             string readers = $"{domain}:type=RemoteStorageThreadPool,name=RemoteLogReader";
-            AddValue(readers + "TaskQueueSize", "requests", static one => one.WaitingReads);
-            AddValue(readers + "AvgIdlePercent", "ratio", static one => one.IdleShares.Readers);
+            AddValue(readers + "TaskQueueSize", "requests", static storage => storage.WaitingReads);
+            AddValue(readers + "AvgIdlePercent", "ratio", static storage => storage.IdleShares.Readers);
         }
 
-        AddValue(Manager + "RemoteLogManagerTasksAvgIdlePercent", "ratio", static one => one.IdleShares.Copiers);
+        AddValue(
+            Manager + "RemoteLogManagerTasksAvgIdlePercent", "ratio", static storage => storage.IdleShares.Copiers);
         registry.Add(
             Manager + "RemoteLogReaderFetchRateAndTimeMs",
             MetricKind.Distribution,

@@ -115,7 +115,7 @@ public sealed class WindowsDisk(IDisk disk) : IDisk
 
         (string parent, string name) = (Stored(path[..slash]), path[(slash + 1)..]);
         IReadOnlyList<string> names = disk.DirectoryExists(parent) ? disk.List(parent) : [];
-        return $"{parent}/{names.FirstOrDefault(one => one.Equals(name, StringComparison.OrdinalIgnoreCase), name)}";
+        return $"{parent}/{names.FirstOrDefault(text => text.Equals(name, StringComparison.OrdinalIgnoreCase), name)}";
     }
 
     private void RequireClosed(Func<string, bool> isConcerned, string path)

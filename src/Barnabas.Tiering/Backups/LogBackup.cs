@@ -89,7 +89,7 @@ public sealed class LogBackup(LogFolder folder, LeaderEpoch epoch, Func<bool> is
         }
 
         RemoteSegment last = lineage.Segments.At(end + -1)
-            .FirstOrDefault(one => one.End == end && one.LastEpoch == log.LeaderEpochs.EpochAt(end + -1))
+            .FirstOrDefault(segment => segment.End == end && segment.LastEpoch == log.LeaderEpochs.EpochAt(end + -1))
             ?? throw Failure($"no remote segment ends at offset {end}");
         IEnumerable<RemoteSegment> earlier =
             lineage.From(start).TakeWhile(piece => piece.From < last.Start).Select(static piece => piece.Segment);

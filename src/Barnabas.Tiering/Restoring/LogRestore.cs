@@ -33,7 +33,8 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
             throw Failure($"it ends at offset {log.LogEndOffset} instead of {_saved.End}");
         }
 
-        foreach (ActiveProducer open in log.ListProducers().Where(static one => one.TransactionStart is not null))
+        foreach (ActiveProducer open in
+            log.ListProducers().Where(static producer => producer.TransactionStart is not null))
         {
             AppendNew(EndTransactionBatch.Write(
                 _builder, open.Producer, ControlRecordType.Abort, Math.Max(0, open.CoordinatorEpoch), _timeMs));
@@ -93,9 +94,9 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
 
     private void RecordRemoteSegments()
     {
-        int count = plan.Logs.Count(static one => one.Topic == RemoteLogRecords.Topic);
+        int count = plan.Logs.Count(static restoredLog => restoredLog.Topic == RemoteLogRecords.Topic);
         foreach (RestoredLog tiered in plan.Logs
-            .Where(one => RemoteLogRecords.PartitionOf(one.Id, count) == restored.Id.Partition))
+            .Where(restoredLog => RemoteLogRecords.PartitionOf(restoredLog.Id, count) == restored.Id.Partition))
         {
             foreach (RemoteSegment segment in tiered.Saved.Remote)
             {

@@ -73,7 +73,7 @@ public sealed class RestorePlan
     /// <summary>The bootstrap records of the new cluster, without features and secrets.</summary>
     public IEnumerable<MessageAndVersion> ListRecords()
     {
-        bool hasElr = All<FeatureLevelRecord>().Any(static one => one.Name == "eligible.leader.replicas.version");
+        bool hasElr = All<FeatureLevelRecord>().Any(static record => record.Name == "eligible.leader.replicas.version");
         int next = 0;
         foreach (MessageAndVersion record in Source.Records)
         {

@@ -86,8 +86,9 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
         {
             Offset last = first.StartOffset + -1;
             // Of two histories, that of the later leader has replaced the other.
-            if (segments.At(last).Where(one => one.Epochs[0].StartOffset <= last && one.EpochAt(last) <= first.Epoch)
-                .MaxBy(one => one.EpochAt(last)) is not { } segment)
+            if (segments.At(last).Where(remoteSegment =>
+                remoteSegment.Epochs[0].StartOffset <= last && remoteSegment.EpochAt(last) <= first.Epoch)
+                .MaxBy(remoteSegment => remoteSegment.EpochAt(last)) is not { } segment)
             {
                 break;
             }

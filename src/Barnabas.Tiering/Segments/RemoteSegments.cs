@@ -97,8 +97,8 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
         RemoteSegment? found = _finished.Take(ScannedMax).FirstOrDefault(segment => segment.Id == id);
         if (found is null)
         {
-            _endsById ??= _finished.DistinctBy(static one => one.Id)
-                .ToDictionary(static one => one.Id, static one => one.End);
+            _endsById ??= _finished.DistinctBy(static segment => segment.Id)
+                .ToDictionary(static segment => segment.Id, static segment => segment.End);
             found = _endsById.TryGetValue(id, out Offset end) ? _finished.Find(end, id) : null;
         }
 

@@ -34,9 +34,10 @@ public sealed class LoginFloodTests
 
         _reactor.Advance(FailureDelay + Tick);
         Assert.True(elsewhere.IsClosed);
-        Assert.Equal(LoginBackoff.FreeFailures, flood.Count(static one => one.IsClosed));
+        Assert.Equal(LoginBackoff.FreeFailures, flood.Count(static transport => transport.IsClosed));
         _reactor.Advance(LoginBackoff.DelayMax);
-        Assert.All(flood, static one => Assert.Equal((true, 2), (one.IsClosed, one.TakeFrames().Count)));
+        Assert.All(
+            flood, static transport => Assert.Equal((true, 2), (transport.IsClosed, transport.TakeFrames().Count)));
 
         _reactor.Advance(TimeSpan.FromMinutes(1));
         ScriptedTransport later = LogIn(acceptor, Shared, "wrong");
@@ -53,7 +54,7 @@ public sealed class LoginFloodTests
         {
             flood.AddRange(Enumerable.Range(0, 15).Select(_ => LogIn(acceptor, Shared, "wrong")));
             _reactor.Advance(FailureDelay + Tick);
-            Assert.InRange(flood.Count(static one => !one.IsClosed), 1, 20);
+            Assert.InRange(flood.Count(static transport => !transport.IsClosed), 1, 20);
         }
     }
 

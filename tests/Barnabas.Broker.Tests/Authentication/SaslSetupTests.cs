@@ -136,7 +136,7 @@ public sealed class SaslSetupTests : IDisposable
     public void A_line_of_a_private_key_is_not_quoted()
     {
         const string Line = "MIIEvQIBADANBgkqhkiG9w0BAQEFAASC+/Bd";
-        ConfigProblem note = Assert.Single(Parse($"{Plain}\n{Line}\n").Notes, static one => one.Key == Line);
+        ConfigProblem note = Assert.Single(Parse($"{Plain}\n{Line}\n").Notes, static problem => problem.Key == Line);
         Assert.DoesNotContain(Line, $"{note} {note.Message}", StringComparison.Ordinal);
     }
 

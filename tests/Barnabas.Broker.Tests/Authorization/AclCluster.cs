@@ -168,7 +168,8 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
     {
         CreateAclsRequest request = Creation(acls);
         int expected = CountAcls() + request.Creations.Count;
-        Assert.All(Admin.Ask<CreateAclsResponse>(request, 3).Results, static one => Assert.Equal(0, one.ErrorCode));
+        Assert.All(
+            Admin.Ask<CreateAclsResponse>(request, 3).Results, static result => Assert.Equal(0, result.ErrorCode));
         Await(() => CountAcls() == expected);
     }
 
@@ -245,20 +246,21 @@ internal sealed class AclCluster(int adminPort, int userPort, int controllerPort
 
     private static IEnumerable<AccessControlEntry> AclsOf(string user)
     {
-        Permission[] all = [.. Permissions.Select(static one => one with { Operation = All }).Distinct()];
+        Permission[] all = [.. Permissions.Select(static permission => permission with { Operation = All }).Distinct()];
         IEnumerable<Permission> allowed = user is Allowed or Denied || user.StartsWith("but", StringComparison.Ordinal)
             ? all
             : user.StartsWith("with", StringComparison.Ordinal)
-                ? [Permission.Topic(Describe), Dependent.Single(one => WithDescribe(one) == user)]
-            : Permissions.Where(one => Only(one) == user);
+                ? [Permission.Topic(Describe), Dependent.Single(permission => WithDescribe(permission) == user)]
+            : Permissions.Where(permission => Only(permission) == user);
         IEnumerable<Permission> denied = user == Denied ? all
             : user.StartsWith("only", StringComparison.Ordinal)
-                ? Permissions.Where(one => Only(one) != user && one.Operation is Describe or DescribeConfigs)
-            : Permissions.Where(one => AllBut(one) == user);
+                ? Permissions.Where(
+                    permission => Only(permission) != user && permission.Operation is Describe or DescribeConfigs)
+            : Permissions.Where(permission => AllBut(permission) == user);
 
         // Apache Kafka must read the range of hosts as we do.
-        return allowed.Select(one => Acl(user, one) with { Host = "127.0.0.0/8" })
-            .Concat(denied.Select(one => Acl(user, one, denies: true)));
+        return allowed.Select(permission => Acl(user, permission) with { Host = "127.0.0.0/8" })
+            .Concat(denied.Select(permission => Acl(user, permission, denies: true)));
     }
 
     private int CountAcls() =>

@@ -11,7 +11,7 @@ internal sealed class AdminCases(AclCluster cluster, bool isReal)
     private const string OtherCluster = "AAAAAAAAAAAAAAAAAAAABw";
 
     public IEnumerable<ApiCase> All => Topics().Concat(Configs()).Concat(Cluster()).Concat(Security())
-        .SelectMany(static one => (ApiCase[])[one, one with { IsForController = true }])
+        .SelectMany(static apiCase => (ApiCase[])[apiCase, apiCase with { IsForController = true }])
         .Concat(OfOneListener())
         .Concat(isReal ? [] : [DeletionOfExistingTopic()]);
 
@@ -88,40 +88,47 @@ internal sealed class AdminCases(AclCluster cluster, bool isReal)
             (ConfigResourceType.ClientMetrics, "m", "interval.ms", "60000"),
             (ConfigResourceType.BrokerLogger, "1", "no.such.logger", "INFO"),
         ];
-        return resources.SelectMany(one => (ApiCase[])
+        return resources.SelectMany(resource => (ApiCase[])
         [
-            new($"DescribeConfigs of {one.Type} {one.Name}", _ => new DescribeConfigsRequest
+            new($"DescribeConfigs of {resource.Type} {resource.Name}", _ => new DescribeConfigsRequest
             {
                 Resources =
-                    [new() { ResourceType = (sbyte)one.Type, ResourceName = one.Name, ConfigurationKeys = ["x"] }],
+                    [
+                        new()
+                        {
+                            ResourceType = (sbyte)resource.Type,
+                            ResourceName = resource.Name,
+                            ConfigurationKeys = ["x"],
+                        },
+                    ],
             }),
-            new($"IncrementalAlterConfigs of {one.Type} {one.Name}", _ => new IncrementalAlterConfigsRequest
-            {
-                Resources =
-                [
-                    new()
-                    {
-                        ResourceType = (sbyte)one.Type,
-                        ResourceName = one.Name,
-                        Configs = [new() { Name = one.Key, Value = one.Value }],
-                    },
-                ],
-                ValidateOnly = !isReal,
-            }),
-            new($"AlterConfigs of {one.Type} {one.Name}", _ => new AlterConfigsRequest
+            new($"IncrementalAlterConfigs of {resource.Type} {resource.Name}", _ => new IncrementalAlterConfigsRequest
             {
                 Resources =
                 [
                     new()
                     {
-                        ResourceType = (sbyte)one.Type,
-                        ResourceName = one.Name,
-                        Configs = [new() { Name = one.Key, Value = one.Value }],
+                        ResourceType = (sbyte)resource.Type,
+                        ResourceName = resource.Name,
+                        Configs = [new() { Name = resource.Key, Value = resource.Value }],
                     },
                 ],
                 ValidateOnly = !isReal,
             }),
-        ]).Where(static one => one.Name != "AlterConfigs of BrokerLogger 1");
+            new($"AlterConfigs of {resource.Type} {resource.Name}", _ => new AlterConfigsRequest
+            {
+                Resources =
+                [
+                    new()
+                    {
+                        ResourceType = (sbyte)resource.Type,
+                        ResourceName = resource.Name,
+                        Configs = [new() { Name = resource.Key, Value = resource.Value }],
+                    },
+                ],
+                ValidateOnly = !isReal,
+            }),
+        ]).Where(static apiCase => apiCase.Name != "AlterConfigs of BrokerLogger 1");
     }
 
     private IEnumerable<ApiCase> Cluster() =>
@@ -243,7 +250,7 @@ internal sealed class AdminCases(AclCluster cluster, bool isReal)
                 RequestPrincipal = KafkaPrincipal.Anonymous.Serialize(),
                 ClientHostAddress = [127, 0, 0, 1],
             }),
-        ]).Select(static one => one with { IsForController = true }),
+        ]).Select(static apiCase => apiCase with { IsForController = true }),
     ];
 
     private static DeleteTopicsRequest Deletion(short version, string name) => version < 6

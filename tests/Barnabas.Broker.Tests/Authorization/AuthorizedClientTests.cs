@@ -112,7 +112,8 @@ public sealed class AuthorizedClientTests : IDisposable
         Assert.Equal(
             [("open", ErrorCode.None), ("secret", ErrorCode.TopicAuthorizationFailed)],
             Client.Ask<OffsetCommitResponse>(commit, 8).Topics
-                .SelectMany(static topic => topic.Partitions.Select(one => (topic.Name, (ErrorCode)one.ErrorCode)))
+                .SelectMany(
+                    static topic => topic.Partitions.Select(partition => (topic.Name, (ErrorCode)partition.ErrorCode)))
                 .Distinct());
         Assert.Equal(
             ["open"],
@@ -206,7 +207,8 @@ public sealed class AuthorizedClientTests : IDisposable
 
     private static IEnumerable<string> Results(FetchResponse response) => response.Responses
         .SelectMany(static topic => topic.Partitions)
-        .Select(static one => one.Records is { IsEmpty: false } ? "records" : $"{(ErrorCode)one.ErrorCode}");
+        .Select(static partition =>
+            partition.Records is { IsEmpty: false } ? "records" : $"{(ErrorCode)partition.ErrorCode}");
 
     private void Append(string topic) => Assert.Equal(
         0,

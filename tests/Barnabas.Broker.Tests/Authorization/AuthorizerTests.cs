@@ -96,9 +96,9 @@ public sealed class AuthorizerTests : TimeProvider, IAuthorizerEvents
         using TestNode node = AclCluster.StartNode("barnabas.authorizer.mode=log");
         using AclCluster cluster = AclCluster.Of(node);
         cluster.Fill();
-        Assert.All(EveryApiTests.Cases(cluster, isReal: false), one => Assert.Equal(
-            one.Case.Ask(cluster, AclCluster.Allowed, one.Versions[^1]),
-            one.Case.Ask(cluster, AclCluster.Denied, one.Versions[^1])));
+        Assert.All(EveryApiTests.Cases(cluster, isReal: false), entry => Assert.Equal(
+            entry.Case.Ask(cluster, AclCluster.Allowed, entry.Versions[^1]),
+            entry.Case.Ask(cluster, AclCluster.Denied, entry.Versions[^1])));
     }
 
     public override long GetTimestamp() => _now.Ticks;

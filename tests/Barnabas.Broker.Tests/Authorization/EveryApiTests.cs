@@ -31,8 +31,8 @@ public sealed partial class EveryApiTests : IDisposable
                 .Ask<ApiVersionsResponse>(new ApiVersionsRequest(), 0).ApiKeys
                 .Select(static api => (ApiKey)api.ApiKey)
                 .Except(BeforeLogin)
-                .Except(cases.Where(one => one.Case.IsForController == isController)
-                    .Select(static one => one.Case.Api)));
+                .Except(cases.Where(entry => entry.Case.IsForController == isController)
+                    .Select(static entry => entry.Case.Api)));
         }
 
         string before = State();
@@ -69,7 +69,8 @@ public sealed partial class EveryApiTests : IDisposable
         foreach ((ApiCase request, short[] versions) in Cases(_cluster, isReal: false)
             .Append((Case: ping, Versions: ping.VersionsOf(_cluster)))
             // Both listeners have the same handlers, but log levels need different permissions.
-            .DistinctBy(static one => (one.Case.Name, one.Case.IsForController && one.Case.Name.Contains("Logger"))))
+            .DistinctBy(
+                static entry => (entry.Case.Name, entry.Case.IsForController && entry.Case.Name.Contains("Logger"))))
         {
             // Authorized operations report every permission.
             string Ask(string user) =>
@@ -108,8 +109,8 @@ public sealed partial class EveryApiTests : IDisposable
             .Concat(ShareStateCases.All)
             .Concat(new ShareDeliveryCases(cluster).All)
             .Concat(StreamsGroupCases.All(isReal))
-            .Select(one => (Case: one, Versions: one.VersionsOf(cluster)))
-            .Where(static one => one.Versions.Length > 0),
+            .Select(apiCase => (Case: apiCase, Versions: apiCase.VersionsOf(cluster)))
+            .Where(static entry => entry.Versions.Length > 0),
     ];
 
     private static IEnumerable<string> Documented()

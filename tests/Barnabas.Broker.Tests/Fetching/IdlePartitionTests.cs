@@ -97,7 +97,7 @@ public sealed class IdlePartitionTests : IDisposable
         _other.Ask<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = ["a"], TimeoutMs = 30_000 }, 4);
         List<FetchResponse.PartitionData> failed = Receive();
         Assert.NotEmpty(failed);
-        Assert.All(failed, static one => Assert.NotEqual(0, one.ErrorCode));
+        Assert.All(failed, static partition => Assert.NotEqual(0, partition.ErrorCode));
     }
 
     [Fact]

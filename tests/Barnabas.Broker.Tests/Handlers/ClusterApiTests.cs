@@ -84,7 +84,7 @@ public sealed class ClusterApiTests : OneNodeTests
         Assert.Equal(("a", 1), (topic.Name, Assert.Single(topic.Partitions).PartitionIndex));
         directory = Assert.Single(
             Connection.Ask<DescribeLogDirsResponse>(new DescribeLogDirsRequest { Topics = null }, 1).Results);
-        Assert.Equal(["a", "b"], directory.Topics.Select(static one => one.Name));
+        Assert.Equal(["a", "b"], directory.Topics.Select(static dirsTopic => dirsTopic.Name));
     }
 
     [Fact]

@@ -68,8 +68,8 @@ public sealed class HandlerTests : OneNodeTests
             Enumerable.Repeat((short)ErrorCode.SecurityDisabled, 4),
             [
                 described.ErrorCode,
-                .. created.Results.Select(static one => one.ErrorCode),
-                .. deleted.FilterResults.Select(static one => one.ErrorCode),
+                .. created.Results.Select(static result => result.ErrorCode),
+                .. deleted.FilterResults.Select(static result => result.ErrorCode),
             ]);
     }
 

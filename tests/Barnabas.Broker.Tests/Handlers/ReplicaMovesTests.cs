@@ -127,8 +127,9 @@ public sealed class ReplicaMovesTests : IDisposable
         }
 
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Move("t0", Second));
-        Assert.Equal([Second], Describe().Where(static one => one.IsCordoned).Select(static one => one.LogDir));
-        Assert.All(Describe(), static one => Assert.InRange(one.UsableBytes, 1, one.TotalBytes));
+        Assert.Equal(
+            [Second], Describe().Where(static result => result.IsCordoned).Select(static result => result.LogDir));
+        Assert.All(Describe(), static result => Assert.InRange(result.UsableBytes, 1, result.TotalBytes));
         Configure("cordoned.log.dirs", null);
         Assert.Equal(ErrorCode.None, Move("t0", Second));
         Await(() => Present("t0") == Second);
@@ -145,7 +146,7 @@ public sealed class ReplicaMovesTests : IDisposable
 
         _connection.Ask<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 10_000 }, 5);
 
-        Await(() => !Directory.EnumerateDirectories(to).Any(static one => one.EndsWith("-future")));
+        Await(() => !Directory.EnumerateDirectories(to).Any(static directory => directory.EndsWith("-future")));
     }
 
     private static void Await(Func<bool> condition)
@@ -210,13 +211,16 @@ public sealed class ReplicaMovesTests : IDisposable
 
     private string? Future(string topic) => Find(topic, isFuture: true);
 
-    private string? Find(string topic, bool isFuture) => Describe().Find(directory => directory.Topics.Exists(one =>
-        one.Name == topic && one.Partitions.Exists(found => found.IsFutureKey == isFuture)))?.LogDir;
+    private string? Find(string topic, bool isFuture) =>
+        Describe().Find(directory => directory.Topics.Exists(dirsTopic =>
+        dirsTopic.Name == topic && dirsTopic.Partitions.Exists(found => found.IsFutureKey == isFuture)))?.LogDir;
 
     private (long Bytes, long Lag) Described(string topic, string path, bool isFuture)
     {
-        DescribeLogDirsResponse.DescribeLogDirsPartition found = Describe().Single(one => one.LogDir == path).Topics
-            .Single(one => one.Name == topic).Partitions.Single(one => one.IsFutureKey == isFuture);
+        DescribeLogDirsResponse.DescribeLogDirsPartition found =
+            Describe().Single(result => result.LogDir == path).Topics
+            .Single(dirsTopic => dirsTopic.Name == topic)
+            .Partitions.Single(partition => partition.IsFutureKey == isFuture);
         return (found.PartitionSize, found.OffsetLag);
     }
 

@@ -132,8 +132,8 @@ public sealed class TelemetryTests : IDisposable
             ResourceType = ClientMetrics,
             ResourceName = name,
         };
-        resource.Configs.AddRange(configs.Select(static one =>
-            new IncrementalAlterConfigsRequest.AlterableConfig { Name = one.Key, Value = one.Value }));
+        resource.Configs.AddRange(configs.Select(static config =>
+            new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Key, Value = config.Value }));
         return (ErrorCode)_connection.Ask<IncrementalAlterConfigsResponse>(
             new IncrementalAlterConfigsRequest { Resources = [resource] }, 1).Responses[0].ErrorCode;
     }

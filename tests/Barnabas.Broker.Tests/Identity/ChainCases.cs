@@ -57,12 +57,12 @@ internal sealed class ChainCases(Random random)
             [.. trustStore.Fields, .. keyStore.Fields],
             [UserOf(client, direct), UserOf(client, new SslStreamContext(server))],
             // Java ignores the dates and the extensions of a trusted certificate.
-            trusted.Any(static one => one.NotAfter < Now || one.Extensions.Any(static extension =>
+            trusted.Any(static candidate => candidate.NotAfter < Now || candidate.Extensions.Any(static extension =>
                 extension is X509BasicConstraintsExtension { HasPathLengthConstraint: true }
                     or { Oid.Value: "1.2.3.4", Critical: true })),
             $"{string.Join("; ", _steps)}; key ids {_hasKeyIds}; sends {sent.Length} of {above.Length} "
                 + $"from {keyStore.Type}; {trustStore.Type} trusts "
-                + string.Join(',', marked.Select(one => Array.IndexOf([.. roots, .. issuers], one))));
+                + string.Join(',', marked.Select(candidate => Array.IndexOf([.. roots, .. issuers], candidate))));
     }
 
     private static string? UserOf(OpenSslContext client, ITlsContext server) =>

@@ -25,7 +25,8 @@ internal sealed record GeneratedStore(string Type, byte[] Bytes)
             0 => new("PKCS12", Pkcs12(key, trusted)),
             1 => new("JKS", JksWriter.Write(key, trusted, Password, Password)),
             _ => new("PEM", Encoding.ASCII.GetBytes(
-                key.ToPem() + string.Concat(trusted.Select(static one => one.ExportCertificatePem() + "\n")))),
+                key.ToPem() + string.Concat(
+                    trusted.Select(static candidate => candidate.ExportCertificatePem() + "\n")))),
         };
 
     public CertifiedKey ReadKey() => KeyStore.Read(Bytes, Password, null);

@@ -72,12 +72,12 @@ internal static class HostCases
         [
             .. names.Select(static name => (2, Encoding.ASCII.GetBytes(name))),
             .. addresses.Select(static address => (7, IPAddress.Parse(address).GetAddressBytes())),
-            .. new[] { uri }.OfType<string>().Select(static one => (6, Encoding.ASCII.GetBytes(one))),
+            .. new[] { uri }.OfType<string>().Select(static text => (6, Encoding.ASCII.GetBytes(text))),
         ];
         AsnWriter writer = new(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {
-            Array.ForEach(all, one => writer.WriteOctetString(one.Value, new(TagClass.ContextSpecific, one.Tag)));
+            Array.ForEach(all, entry => writer.WriteOctetString(entry.Value, new(TagClass.ContextSpecific, entry.Tag)));
         }
 
         return all.Length == 0 ? null : new X509Extension("2.5.29.17", writer.Encode(), critical: false);

@@ -55,7 +55,7 @@ internal static class RuleCases
             "rules",
             [Encoding.UTF8.GetBytes(rules), Encoding.UTF8.GetBytes(name)],
             [user],
-            isRefused || name.Any(static one => char.IsSurrogate(one) || one == '\u03A3'),
+            isRefused || name.Any(static item => char.IsSurrogate(item) || item == '\u03A3'),
             System.Text.Json.JsonSerializer.Serialize((string[])[rules, name]));
     }
 }

@@ -33,7 +33,7 @@ internal sealed class TokenCases : IDisposable
         string Member(string name, string usual, params string[] others) =>
             Mostly(usual, ["", "null", .. others]) is { Length: > 0 } value ? $"'{name}':{value}" : "";
         static string Json(params string[] members) =>
-            $"{{{string.Join(',', members.Where(static one => one.Length > 0))}}}".Replace('\'', '"');
+            $"{{{string.Join(',', members.Where(static member => member.Length > 0))}}}".Replace('\'', '"');
 
         long now = TestProvider.InSeconds(0);
         int key = random.Next(2) * random.Next(_keys.Length);

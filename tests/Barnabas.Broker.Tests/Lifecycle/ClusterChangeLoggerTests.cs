@@ -74,7 +74,8 @@ public sealed class ClusterChangeLoggerTests
                 "Broker 2 became the leader: broker 1 fell silent, is stopping, has failed or cannot use its log",
                 "Broker 1 left the in-sync replicas: it fell silent, is stopping, has failed or cannot use its log",
             ],
-            _recent.All().Where(static one => one.Partitions.Length == 1).Select(static one => one.Text));
+            _recent.All().Where(static recentEvent => recentEvent.Partitions.Length == 1)
+                .Select(static recentEvent => recentEvent.Text));
     }
 
     [Fact]
@@ -92,8 +93,8 @@ public sealed class ClusterChangeLoggerTests
             _recent.AddRebalance(new string('g', 30_000), $"{number}");
         }
 
-        RecentEvent[] ofGroups = [.. _recent.All().Where(static one => one.Group is not null)];
-        Assert.InRange(ofGroups.Sum(static one => one.Bytes), RecentEvents.BytesMax / 2, RecentEvents.BytesMax);
+        RecentEvent[] ofGroups = [.. _recent.All().Where(static recentEvent => recentEvent.Group is not null)];
+        Assert.InRange(ofGroups.Sum(static group => group.Bytes), RecentEvents.BytesMax / 2, RecentEvents.BytesMax);
         Assert.Equal("Rebalance: 99", ofGroups[^1].Text);
     }
 
@@ -163,7 +164,8 @@ public sealed class ClusterChangeLoggerTests
             Changed(0, static change => (change.Leader, change.Isr, change.LeaderRecoveryState) = (2, [2], 1)),
             Changed(0, static change => change.Leader = -1));
         Assert.Equal("! No leader for orders-0, after an unclean election, which may have lost records", told[0]);
-        Assert.DoesNotContain(_recent.All(), static one => one.Text.Contains("-1", StringComparison.Ordinal));
+        Assert.DoesNotContain(
+            _recent.All(), static recentEvent => recentEvent.Text.Contains("-1", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -206,7 +208,8 @@ public sealed class ClusterChangeLoggerTests
         leaderless.Start(_image);
         leaderless.Fire();
         leaderless.Fire();
-        Assert.Equal(!isClosing, _events.Cluster.Any(static one => one.Contains("unclean", StringComparison.Ordinal)));
+        Assert.Equal(
+            !isClosing, _events.Cluster.Any(static text => text.Contains("unclean", StringComparison.Ordinal)));
     }
 
     private static PartitionChangeRecord Reassigning(int number) => Changed(number, static change =>

@@ -50,7 +50,8 @@ public sealed class BulkRequestTests : IDisposable
             ProduceResponse all = Wire.Decode<ProduceResponse>(_connection.Receive()!, 9);
             Assert.Equal(Partitions, all.Responses[0].PartitionResponses.Count);
             Assert.All(
-                all.Responses[0].PartitionResponses, static one => Assert.True(one is { ErrorCode: 0, BaseOffset: 0 }));
+                all.Responses[0].PartitionResponses, static response =>
+                    Assert.True(response is { ErrorCode: 0, BaseOffset: 0 }));
         }
 
         ProduceResponse next = Wire.Decode<ProduceResponse>(_connection.Receive()!, 9, correlationId: 8);
@@ -58,7 +59,7 @@ public sealed class BulkRequestTests : IDisposable
 
         FetchResponse fetched = _connection.Ask<FetchResponse>(FetchAll(offset: 0, maxWaitMs: 0), 11);
         Assert.Equal(Partitions, fetched.Responses[0].Partitions.Count);
-        Assert.All(fetched.Responses[0].Partitions, static one => Assert.False(one.Records!.Value.IsEmpty));
+        Assert.All(fetched.Responses[0].Partitions, static partition => Assert.False(partition.Records!.Value.IsEmpty));
     }
 
     [Fact]
@@ -87,8 +88,8 @@ public sealed class BulkRequestTests : IDisposable
         Assert.Equal(
             [5],
             response.Responses[0].Partitions
-                .Where(static one => one.Records is { IsEmpty: false })
-                .Select(static one => one.PartitionIndex));
+                .Where(static partition => partition.Records is { IsEmpty: false })
+                .Select(static partition => partition.PartitionIndex));
         Assert.NotEqual(0, response.SessionId);
 
         FetchRequest second = Wire.Fetch("t", 1, maxWaitMs: 20_000, partition: 5);
@@ -135,8 +136,8 @@ public sealed class BulkRequestTests : IDisposable
         Assert.Equal(["t", "nowhere"], committed.Topics.ConvertAll(static topic => topic.Name));
         Assert.Equal(
             Enumerable.Range(0, Partitions),
-            committed.Topics[0].Partitions.Select(static one => one.PartitionIndex));
-        Assert.All(committed.Topics[0].Partitions, static one => Assert.Equal(0, one.ErrorCode));
+            committed.Topics[0].Partitions.Select(static partition => partition.PartitionIndex));
+        Assert.All(committed.Topics[0].Partitions, static partition => Assert.Equal(0, partition.ErrorCode));
         Assert.Equal(3, committed.Topics[1].Partitions[0].ErrorCode);
 
         OffsetFetchRequest asked = version < 8 ? fetch : new() { Groups = [group] };
@@ -170,7 +171,8 @@ public sealed class BulkRequestTests : IDisposable
         OffsetCommitResponse refused = _connection.Ask<OffsetCommitResponse>(commit, 8);
         Assert.Equal(
             Enumerable.Range(0, Partitions).Select(static i => (i, ErrorCode.IllegalGeneration)),
-            refused.Topics[0].Partitions.Select(static one => (one.PartitionIndex, (ErrorCode)one.ErrorCode)));
+            refused.Topics[0].Partitions.Select(
+                static partition => (partition.PartitionIndex, (ErrorCode)partition.ErrorCode)));
     }
 
     [Fact]
@@ -200,7 +202,7 @@ public sealed class BulkRequestTests : IDisposable
 
         IEnumerable<(ErrorCode, int)> Errors() => _connection.Ask<TxnOffsetCommitResponse>(commit, 5).Topics
             .SelectMany(static topic => topic.Partitions)
-            .CountBy(static one => (ErrorCode)one.ErrorCode)
+            .CountBy(static partition => (ErrorCode)partition.ErrorCode)
             .Select(static pair => (pair.Key, pair.Value));
     }
 

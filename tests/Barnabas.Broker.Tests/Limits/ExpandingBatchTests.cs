@@ -61,7 +61,7 @@ public sealed class ExpandingBatchTests : IDisposable
         {
             ProduceResponse all = Wire.Decode<ProduceResponse>(_connection.Receive()!, 9);
             Assert.Equal(partitions, all.Responses[0].PartitionResponses.Count);
-            Assert.All(all.Responses[0].PartitionResponses, static one => Assert.Equal(0, one.ErrorCode));
+            Assert.All(all.Responses[0].PartitionResponses, static response => Assert.Equal(0, response.ErrorCode));
         }
 
         ProduceResponse next = Wire.Decode<ProduceResponse>(_connection.Receive()!, 9, correlationId: 8);
@@ -76,7 +76,7 @@ public sealed class ExpandingBatchTests : IDisposable
         // Each of them would be expanded by the reactor if it came alone.
         byte[] batch = Compressed(new(), new string('v', 3 << 20));
         byte[] frame = Wire.Frame(Wire.Produce("t", batch), 9);
-        _connection.Send([.. Enumerable.Repeat(frame, 4).SelectMany(static one => one)]);
+        _connection.Send([.. Enumerable.Repeat(frame, 4).SelectMany(static item => item)]);
         Assert.True(_codec.Waiting.Wait(Patience));
         _codec.Permits.Release(Many);
         for (int i = 0; i < 4; i++)
@@ -147,8 +147,10 @@ public sealed class ExpandingBatchTests : IDisposable
         for (int i = 0; i < 3; i++)
         {
             ProduceResponse response = Wire.Decode<ProduceResponse>(_connection.Receive()!, 12, correlationId: i);
-            Assert.All(response.Responses[0].PartitionResponses, static one => Assert.Equal(0, one.ErrorCode));
-            Assert.Equal([i, 0], response.Responses[0].PartitionResponses.ConvertAll(static one => one.BaseOffset));
+            Assert.All(response.Responses[0].PartitionResponses,
+                static produceResponse => Assert.Equal(0, produceResponse.ErrorCode));
+            Assert.Equal([i, 0], response.Responses[0].PartitionResponses.ConvertAll(
+                static produceResponse => produceResponse.BaseOffset));
         }
 
         Assert.Equal(0, _codec.TriedByReactors);
@@ -183,7 +185,8 @@ public sealed class ExpandingBatchTests : IDisposable
                 request.Topics[0].Partitions.Add(new() { PartitionIndex = i, Timestamp = -1 });
             }
 
-            return (int)other.Ask<ListOffsetsResponse>(request, 7).Topics[0].Partitions.Sum(static one => one.Offset);
+            return (int)other.Ask<ListOffsetsResponse>(request, 7)
+                .Topics[0].Partitions.Sum(static partition => partition.Offset);
         }
     }
 

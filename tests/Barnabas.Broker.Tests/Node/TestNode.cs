@@ -212,7 +212,7 @@ internal sealed class TestNode : IDisposable
         DescribeConfigsResponse.DescribeConfigsResourceResult entry =
             Assert.Single(connection.Ask<DescribeConfigsResponse>(request, 4).Results[0].Configs);
         return $"{entry.Value} {entry.ConfigSource}: "
-            + string.Join(", ", entry.Synonyms.Select(static one => $"{one.Value} {one.Source}"));
+            + string.Join(", ", entry.Synonyms.Select(static synonym => $"{synonym.Value} {synonym.Source}"));
     }
 
     /// <summary>Waits until some broker coordinates the group.</summary>

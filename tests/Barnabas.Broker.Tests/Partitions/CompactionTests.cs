@@ -63,6 +63,7 @@ public sealed class CompactionTests
         }
 
         OffsetCommitResponse response = connection.Ask<OffsetCommitResponse>(commit, 8);
-        Assert.All(response.Topics[0].Partitions, static one => Assert.Equal(ErrorCode.None, (ErrorCode)one.ErrorCode));
+        Assert.All(response.Topics[0].Partitions,
+            static partition => Assert.Equal(ErrorCode.None, (ErrorCode)partition.ErrorCode));
     }
 }

@@ -27,7 +27,7 @@ public sealed class PeerAuthorizationTests
         foreach (bool isReal in (bool[])[true, false])
         {
             Dictionary<(string, bool), (ApiCase Case, short[] Versions)> ofKafka = EveryApiTests.Cases(theirs, isReal)
-                .ToDictionary(static one => (one.Case.Name, one.Case.IsForController));
+                .ToDictionary(static entry => (entry.Case.Name, entry.Case.IsForController));
             foreach ((ApiCase request, short[] versions) in EveryApiTests.Cases(ours, isReal))
             {
                 (ApiCase twin, short[] served) = ofKafka[(request.Name, request.IsForController)];

@@ -44,7 +44,7 @@ public sealed class PeerChannelTests
         Settle(sizes.Length);
         Assert.All(_answers, static answer => Assert.True(answer.HasResponse));
         Assert.Equal(
-            sizes, _answers.Select(static one => one.Response!.Groups.Sum(static group => group.GroupId.Length)));
+            sizes, _answers.Select(static answer => answer.Response!.Groups.Sum(static group => group.GroupId.Length)));
     }
 
     [Fact]

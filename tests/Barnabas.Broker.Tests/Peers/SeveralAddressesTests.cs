@@ -54,7 +54,7 @@ public sealed class SeveralAddressesTests
     public void The_one_that_worked_comes_first_and_then_those_of_IPv4()
     {
         AddressAttempts attempts = new();
-        IPEndPoint[] all = [.. new[] { Six, First, Second }.Select(static one => new IPEndPoint(Parse(one), 9092))];
+        IPEndPoint[] all = [.. new[] { Six, First, Second }.Select(static text => new IPEndPoint(Parse(text), 9092))];
         attempts.Begin(all);
         Assert.Equal([all[1], all[2]], [attempts.Next(), attempts.Next()]);
         attempts.OnConnected();

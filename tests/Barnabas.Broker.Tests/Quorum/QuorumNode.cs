@@ -114,7 +114,7 @@ internal sealed class QuorumNode : IMetadataSubscriber
             Quorum.Submit(commands[i], done[i], Quorum.Mailbox);
         }
 
-        Assert.True(_world.RunUntil(() => done.All(static one => one.HasRun), TimeSpan.FromSeconds(10)));
+        Assert.True(_world.RunUntil(() => done.All(static item => item.HasRun), TimeSpan.FromSeconds(10)));
         Follow();
     }
 

@@ -17,9 +17,9 @@ internal sealed class RawShareMember(TestNode node, string group, Uuid topic, st
 
     /// <summary>Such as <c>0-2x1 5-5x2</c>: offsets, and how often they have been delivered.</summary>
     public static string Describe(ShareFetchResponse response) => string.Join(' ', response.Responses
-        .SelectMany(static one => one.Partitions)
-        .SelectMany(static one => one.AcquiredRecords)
-        .Select(static one => $"{one.FirstOffset}-{one.LastOffset}x{one.DeliveryCount}"));
+        .SelectMany(static topicResponse => topicResponse.Partitions)
+        .SelectMany(static partition => partition.AcquiredRecords)
+        .Select(static records => $"{records.FirstOffset}-{records.LastOffset}x{records.DeliveryCount}"));
 
     public static ShareFetchResponse.PartitionData PartitionOf(ShareFetchResponse response) =>
         response.Responses.Single().Partitions.Single();

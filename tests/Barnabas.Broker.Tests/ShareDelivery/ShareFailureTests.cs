@@ -324,7 +324,7 @@ public sealed class ShareFailureTests : IDisposable
     }
 
     private int Warnings(string text) =>
-        Node.Events.ShareProblems.Count(one => one.Contains(text, StringComparison.Ordinal));
+        Node.Events.ShareProblems.Count(problem => problem.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Creates the source, and a dead-letter topic with this setting.</summary>
     private Uuid CreateWithCopies(string key, string value)

@@ -115,7 +115,7 @@ public sealed class ShareFetchTests(ShareNode shared) : IClassFixture<ShareNode>
             ShareFetchRequest request = member.Request(maxRecords: 2);
             request.ShareAcquireMode = 1;
             got.Add(member.Ask(request).Responses.Single().Partitions
-                .SelectMany(static one => one.AcquiredRecords, static (one, range) =>
+                .SelectMany(static partition => partition.AcquiredRecords, static (one, range) =>
                     (one.PartitionIndex, range.FirstOffset, range.LastOffset))
                 .Single());
         }
@@ -240,7 +240,7 @@ public sealed class ShareFetchTests(ShareNode shared) : IClassFixture<ShareNode>
 
         ShareNode.Await(() => Stored(name, topic) == (3, 0));
         List<string> written = Written();
-        Assert.Equal((3, 1), (written.Count, written.Count(static one => one.Length >= 2_000_000)));
+        Assert.Equal((3, 1), (written.Count, written.Count(static text => text.Length >= 2_000_000)));
 
         List<string> Written() => Values(member.Connection
             .Ask<FetchResponse>(Wire.Fetch($"dlq.{name}", 0, maxBytes: 1 << 24), 12)

@@ -60,7 +60,7 @@ public sealed class ShareNode : IDisposable
 
     /// <summary>Null unless dead letters of the group wait.</summary>
     internal DeadLetterDelay? DelayOf(string group) =>
-        Node.Broker.ShareDelivery?.Partitions.FirstOrDefault(one => one.Group == group).DeadLetterDelay;
+        Node.Broker.ShareDelivery?.Partitions.FirstOrDefault(figures => figures.Group == group).DeadLetterDelay;
 
     internal void Configure(ConfigResource resource, string key, string value)
     {

@@ -218,7 +218,8 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         tls.OnLoaded();
         Assert.Equal(after, Trusted());
 
-        string Trusted() => string.Join(' ', tls.Status.Single().Parameters.Trusted!.Select(static one => one.Subject));
+        string Trusted() =>
+            string.Join(' ', tls.Status.Single().Parameters.Trusted!.Select(static candidate => candidate.Subject));
     }
 
     [Fact]
@@ -348,7 +349,7 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         Dictionary<string, string> written = new(_configuration.Written);
         written.Remove("ssl.truststore.location");
         NodeConfiguration without = NodeConfiguration
-            .Parse(PropertiesFile.Parse(string.Concat(written.Select(static one => $"{one.Key}={one.Value}\n"))))
+            .Parse(PropertiesFile.Parse(string.Concat(written.Select(static pair => $"{pair.Key}={pair.Value}\n"))))
             .Configuration!;
         NodeTls tls = new(without, _platform.Seams, this);
 
@@ -454,7 +455,7 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
         Dictionary<string, string> layer = new() { [Key] = url };
         BrokerConfigs configs = BrokerConfigs.Of(_configuration).With(layer, layer);
         ConfigEntry own = ConfigDescriber.DescribeBroker(configs).Single(static entry => entry.Name == Key);
-        Assert.Equal([shown, shown, shown], own.Synonyms.Select(static one => one.Value).Prepend(own.Value));
+        Assert.Equal([shown, shown, shown], own.Synonyms.Select(static synonym => synonym.Value).Prepend(own.Value));
         Assert.Equal(shown, Assert.Single(ConfigDescriber.DescribeDefaults(configs)).Value);
     }
 
@@ -528,7 +529,8 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
     private void Write(CertificateAuthority issuer, params CertificateAuthority[] trusted)
     {
         File.WriteAllText($"{_folder}/key", issuer.Issue("CN=node", Begin, End, "localhost").ToPem());
-        File.WriteAllText($"{_folder}/trust", string.Concat(trusted.Select(static one => one.CertificatePem)));
+        File.WriteAllText(
+            $"{_folder}/trust", string.Concat(trusted.Select(static authority => authority.CertificatePem)));
     }
 
     private void WriteBoth(string lineEnd, string separator) => File.WriteAllText(
@@ -553,7 +555,7 @@ public sealed class NodeTlsTests : ITlsEvents, IConnectionAcceptor, IDisposable
 
     private BrokerConfigs Stored(params (string Key, string Value)[] values) => BrokerConfigs.Of(_configuration).With(
         new Dictionary<string, string>(),
-        values.ToDictionary(static one => $"listener.name.a.{one.Key}", static one => one.Value));
+        values.ToDictionary(static entry => $"listener.name.a.{entry.Key}", static entry => entry.Value));
 
     /// <param name="stored">The dynamic values at the start, without the prefix of the listener.</param>
     private NodeTls Open(string properties = "", params (string, string)[] stored)

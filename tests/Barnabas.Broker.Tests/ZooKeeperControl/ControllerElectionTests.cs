@@ -132,7 +132,7 @@ public sealed class ControllerElectionTests
     public void An_election_whose_reply_is_lost_is_won_once()
     {
         ControlRig rig = new(brokers: 1);
-        rig.Store.LoseReply = operations => operations.Any(static one => one.Path == ZnodePaths.Controller);
+        rig.Store.LoseReply = operations => operations.Any(static operation => operation.Path == ZnodePaths.Controller);
 
         rig.ForceElection();
 
@@ -220,7 +220,8 @@ public sealed class ControllerElectionTests
 
         Assert.Equal(
             [(ApiKey.LeaderAndIsr, roles), (ApiKey.StopReplica, stops), (ApiKey.UpdateMetadata, metadata)],
-            rig[1].Requests.Select(static one => (one.Request.ApiKey, (int)one.Version)).Distinct().Order());
+            rig[1].Requests.Select(static request => (request.Request.ApiKey, (int)request.Version)).Distinct()
+                .Order());
     }
 
     [Fact]

@@ -55,7 +55,8 @@ public sealed partial class ReferenceTests
         RootCommand root = Program.Root();
         page.Table(
             ["Command", "Purpose"],
-            root.Subcommands.Select(static one => (string[])[$"[`{one.Name}`](#{one.Name})", Plain(one.Description)]));
+            root.Subcommands.Select(static subcommand =>
+                (string[])[$"[`{subcommand.Name}`](#{subcommand.Name})", Plain(subcommand.Description)]));
         foreach (Command command in root.Subcommands)
         {
             AddCommand(page, command, command.Name);
@@ -108,10 +109,10 @@ public sealed partial class ReferenceTests
                 List<Command> commands = [root];
                 foreach (string word in words)
                 {
-                    commands.AddRange([.. commands[^1].Subcommands.Where(one => one.Name == word)]);
+                    commands.AddRange([.. commands[^1].Subcommands.Where(subcommand => subcommand.Name == word)]);
                 }
 
-                string[] known = [.. commands.SelectMany(static one => one.Options)
+                string[] known = [.. commands.SelectMany(static command => command.Options)
                     .SelectMany(static option => option.Aliases.Append(option.Name))];
                 if (commands.Count == 1
                     || words.Any(word => word.StartsWith("--", StringComparison.Ordinal) && !known.Contains(word)))
@@ -146,15 +147,16 @@ public sealed partial class ReferenceTests
         page.Paragraph($"{(name == command.Name ? "##" : "###")} {name}\n{Plain(command.Description)}");
         List<string[]> rows =
         [
-            .. command.Arguments.Select(static one => (string[])[Code($"<{one.Name}>"), Plain(one.Description)]),
-            .. command.Options.Where(static one => !one.Hidden && one.Name != "--version").Select(RowOf),
+            .. command.Arguments.Select(
+                static argument => (string[])[Code($"<{argument.Name}>"), Plain(argument.Description)]),
+            .. command.Options.Where(static option => !option.Hidden && option.Name != "--version").Select(RowOf),
         ];
         if (rows.Count > 0)
         {
             page.Table(["Argument or option", "Meaning"], rows);
         }
 
-        foreach (Command inner in command.Subcommands.Where(static one => !one.Hidden))
+        foreach (Command inner in command.Subcommands.Where(static subcommand => !subcommand.Hidden))
         {
             AddCommand(page, inner, $"{name} {inner.Name}");
         }

@@ -89,7 +89,7 @@ internal sealed class GroupIncident(ulong seed)
             On(Topic, fault == GroupFault.LeaderPaused ? [4] : [4, 5], "min.insync.replicas", "1"),
             On(DeadLetters, [6], "errors.deadletterqueue.group.enable", "true"),
         ];
-        (await _tools.Admin.CreateTopicsAsync(topics)).ToList().ForEach(static one => one.ThrowIfFailed());
+        (await _tools.Admin.CreateTopicsAsync(topics)).ToList().ForEach(static result => result.ThrowIfFailed());
         (await _tools.Admin.AlterConfigsAsync(new(ConfigResourceType.Group, Group), [
             new("share.auto.offset.reset", ConfigOperation.Set, "earliest"),
             new("errors.deadletterqueue.topic.name", ConfigOperation.Set, DeadLetters),
@@ -147,7 +147,8 @@ internal sealed class GroupIncident(ulong seed)
 
     private void Follow(IEnumerable<HealthFinding> findings, int depth)
     {
-        foreach (Remedy step in findings.SelectMany(static one => one.Remedies).Where(static one => one.Loses is null))
+        foreach (Remedy step in findings.SelectMany(static finding => finding.Remedies)
+            .Where(static remedy => remedy.Loses is null))
         {
             if (_cure is var (kind, node, repair) && step.Kind == kind && step.Nodes.Contains(node))
             {
@@ -171,7 +172,8 @@ internal sealed class GroupIncident(ulong seed)
     private HealthFinding[] Tell(Diagnosis why)
     {
         Story.Add($"{TimeSpan.FromTicks(_world.Now.Ticks)} {why.Subject}: {string.Join("; ", why.Facts)}");
-        Story.AddRange(why.Findings.Select(static one => $"  {one.Summary} / {one.Cause} / {one.NextStep}"));
+        Story.AddRange(
+            why.Findings.Select(static finding => $"  {finding.Summary} / {finding.Cause} / {finding.NextStep}"));
         return [.. why.Findings.Where(static finding => finding.Severity > Severity.Info)];
     }
 

@@ -40,7 +40,7 @@ public sealed class LeaderlessPartitionTests
                 new DeletedRecords(Led, new Offset(5), ErrorCode.None),
                 new DeletedRecords(Leaderless, Offset.None, ErrorCode.LeaderNotAvailable),
             ],
-            deleted.OrderBy(static one => one.Partition.Partition));
+            deleted.OrderBy(static records => records.Partition.Partition));
     });
 
     private static async Task RunAsync(Func<KafkaAdmin, Task> test)

@@ -42,7 +42,7 @@ public sealed class ThrottlingTests
 
         _time.Advance(TimeSpan.FromSeconds(1));
         FakePeer.Request[] requests = [await peer.ReceiveAsync().WaitAsync(Limit), await peer.ReceiveAsync()];
-        Assert.Equal([ApiKey.Heartbeat, ApiKey.LeaveGroup], requests.Select(static one => one.Key));
+        Assert.Equal([ApiKey.Heartbeat, ApiKey.LeaveGroup], requests.Select(static request => request.Key));
         _time.Advance(TimeSpan.FromSeconds(4));
         await peer.AnswerAsync(requests[0], new HeartbeatResponse());
         await peer.AnswerAsync(requests[1], new LeaveGroupResponse());

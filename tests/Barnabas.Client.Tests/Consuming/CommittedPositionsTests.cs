@@ -34,6 +34,6 @@ public sealed class CommittedPositionsTests
 
     private static Dictionary<TopicPartition, CommittedOffset> Positions(params long[] offsets) =>
         offsets.Select(static (offset, partition) => (offset, partition)).ToDictionary(
-            static one => new TopicPartition("t", one.partition),
-            static one => new CommittedOffset(new Offset(one.offset)));
+            static entry => new TopicPartition("t", entry.partition),
+            static entry => new CommittedOffset(new Offset(entry.offset)));
 }

@@ -181,7 +181,8 @@ public sealed class GroupLifeTests : IAsyncLifetime
         await UntilAsync(() => other.Assignment.Count == 1 && other.Position(First)?.Value == 10, other);
         await other.CommitAsync();
         await _admin.RemoveMembersFromGroupAsync(
-            "g", [.. (await _admin.DescribeGroupAsync("g")).Members.Where(static one => one.GroupInstanceId == "one")]);
+            "g", [.. (await _admin.DescribeGroupAsync("g"))
+                .Members.Where(static member => member.GroupInstanceId == "one")]);
         await UntilAsync(() => parallel.Assignment.Count == 1 && parallel.Position(First) is not null);
         // Time for automatic commits.
         await Task.Delay(500);

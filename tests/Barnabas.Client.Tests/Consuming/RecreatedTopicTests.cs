@@ -35,14 +35,14 @@ public sealed class RecreatedTopicTests : IAsyncLifetime, IDisposable
             Assert.Equal(Enumerable.Range(100, count), await ReadAsync(consumer, count));
         }
 
-        while (!_raised.Any(static one => one.Kind == ClientEventKind.OffsetReset))
+        while (!_raised.Any(static clientEvent => clientEvent.Kind == ClientEventKind.OffsetReset))
         {
             await Task.Delay(10, _limit.Token);
         }
 
         Assert.EndsWith(
             "the topic was deleted and created again; reading goes on at offset 0",
-            _raised.Single(static one => one.Kind == ClientEventKind.OffsetReset).Message,
+            _raised.Single(static clientEvent => clientEvent.Kind == ClientEventKind.OffsetReset).Message,
             StringComparison.Ordinal);
     }
 
@@ -102,7 +102,8 @@ public sealed class RecreatedTopicTests : IAsyncLifetime, IDisposable
         List<int> read = [];
         while (read.Count < count)
         {
-            read.AddRange((await consumer.PollAsync(TimeSpan.FromSeconds(1), _limit.Token)).Select(one => one.Value));
+            read.AddRange(
+                (await consumer.PollAsync(TimeSpan.FromSeconds(1), _limit.Token)).Select(result => result.Value));
         }
 
         return read;

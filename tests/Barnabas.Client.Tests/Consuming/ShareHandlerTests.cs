@@ -45,8 +45,9 @@ public sealed class ShareHandlerTests : IAsyncLifetime
         });
         _broker.On<ShareAcknowledgeRequest>(request =>
         {
-            foreach (sbyte type in request.Topics.SelectMany(static one => one.Partitions)
-                .SelectMany(static one => one.AcknowledgementBatches).SelectMany(static one => one.AcknowledgeTypes))
+            foreach (sbyte type in request.Topics.SelectMany(static acknowledgeTopic => acknowledgeTopic.Partitions)
+                .SelectMany(static partition => partition.AcknowledgementBatches)
+                .SelectMany(static batch => batch.AcknowledgeTypes))
             {
                 // Not the renewals.
                 _ = Enum.IsDefined((Acknowledgement)type) && _acknowledged.TrySetResult((Acknowledgement)type);

@@ -30,7 +30,7 @@ public sealed class ShareLookupTests : IAsyncLifetime
         EventRaised = _events.Enqueue,
     };
 
-    private string Acknowledged => string.Join(' ', _acknowledged.OrderBy(one => one.Key).Select(one => one.Value));
+    private string Acknowledged => string.Join(' ', _acknowledged.OrderBy(pair => pair.Key).Select(pair => pair.Value));
 
     public Task InitializeAsync()
     {
@@ -44,8 +44,8 @@ public sealed class ShareLookupTests : IAsyncLifetime
         });
         _broker.On<ShareFetchRequest>(request =>
         {
-            foreach (var batch in request.Topics.SelectMany(static one => one.Partitions)
-                .SelectMany(static one => one.AcknowledgementBatches))
+            foreach (var batch in request.Topics.SelectMany(static fetchTopic => fetchTopic.Partitions)
+                .SelectMany(static partition => partition.AcknowledgementBatches))
             {
                 Note(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes[0]);
             }
@@ -59,8 +59,8 @@ public sealed class ShareLookupTests : IAsyncLifetime
         });
         _broker.On<ShareAcknowledgeRequest>(request =>
         {
-            foreach (var batch in request.Topics.SelectMany(static one => one.Partitions)
-                .SelectMany(static one => one.AcknowledgementBatches))
+            foreach (var batch in request.Topics.SelectMany(static acknowledgeTopic => acknowledgeTopic.Partitions)
+                .SelectMany(static partition => partition.AcknowledgementBatches))
             {
                 Note(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes[0]);
             }

@@ -35,8 +35,9 @@ public sealed class ShareTruncationTests : IAsyncLifetime
         });
         _broker.On<ShareFetchRequest>(request =>
         {
-            Note(request.Topics.SelectMany(static one => one.Partitions)
-                .SelectMany(static one => one.AcknowledgementBatches).SelectMany(static one => one.AcknowledgeTypes));
+            Note(request.Topics.SelectMany(static fetchTopic => fetchTopic.Partitions)
+                .SelectMany(static partition => partition.AcknowledgementBatches)
+                .SelectMany(static batch => batch.AcknowledgeTypes));
             int fetch = Interlocked.Increment(ref _fetches);
             if (fetch == 2)
             {
@@ -51,8 +52,9 @@ public sealed class ShareTruncationTests : IAsyncLifetime
         });
         _broker.On<ShareAcknowledgeRequest>(request =>
         {
-            Note(request.Topics.SelectMany(static one => one.Partitions)
-                .SelectMany(static one => one.AcknowledgementBatches).SelectMany(static one => one.AcknowledgeTypes));
+            Note(request.Topics.SelectMany(static acknowledgeTopic => acknowledgeTopic.Partitions)
+                .SelectMany(static partition => partition.AcknowledgementBatches)
+                .SelectMany(static batch => batch.AcknowledgeTypes));
             return new ShareAcknowledgeResponse();
         });
         return Task.CompletedTask;

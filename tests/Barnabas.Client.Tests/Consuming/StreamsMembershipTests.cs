@@ -281,7 +281,7 @@ public sealed class StreamsMembershipTests
         Assert.Equal(standby, Read(request.StandbyTasks!));
 
         static IEnumerable<StreamsTaskId> Read(List<StreamsGroupHeartbeatRequest.TaskIds> tasks) => tasks.SelectMany(
-            static one => one.Partitions.Select(partition => new StreamsTaskId(one.SubtopologyId, partition)));
+            static task => task.Partitions.Select(partition => new StreamsTaskId(task.SubtopologyId, partition)));
     }
 
     private static (long Offset, long End)? OffsetsOf(StreamsGroupHeartbeatRequest request) =>

@@ -111,7 +111,8 @@ public sealed class TruncationTests : IAsyncLifetime
         List<string?> read = [];
         while (read.Count < count)
         {
-            read.AddRange((await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token)).Select(one => one.Value));
+            read.AddRange(
+                (await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token)).Select(result => result.Value));
         }
 
         return read;

@@ -51,16 +51,16 @@ public sealed class ClientEventsTests
         {
             BootstrapServers = ClosedPort.Address,
             IgnoredProperties = ["log_level"],
-            EventRaised = one =>
+            EventRaised = clientEvent =>
             {
                 Thread.Sleep(200);
-                _received.Add(one);
+                _received.Add(clientEvent);
             },
         }))
         {
         }
 
-        Assert.Contains(_received, static one => one.Kind == ClientEventKind.PropertiesIgnored);
+        Assert.Contains(_received, static clientEvent => clientEvent.Kind == ClientEventKind.PropertiesIgnored);
     }
 
     /// <summary>Otherwise an application that waits for a client in its callback would wait for itself.</summary>
@@ -69,11 +69,11 @@ public sealed class ClientEventsTests
     {
         int thread = Environment.CurrentManagedThreadId;
         using ManualResetEventSlim raised = new();
-        ClientEvents events = new(one =>
+        ClientEvents events = new(clientEvent =>
         {
             Assert.True(raised.Wait(TimeSpan.FromSeconds(30)));
-            _received.Add(one with { Message = $"{Environment.CurrentManagedThreadId == thread}" });
-            throw new InvalidOperationException(one.Message);
+            _received.Add(clientEvent with { Message = $"{Environment.CurrentManagedThreadId == thread}" });
+            throw new InvalidOperationException(clientEvent.Message);
         });
         events.Raise(Missing, default);
         events.Raise(ClientEvent.TopicMissing("u"), default);

@@ -113,7 +113,7 @@ public sealed class RaisedEventsTests
             ["message.timeout.ms"] = "1000",
         });
         await using KafkaProducer<Null, int> producer = new(
-            options with { EventRaised = one => _raised.Writer.TryWrite(one) });
+            options with { EventRaised = clientEvent => _raised.Writer.TryWrite(clientEvent) });
         using CancellationTokenSource limit = new(Patience);
         Assert.Contains(
             "log_level",
@@ -139,7 +139,7 @@ public sealed class RaisedEventsTests
     {
         BootstrapServers = address,
         GroupId = "g",
-        EventRaised = one => _raised.Writer.TryWrite(one),
+        EventRaised = clientEvent => _raised.Writer.TryWrite(clientEvent),
     };
 
     private async Task<ClientEvent> PollUntilAsync(KafkaConsumer<Null, int> consumer, ClientEventKind kind)

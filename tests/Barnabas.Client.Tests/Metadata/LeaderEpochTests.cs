@@ -13,7 +13,7 @@ public sealed class LeaderEpochTests
     {
         await using ScriptedBroker broker = ScriptedBroker.Start(ScriptedBroker.Topic("t", 7, 1));
         ApiVersionsResponse versions = FakePeer.AllVersions();
-        versions.ApiKeys.Single(static one => one.ApiKey == (short)ApiKey.Metadata).MaxVersion = version;
+        versions.ApiKeys.Single(static key => key.ApiKey == (short)ApiKey.Metadata).MaxVersion = version;
         broker.On<ApiVersionsRequest>(_ => versions);
         TaskCompletionSource<int> sent = new(TaskCreationOptions.RunContinuationsAsynchronously);
         broker.On<FetchRequest>(request =>

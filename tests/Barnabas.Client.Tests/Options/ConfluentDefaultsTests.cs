@@ -13,7 +13,7 @@ public sealed class ConfluentDefaultsTests
             (IsolationLevel.ReadCommitted, false, true, null),
             (consumer.IsolationLevel, consumer.AllowAutoCreateTopics, consumer.EnableAutoCommit,
                 consumer.ConnectionIdleMax));
-        Assert.Equal(["range", "roundrobin"], consumer.Assignors.Select(static one => one.Name));
+        Assert.Equal(["range", "roundrobin"], consumer.Assignors.Select(static assignor => assignor.Name));
         (consumer with { GroupProtocol = GroupProtocol.Consumer }).Validate();
 
         ProducerOptions producer = ProducerOptions.WithConfluentDefaults("a:1");
@@ -58,7 +58,7 @@ public sealed class ConfluentDefaultsTests
         consumer.Raise(ClientEvent.TopicMissing("last"));
         producer.Raise(ClientEvent.TopicMissing("last"));
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
-        while (raised.Count(static one => one.Kind == ClientEventKind.TopicMissing) < 2)
+        while (raised.Count(static clientEvent => clientEvent.Kind == ClientEventKind.TopicMissing) < 2)
         {
             await Task.Delay(10, limit.Token);
         }
@@ -66,8 +66,10 @@ public sealed class ConfluentDefaultsTests
         Assert.Equal(
             keys,
             string.Join(' ', raised
-                .Where(static one => one is { Kind: ClientEventKind.DefaultDiffers, Level: ClientEventLevel.Warning })
-                .Select(static one => one.Message.Split(": ")[1].Split(' ')[0]).Order(StringComparer.Ordinal)));
+                .Where(static clientEvent =>
+                    clientEvent is { Kind: ClientEventKind.DefaultDiffers, Level: ClientEventLevel.Warning })
+                .Select(static clientEvent => clientEvent.Message.Split(": ")[1].Split(' ')[0])
+                .Order(StringComparer.Ordinal)));
     }
 
     private static Dictionary<string, string> Properties(string server, string text) =>

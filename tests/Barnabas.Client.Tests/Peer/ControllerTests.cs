@@ -17,7 +17,7 @@ public sealed class ControllerTests(PeerBroker broker)
             (1, broker.ControllerAddress), (cluster.Controller, $"{Assert.Single(cluster.Brokers).Address}"));
         Assert.Equal(1, (await admin.DescribeMetadataQuorumAsync()).LeaderId);
         Assert.Contains(
-            await admin.DescribeFeaturesAsync(), static one => one is { Name: "metadata.version", Level: > 0 });
+            await admin.DescribeFeaturesAsync(), static feature => feature is { Name: "metadata.version", Level: > 0 });
         Assert.Empty(await admin.ListPartitionReassignmentsAsync());
         AdminResult altered = await admin.AlterConfigsAsync(
             new ConfigResource(ConfigResourceType.Broker, "1"),

@@ -94,8 +94,8 @@ public sealed class JavaAgreementTests
         ReplicaRacks racks = new(topics
             .SelectMany(static topic => topic.Value.Select((text, index) => (topic.Key, index, text)))
             .ToDictionary(
-                static one => new TopicPartition(one.Key, one.index),
-                static one => (IReadOnlySet<string>)one.text
+                static entry => new TopicPartition(entry.Key, entry.index),
+                static entry => (IReadOnlySet<string>)entry.text
                     .Split('+', StringSplitOptions.RemoveEmptyEntries).ToHashSet()));
         IReadOnlyDictionary<string, IReadOnlyList<TopicPartition>> assignment = assignor is IRackAwareAssignor rackAware
             ? rackAware.Assign(counts, members, racks)

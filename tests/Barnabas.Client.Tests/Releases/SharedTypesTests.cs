@@ -52,8 +52,9 @@ public sealed class SharedTypesTests
 
     private static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
     {
-        MethodInfo method => method.GetParameters().Select(static one => one.ParameterType).Append(method.ReturnType),
-        MethodBase method => method.GetParameters().Select(static one => one.ParameterType),
+        MethodInfo method =>
+            method.GetParameters().Select(static parameter => parameter.ParameterType).Append(method.ReturnType),
+        MethodBase method => method.GetParameters().Select(static parameter => parameter.ParameterType),
         FieldInfo field => [field.FieldType],
         _ => [],
     };

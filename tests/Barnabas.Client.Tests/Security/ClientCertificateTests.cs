@@ -61,7 +61,7 @@ public sealed class ClientCertificateTests : IDisposable
         TaskCompletionSource<ClientEvent> raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
         ClientOptions options = ClientOptions.From(Properties("ssl.certificate.location")) with
         {
-            EventRaised = one => raised.TrySetResult(one),
+            EventRaised = clientEvent => raised.TrySetResult(clientEvent),
         };
         Assert.Equal("CN=client", await ConnectAsync(options));
 

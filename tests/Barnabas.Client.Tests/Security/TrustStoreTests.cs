@@ -56,7 +56,7 @@ public sealed class TrustStoreTests : IDisposable
         File.WriteAllText(Path.Combine(_folder, "README"), "certificates");
         Assert.Equal(
             ["CN=issuing CA", "CN=root CA"],
-            Read("ssl.ca.location", _folder).TrustedAuthorities!.Select(static one => one.Subject).Order());
+            Read("ssl.ca.location", _folder).TrustedAuthorities!.Select(static candidate => candidate.Subject).Order());
     }
 
     [Fact]

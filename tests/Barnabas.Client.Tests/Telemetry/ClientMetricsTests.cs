@@ -64,11 +64,11 @@ public sealed class ClientMetricsTests : IDisposable
                 tags["messaging.destination.name"], tags["messaging.destination.partition.id"]));
         }
 
-        Assert.Equal(1, Of("kafka.consumer.rebalances", group).Sum(static one => one.Value));
+        Assert.Equal(1, Of("kafka.consumer.rebalances", group).Sum(static entry => entry.Value));
         Assert.Equal(
             ["commit", "poll"],
             Of("messaging.client.operation.duration", group)
-                .Select(static one => (string)one.Tags["messaging.operation.name"]!).Distinct().Order());
+                .Select(static entry => (string)entry.Tags["messaging.operation.name"]!).Distinct().Order());
         // A closed consumer has no lag.
         _measured.Clear();
         _listener.RecordObservableInstruments();
@@ -211,14 +211,14 @@ public sealed class ClientMetricsTests : IDisposable
             await Task.Delay(10, limit.Token);
         }
 
-        Assert.All(Of("kafka.client.throttle.duration", port), static one =>
-            Assert.Equal((0.25, "Metadata"), (one.Value, one.Tags["kafka.api"])));
-        Assert.Contains(Of("kafka.client.request.duration", port), static one =>
-            (string)one.Tags["kafka.api"]! == "ApiVersions");
+        Assert.All(Of("kafka.client.throttle.duration", port), static entry =>
+            Assert.Equal((0.25, "Metadata"), (entry.Value, entry.Tags["kafka.api"])));
+        Assert.Contains(Of("kafka.client.request.duration", port), static entry =>
+            (string)entry.Tags["kafka.api"]! == "ApiVersions");
     }
 
     private List<(string Name, double Value, Dictionary<string, object?> Tags)> Of(string name, object tag) =>
-        [.. _measured.Where(one => one.Name == name && one.Tags.ContainsValue(tag))];
+        [.. _measured.Where(entry => entry.Name == name && entry.Tags.ContainsValue(tag))];
 
     private void Add(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
         _measured.Enqueue((instrument.Name, value, new Dictionary<string, object?>(tags.ToArray())));

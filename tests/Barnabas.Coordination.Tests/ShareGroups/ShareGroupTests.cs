@@ -129,7 +129,8 @@ public sealed class ShareGroupTests
         _world.Coordinator.OnTopicsDeleted([new DeletedTopic("payments", TestTopics.Payments)]);
         _world.Coordinator.OnTopicsChanged();
         a.Settle();
-        Assert.Equal(Enumerable.Range(0, 13).Select(one => new TopicIdPartition(TestTopics.Orders, one)), a.Assigned);
+        Assert.Equal(
+            Enumerable.Range(0, 13).Select(number => new TopicIdPartition(TestTopics.Orders, number)), a.Assigned);
         Assert.Equal(0, _world.Shares.States[new("jobs", TestTopics.Orders, 12)].StartOffset);
         Assert.Equal((2, -1L), States()[0]);
         Assert.True(_world.FailOver().Shard(Partition).Groups.TryFind("jobs", out ShareGroup? loaded));
@@ -160,7 +161,7 @@ public sealed class ShareGroupTests
         TestShareMember a = Member("a").Settle("orders");
         a.World = _world.FailOver();
         Assert.Equal(12, a.Settle().Assigned.Count);
-        Assert.Equal(Enumerable.Repeat(3, repeated), a.World.Shares.States.Values.Select(one => one.StateEpoch));
+        Assert.Equal(Enumerable.Repeat(3, repeated), a.World.Shares.States.Values.Select(state => state.StateEpoch));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class ShareOffsetTests
         Assert.Equal(ErrorCode.NonEmptyGroup, (ErrorCode)Alter(5, 0).Reply.ErrorCode);
         Assert.Equal(ErrorCode.NonEmptyGroup, (ErrorCode)Delete("orders").ErrorCode);
         Assert.Equal(ErrorCode.NonEmptyGroup, _world.Delete("jobs"));
-        Assert.Equal(Enumerable.Repeat(-1L, 12), _world.Shares.States.Values.Select(static one => one.StartOffset));
+        Assert.Equal(Enumerable.Repeat(-1L, 12), _world.Shares.States.Values.Select(static state => state.StartOffset));
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class ShareOffsetTests
 
         IEnumerable<(long, long, ErrorCode)> Progress(List<int>? partitions) =>
             Assert.Single(Describe(partitions).Topics).Partitions
-                .Select(static one => (one.StartOffset, one.Lag, (ErrorCode)one.ErrorCode));
+                .Select(static partition => (partition.StartOffset, partition.Lag, (ErrorCode)partition.ErrorCode));
     }
 
     private static IEnumerable<ErrorCode> Errors(Inbox<AlterShareGroupOffsetsResponse> inbox) =>

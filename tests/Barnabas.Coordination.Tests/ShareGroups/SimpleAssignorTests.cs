@@ -19,12 +19,13 @@ public sealed class SimpleAssignorTests
                     previous.RemoveAt(random.Next(previous.Count));
                 }
 
-                previous = [.. Assign(previous.Select(one => (topics, one)))];
+                previous = [.. Assign(previous.Select(assignedPartitions => (topics, assignedPartitions)))];
                 int sharing = (previous.Count + partitions - 1) / partitions;
                 Assert.Equal(Enumerable.Repeat(sharing, partitions), Readers(previous));
-                Assert.InRange(previous.Min(one => one.Count), Math.Max(1, previous.Max(one => one.Count) - 1), 13);
+                Assert.InRange(previous.Min(assignedPartitions => assignedPartitions.Count),
+                    Math.Max(1, previous.Max(assignedPartitions => assignedPartitions.Count) - 1), 13);
                 Assert.All(
-                    Assign(previous.Select(one => (topics, one))).Zip(previous),
+                    Assign(previous.Select(assignedPartitions => (topics, assignedPartitions))).Zip(previous),
                     static both => Assert.True(both.First.Is(both.Second)));
             }
         }
@@ -51,14 +52,15 @@ public sealed class SimpleAssignorTests
             ([orders], before[0]), ([orders, payments], AssignedPartitions.None), ([payments], before[0]),
             ([], before[0]),
         ]);
-        Assert.Equal([1, 3, 2, 0], after.Select(static one => one.Count));
+        Assert.Equal([1, 3, 2, 0], after.Select(static partitions => partitions.Count));
         Assert.Equal(TestTopics.Orders, Assert.Single(after[0].ByTopic()).Topic);
         Assert.Equal(TestTopics.Payments, Assert.Single(after[2].ByTopic()).Topic);
         Assert.Equal([1, 1, 1, 1, 2], Readers(after).Order());
     }
 
     private static IEnumerable<int> Readers(IEnumerable<AssignedPartitions> assignment) =>
-        assignment.SelectMany(static one => one.Items.ToArray()).CountBy(static one => one.Id).Select(one => one.Value);
+        assignment.SelectMany(static partitions => partitions.Items.ToArray()).CountBy(static partition => partition.Id)
+            .Select(pair => pair.Value);
 
     private static AssignedPartitions[] Assign(IEnumerable<(AssignorTopic[] Topics, AssignedPartitions Had)> members) =>
         SimpleAssignor.Assign(

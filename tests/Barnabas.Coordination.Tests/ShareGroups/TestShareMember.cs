@@ -34,7 +34,8 @@ internal sealed class TestShareMember(GroupWorld world, string id, string groupI
         {
             Epoch = Math.Max(0, response.MemberEpoch);
             Assigned = response.Assignment?.TopicPartitions
-                .SelectMany(static topic => topic.Partitions.Select(one => new TopicIdPartition(topic.TopicId, one)))
+                .SelectMany(static topic =>
+                    topic.Partitions.Select(partition => new TopicIdPartition(topic.TopicId, partition)))
                 .ToList() ?? Assigned;
         }
 

@@ -189,9 +189,9 @@ public sealed class SharePartitionModelTests
                 _entries.ForEach(static entry => entry.IsWriting = entry.Outcome is not null);
                 bool[] complete = [.. _entries.Select(static entry =>
                     entry.IsComplete || entry.Outcome is DeliveryState.Acknowledged or DeliveryState.Archived)];
-                int start = complete.TakeWhile(static one => one).Count();
+                int start = complete.TakeWhile(static item => item).Count();
                 Assert.Equal(
-                    (start, complete.Skip(start).Count(static one => one)),
+                    (start, complete.Skip(start).Count(static item => item)),
                     (_write.Value.StartOffset, _write.Value.DeliveryCompleteCount));
             }
             else

@@ -215,7 +215,7 @@ public sealed class SharePartitionTests
 
     private static string Describe(ShareStateUpdate update) =>
         $"from {update.StartOffset}, {update.DeliveryCompleteCount} complete: " + string.Join(", ", update.Batches
-            .Select(static one => $"{one.FirstOffset}-{one.LastOffset} {one.State} {one.DeliveryCount}"));
+            .Select(static batch => $"{batch.FirstOffset}-{batch.LastOffset} {batch.State} {batch.DeliveryCount}"));
 
     private string Acquire(string member, int records, int batchSize = 500, bool isRecordLimit = false)
     {
@@ -231,7 +231,7 @@ public sealed class SharePartitionTests
         }
 
         taking.End();
-        return string.Join(' ', acquired.Select(static one => $"{one.First}-{one.Last}x{one.DeliveryCount}"));
+        return string.Join(' ', acquired.Select(static range => $"{range.First}-{range.Last}x{range.DeliveryCount}"));
     }
 
     private ErrorCode Acknowledge(string member, long first, long last, ShareAcknowledgeType type) =>

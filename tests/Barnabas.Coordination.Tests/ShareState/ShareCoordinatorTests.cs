@@ -38,7 +38,7 @@ public sealed class ShareCoordinatorTests
 
             ShareStateResult read = world.Read(Key, round);
             Assert.Equal(start, read.StartOffset);
-            Assert.Equal(model.Where(one => one.Key >= start), read.Batches.SelectMany(Offsets));
+            Assert.Equal(model.Where(pair => pair.Key >= start), read.Batches.SelectMany(Offsets));
             Assert.DoesNotContain(read.Batches.Zip(read.Batches.Skip(1)), static pair =>
                 pair.First with { FirstOffset = pair.First.LastOffset + 1, LastOffset = 0 }
                     == pair.Second with { LastOffset = 0 });

@@ -74,6 +74,6 @@ public sealed class ShareTruncationTests
     }
 
     private static LogHistory Log(string epochs) => LogHistory.Of(epochs.Split(' ')
-        .Select(static one => Array.ConvertAll(one.Split('@'), part => int.Parse(part, CultureInfo.InvariantCulture)))
+        .Select(static text => Array.ConvertAll(text.Split('@'), part => int.Parse(part, CultureInfo.InvariantCulture)))
         .Select(static pair => new LogEpoch(pair[0], pair[1])))!;
 }

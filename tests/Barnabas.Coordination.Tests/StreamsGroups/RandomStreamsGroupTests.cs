@@ -35,7 +35,10 @@ public class RandomStreamsGroupTests : StreamsWorld
         members.FindAll(static member => member.Epoch == 0).ForEach(static member => member.Join());
         members.ForEach(static member => member.Lag = 0);
         Settle(members);
-        Assert.InRange(members.Max(static one => one.Active.Count) - members.Min(static one => one.Active.Count), 0, 1);
+        Assert.InRange(
+            members.Max(static member => member.Active.Count) - members.Min(static member => member.Active.Count),
+            0,
+            1);
         Assert.Equal(12, members.Sum(static member => member.Active.Count));
         Assert.Empty(World.Events.Faults);
     }

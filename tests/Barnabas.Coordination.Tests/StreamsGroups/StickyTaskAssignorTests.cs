@@ -51,7 +51,8 @@ public class StickyTaskAssignorTests
 
         List<TaskAssignorMember> after = Assign(topology, before[1..], 1);
 
-        Assert.Contains(orphan, Active(after[before.FindLastIndex(one => one.Current.Find(orphan) is not null) - 1]));
+        Assert.Contains(
+            orphan, Active(after[before.FindLastIndex(member => member.Current.Find(orphan) is not null) - 1]));
     }
 
     [Fact]
@@ -72,7 +73,7 @@ public class StickyTaskAssignorTests
     {
         List<TaskAssignorMember> after = Assign([new("0", 2, false)], [New("a"), New("a"), New("b"), New("b")], 0);
 
-        Assert.Equal(["a", "b"], after.Where(one => one.Current.Count > 0).Select(one => one.ProcessId));
+        Assert.Equal(["a", "b"], after.Where(member => member.Current.Count > 0).Select(member => member.ProcessId));
     }
 
     private static TaskAssignorMember New(string process) => new(process, AssignedTasks.None, null);
@@ -91,11 +92,12 @@ public class StickyTaskAssignorTests
         var copies = members
             .SelectMany(static member => member.Current.Items, static (member, task) => (member.ProcessId, task))
             .ToLookup(static copy => copy.task.Id);
-        Assert.Equal(topology.Sum(static one => one.Count), copies.Count);
-        Assert.InRange(members.Max(one => Active(one).Length) - members.Min(one => Active(one).Length), 0, 1);
+        Assert.Equal(topology.Sum(static tasks => tasks.Count), copies.Count);
+        Assert.InRange(
+            members.Max(member => Active(member).Length) - members.Min(member => Active(member).Length), 0, 1);
         foreach (var task in copies)
         {
-            bool isStateful = topology.Single(one => one.Id == task.Key.Subtopology).IsStateful;
+            bool isStateful = topology.Single(tasks => tasks.Id == task.Key.Subtopology).IsStateful;
             Assert.Single(task, static copy => copy.task.Role == TaskRole.Active);
             Assert.Equal(isStateful ? Math.Min(replicas + 1, processes) : 1, task.Count());
             Assert.Distinct(task.Select(static copy => copy.ProcessId));

@@ -248,8 +248,8 @@ public class StreamsGroupTests : StreamsWorld
     {
         TestStreamsMember Serving(string id) => new(() => World, id) { Endpoint = new() { Host = id, Port = 1 } };
         static string Table(TestStreamsMember member) => string.Join(' ', member.Result.Response
-            .PartitionsByUserEndpoint?.Select(static one =>
-                $"{one.UserEndpoint.Host}={one.ActivePartitions.Sum(static topic => topic.Partitions.Count)}")
+            .PartitionsByUserEndpoint?.Select(static partitions =>
+                $"{partitions.UserEndpoint.Host}={partitions.ActivePartitions.Sum(topic => topic.Partitions.Count)}")
             .Order() ?? (IEnumerable<string>)["unchanged"]);
         TestStreamsMember a = Joined(Serving("a"));
         Assert.Equal("a=12", Table(a));

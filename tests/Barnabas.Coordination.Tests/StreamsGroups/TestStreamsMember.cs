@@ -101,6 +101,6 @@ internal sealed class TestStreamsMember(Func<GroupWorld> world, string id)
             static task => new TaskIds { SubtopologyId = task.Subtopology, Partitions = [task.Partition] });
 
     private static List<TaskId>? Read(List<StreamsGroupHeartbeatResponse.TaskIds>? tasks) => tasks?
-        .SelectMany(static one => one.Partitions, static (one, partition) => new TaskId(one.SubtopologyId, partition))
+        .SelectMany(static ids => ids.Partitions, static (one, partition) => new TaskId(one.SubtopologyId, partition))
         .ToList();
 }

@@ -82,7 +82,8 @@ public class TopologyTests
         ]);
 
         Assert.Null(TopologyRules.Problem(chain));
-        Assert.Equal(Enumerable.Repeat(2, Length), Plan(chain).MissingTopics.Select(static one => one.NumPartitions));
+        Assert.Equal(
+            Enumerable.Repeat(2, Length), Plan(chain).MissingTopics.Select(static topic => topic.NumPartitions));
     }
 
     [Fact]

@@ -151,8 +151,8 @@ public abstract class TlsContract(Func<TransportOptions, PlatformSeams> create) 
     {
         CertifiedKey[] both = [Bare("CN=ca", null, Authority()), Bare("CN=ca", null, Authority())];
         TlsParameters server =
-            Server with { ClientAuth = TlsClientAuth.Required, Trusted = [.. both.Select(one => one.Certificate)] };
-        Assert.All(both, one => Assert.Null(Tls.TryHandshake(With(Bare("CN=a", one), false), server, "server")));
+            Server with { ClientAuth = TlsClientAuth.Required, Trusted = [.. both.Select(key => key.Certificate)] };
+        Assert.All(both, key => Assert.Null(Tls.TryHandshake(With(Bare("CN=a", key), false), server, "server")));
         Assert.NotNull(
             Tls.TryHandshake(With(Bare("CN=a", Bare("CN=ca", null, Authority())), false), server, "server"));
 

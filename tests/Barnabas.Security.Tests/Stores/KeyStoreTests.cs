@@ -30,7 +30,7 @@ public sealed class KeyStoreTests(ITestOutputHelper output)
     {
         CertifiedKey read = KeyStore.Read(Store(format), Password, KeyPassword);
         Assert.Equal(Own.Certificate.Thumbprint, read.Certificate.Thumbprint);
-        Assert.Equal(["CN=issuer"], read.Chain.Select(static one => one.Subject));
+        Assert.Equal(["CN=issuer"], read.Chain.Select(static candidate => candidate.Subject));
         byte[] signature = read.Certificate.GetECDsaPrivateKey()!.SignData("a"u8, HashAlgorithmName.SHA256);
         Assert.True(Own.Certificate.GetECDsaPublicKey()!.VerifyData("a"u8, signature, HashAlgorithmName.SHA256));
     }
@@ -62,7 +62,7 @@ public sealed class KeyStoreTests(ITestOutputHelper output)
     [InlineData(Password)]
     [InlineData(null)]
     public void A_JKS_store_trusts_its_entries_but_not_the_chain_of_a_key(string? password) => Assert.Equal(
-        ["CN=root", "CN=own"], TrustStore.Read(Store("jks"), password).Select(static one => one.Subject));
+        ["CN=root", "CN=own"], TrustStore.Read(Store("jks"), password).Select(static candidate => candidate.Subject));
 
     [Theory]
     [InlineData("#")]
@@ -77,7 +77,7 @@ public sealed class KeyStoreTests(ITestOutputHelper output)
 
     [Fact]
     public void A_PKCS12_store_does_not_trust_the_chain_of_a_key() => Assert.Equal(
-        ["CN=own"], TrustStore.Read(Store("pkcs12"), Password).Select(static one => one.Subject));
+        ["CN=own"], TrustStore.Read(Store("pkcs12"), Password).Select(static candidate => candidate.Subject));
 
     [Theory]
     [InlineData(Password)]

@@ -129,7 +129,7 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
                 break;
             case AdviceFault.PowerLoss:
                 Array.ForEach(_brokers, run.Damage.LosePower);
-                Array.ForEach([.. _brokers.Where(one => one != victim)], _machines.Start);
+                Array.ForEach([.. _brokers.Where(broker => broker != victim)], _machines.Start);
                 break;
             case AdviceFault.Killed:
                 _machines.Kill(victim);
@@ -249,7 +249,8 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
 
     private void CutOff(SimulatedBroker victim)
     {
-        foreach (SimulatedNode other in _machines.All.Where(one => one != victim).Select(static one => one.Node)
+        foreach (SimulatedNode other in
+            _machines.All.Where(broker => broker != victim).Select(static broker => broker.Node)
             .Concat(run.Cluster.Ensemble?.Machines ?? []))
         {
             run.World.Links.Cut(victim.Node, other);
@@ -261,7 +262,7 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
     /// <summary>Each broker has more records than the one before. The first returns, and the last stays down.</summary>
     private void FailInTurn(SimulatedBroker last)
     {
-        SimulatedBroker[] order = [.. _brokers.OrderBy(one => one == last)];
+        SimulatedBroker[] order = [.. _brokers.OrderBy(broker => broker == last)];
         foreach (SimulatedBroker node in order[..^1])
         {
             (random.OneIn(2) ? (Action<SimulatedBroker>)_machines.Kill : _machines.Stop)(node);
@@ -276,7 +277,7 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
 
     private void ShortenLog(SimulatedBroker last)
     {
-        SimulatedBroker[] others = [.. _brokers.Where(one => one != last)];
+        SimulatedBroker[] others = [.. _brokers.Where(broker => broker != last)];
         Array.ForEach(others, _machines.Kill);
         _machines.Await(
             () => run.Cluster.Newest("orders0", 0)?.Leader == new BrokerId(last.Id), "elect the last broker");
@@ -288,7 +289,7 @@ internal sealed class AdviceIncident(OperatorSimulation run, SimulatedRandom ran
         {
             // Their registration after a kill takes them out of the eligible replicas.
             Array.ForEach(others, _machines.Start);
-            _machines.Await(() => others.All(static one => one.IsReady), "take the others back");
+            _machines.Await(() => others.All(static other => other.IsReady), "take the others back");
             Array.ForEach(others, _machines.Stop);
         }
 

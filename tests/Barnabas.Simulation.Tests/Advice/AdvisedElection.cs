@@ -16,7 +16,7 @@ internal sealed partial class AdvisedElection(OperatorSimulation run, ScriptedCl
 
     public void Run(Remedy step)
     {
-        WrittenTopic topic = run.Users.Topics.Single(one => one.Name == step.Topic);
+        WrittenTopic topic = run.Users.Topics.Single(writtenTopic => writtenTopic.Name == step.Topic);
         if (run.Cluster.Newest(topic.Name, 0)!.HasLeader)
         {
             return;
@@ -24,9 +24,10 @@ internal sealed partial class AdvisedElection(OperatorSimulation run, ScriptedCl
 
         _machines.Tell($"{topic.Name} gets an unclean election, which loses {step.Loses}");
         ILookup<SimulatedBroker, StoredBatch> logs = run.Volumes.ReadAll()
-            .Where(one => one.Disk.Directories.ContainsKey(topic.Folder))
-            .SelectMany(one => StoredLog.Read(one.Disk.Directories[topic.Folder]), (one, batch) => (one.Node, batch))
-            .ToLookup(static one => one.Node, static one => one.batch);
+            .Where(entry => entry.Disk.Directories.ContainsKey(topic.Folder))
+            .SelectMany(
+                entry => StoredLog.Read(entry.Disk.Directories[topic.Folder]), (one, batch) => (one.Node, batch))
+            .ToLookup(static entry => entry.Node, static entry => entry.batch);
         if (step.Nodes is [int chosen])
         {
             CheckLoss(step.Loses!, _machines[chosen], logs);
@@ -40,7 +41,7 @@ internal sealed partial class AdvisedElection(OperatorSimulation run, ScriptedCl
         topic.OnLossAccepted();
         ElectLeadersRequest election = new() { ElectionType = 1, TimeoutMs = 4000 };
         election.TopicPartitions = [new() { Topic = topic.Name, Partitions = [0] }];
-        SimulatedBroker asked = run.Cluster.Controller ?? run.Cluster.Brokers.First(static one => one.IsReady);
+        SimulatedBroker asked = run.Cluster.Controller ?? run.Cluster.Brokers.First(static broker => broker.IsReady);
         ErrorCode? error = (ErrorCode?)admin.TryAsk<ElectLeadersResponse>(asked, election, 2)?
             .ReplicaElectionResults[0].PartitionResult[0].ErrorCode;
         _machines.Require(

@@ -75,7 +75,8 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
     /// <summary>The topics take a record and serve all of theirs, without any repair.</summary>
     public void RequireService(IEnumerable<WrittenTopic> topics, string claim)
     {
-        foreach ((string name, Func<bool> isServed) in topics.Select(static one => (one.Name, one.Audit())).ToList())
+        foreach ((string name, Func<bool> isServed) in
+            topics.Select(static topic => (topic.Name, topic.Audit())).ToList())
         {
             _machines.Require(
                 _machines.RunUntil(isServed, TimeSpan.FromSeconds(20)),
@@ -188,7 +189,7 @@ internal sealed class AdvisedOperator(OperatorSimulation run)
         }
 
         _machines.Tell($"voter {node.Id} is removed and added");
-        SimulatedBroker broker = run.Cluster.Brokers.First(static one => one.IsReady);
+        SimulatedBroker broker = run.Cluster.Brokers.First(static simulatedBroker => simulatedBroker.IsReady);
         RemoveRaftVoterRequest remove =
             new() { ClusterId = SimulatedBroker.ClusterId, VoterId = node.Id, VoterDirectoryId = directory };
         Assert.Equal(0, _admin.Ask<RemoveRaftVoterResponse>(broker, remove, 0).ErrorCode);

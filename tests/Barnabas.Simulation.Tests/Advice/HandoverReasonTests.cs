@@ -75,7 +75,8 @@ public sealed class HandoverReasonTests
     private SimulatedBroker LeaderOf(string topic) => _cluster.Nodes[_cluster.Newest(topic, 0)!.Leader.Value - 1];
 
     private string[] EventsOf(string topic) =>
-        [.. Run(client => new Diagnoser(client).PartitionAsync(topic, 0)).Events.Select(static one => one.Text)];
+        [.. Run(client => new Diagnoser(client).PartitionAsync(topic, 0))
+            .Events.Select(static nodeEvent => nodeEvent.Text)];
 
     private T Run<T>(Func<Operations.ClusterClient, Task<T>> command)
         where T : class => new SimulatedTools(_world, _machine, new Findings(_world)).Run(_cluster, command)!;

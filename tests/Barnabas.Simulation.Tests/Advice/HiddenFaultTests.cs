@@ -191,7 +191,7 @@ public sealed class HiddenFaultTests
         _client.Ask<DeleteRecordsResponse>(_brokers[0], delete, 2);
         Reassign(2, 3, 4);
         ClusterStatus status = Run(static client => client.ReadStatusAsync(new() { ConfirmsVoters = true }));
-        Assert.Equal(2, status.Partitions().Single().Replicas.DistinctBy(static one => one.Bytes).Count());
+        Assert.Equal(2, status.Partitions().Single().Replicas.DistinctBy(static replica => replica.Bytes).Count());
         Assert.Empty(ClusterHealth.Check(status).Findings);
     }
 

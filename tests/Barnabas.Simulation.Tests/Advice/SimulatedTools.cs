@@ -38,7 +38,8 @@ internal sealed class SimulatedTools(SimulatedWorld world, NodeSeams machine, Fi
             Task<T> result = command(client);
             Assert.True(world.RunUntil(() => result.IsCompleted, TimeSpan.FromSeconds(60)), "a command hangs");
             client.DisposeAsync().AsTask().GetAwaiter().GetResult();
-            machine.Network.Reactors[0].Post(new Turn(() => _clients.Values.ToList().ForEach(one => one.Disconnect())));
+            machine.Network.Reactors[0].Post(
+                new Turn(() => _clients.Values.ToList().ForEach(simulatedClient => simulatedClient.Disconnect())));
             return result.Exception?.InnerException is KafkaException ? null : result.GetAwaiter().GetResult();
         }
         finally

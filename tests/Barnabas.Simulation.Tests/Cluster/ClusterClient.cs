@@ -53,7 +53,7 @@ internal sealed class ClusterClient
 
     public SimulatedClient Broker(BrokerId id) => _brokers[id.Value];
 
-    public int IdOf(SimulatedClient broker) => _brokers.First(one => one.Value == broker).Key;
+    public int IdOf(SimulatedClient broker) => _brokers.First(pair => pair.Value == broker).Key;
 
     /// <summary>Returns the leader of a partition, or null after a metadata refresh was started.</summary>
     public SimulatedClient? Leader(string topic, int partition) => Leader(topic, partition, out _);
@@ -66,7 +66,8 @@ internal sealed class ClusterClient
     public SimulatedClient? Leader(string topic, int partition, out int epoch)
     {
         epoch = -1;
-        if (_topics.GetValueOrDefault(topic)?.Partitions.Find(one => one.PartitionIndex == partition)
+        if (_topics.GetValueOrDefault(topic)?.Partitions.Find(
+            responsePartition => responsePartition.PartitionIndex == partition)
             is { LeaderId: >= 0 } found)
         {
             epoch = found.LeaderEpoch;

@@ -28,7 +28,7 @@ internal sealed record ClusterResult(
     }
 
     public override string ToString() =>
-        $"seed {Seed}: {Plan}; happened: {string.Join(", ", Faults.Select(static one => $"{one.Value} {one.Key}"))}; "
+        $"seed {Seed}: {Plan}; happened: {string.Join(", ", Faults.Select(pair => $"{pair.Value} {pair.Key}"))}; "
         + $"{Records} records, {Transactions} transactions, {Commits} commits, {VirtualTime.TotalSeconds:F0} s"
         + string.Concat(Findings.Take(8).Select(static finding => $"\n    {finding}"));
 }

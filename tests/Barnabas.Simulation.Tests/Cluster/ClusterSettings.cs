@@ -67,9 +67,9 @@ internal sealed class ClusterSettings
 
     /// <summary>True if all running nodes know the last settings.</summary>
     public bool AreKnown => _cluster.Nodes.Where(static node => node.Node.IsRunning).All(node =>
-        _wanted.All(resource => resource.Value.All(one =>
-            node.Image.ConfigsOf(resource.Key).GetValueOrDefault(one.Key) == one.Value))
-        && _wantedLevels.All(one => LevelOf(node.Image, one.Key) == one.Value));
+        _wanted.All(resource => resource.Value.All(pair =>
+            node.Image.ConfigsOf(resource.Key).GetValueOrDefault(pair.Key) == pair.Value))
+        && _wantedLevels.All(pair => LevelOf(node.Image, pair.Key) == pair.Value));
 
     public void ChangeConfigs()
     {
@@ -145,7 +145,8 @@ internal sealed class ClusterSettings
         return stored.Values;
     }
 
-    private MetadataImage Newest() => _cluster.Nodes.Select(static node => node.Image).MaxBy(static one => one.Offset)!;
+    private MetadataImage Newest() =>
+        _cluster.Nodes.Select(static node => node.Image).MaxBy(static metadata => metadata.Offset)!;
 
     /// <param name="resource">Null for a feature.</param>
     private SettingLedger Ledger(ConfigResource? resource, string name) => _ledgers.GetValueOrDefault((resource, name))
@@ -166,24 +167,24 @@ internal sealed class ClusterSettings
         {
             IncrementalAlterConfigsRequest configs = new()
             {
-                Resources = [.. _wanted.Select(static one => new IncrementalAlterConfigsRequest.AlterConfigsResource
+                Resources = [.. _wanted.Select(static pair => new IncrementalAlterConfigsRequest.AlterConfigsResource
                 {
-                    ResourceType = (sbyte)one.Key.Type,
-                    ResourceName = one.Key.Name,
-                    Configs = [.. one.Value.Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
+                    ResourceType = (sbyte)pair.Key.Type,
+                    ResourceName = pair.Key.Name,
+                    Configs = [.. pair.Value.Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
                     {
                         Name = config.Key,
                         Value = config.Value,
                     })],
                 })],
             };
-            (ConfigResource Resource, Action Acknowledge)[] sent = [.. _wanted.SelectMany(one => one.Value.Select(
-                config => (one.Key, Ledger(one.Key, config.Key).OnSent(config.Value))))];
+            (ConfigResource Resource, Action Acknowledge)[] sent = [.. _wanted.SelectMany(pair => pair.Value.Select(
+                config => (pair.Key, Ledger(pair.Key, config.Key).OnSent(config.Value))))];
             _client.Ask<IncrementalAlterConfigsResponse>(_client.Any, configs, 1, answer =>
             {
                 foreach ((ConfigResource resource, Action acknowledge) in sent)
                 {
-                    if (answer?.Responses.Find(one => one.ResourceName == resource.Name) is { ErrorCode: 0 })
+                    if (answer?.Responses.Find(response => response.ResourceName == resource.Name) is { ErrorCode: 0 })
                     {
                         acknowledge();
                     }
@@ -192,7 +193,7 @@ internal sealed class ClusterSettings
         }
 
         MetadataImage image = Newest();
-        foreach ((string name, short level) in _wantedLevels.Where(one => LevelOf(image, one.Key) != one.Value))
+        foreach ((string name, short level) in _wantedLevels.Where(pair => LevelOf(image, pair.Key) != pair.Value))
         {
             UpdateFeaturesRequest feature = new()
             {

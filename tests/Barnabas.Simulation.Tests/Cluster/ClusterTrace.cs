@@ -24,7 +24,7 @@ internal static class ClusterTrace
         cluster.Ensemble?.Store.Committed += (_, commit) =>
         {
             foreach (ZnodeOperation write in commit.Operations
-                .Where(static one => one.Kind != ZnodeOperationKind.Check))
+                .Where(static operation => operation.Kind != ZnodeOperationKind.Check))
             {
                 Write($"    session {commit.Session & 0xffff}: {write} {Encoding.UTF8.GetString(write.Data ?? [])}");
             }

@@ -96,7 +96,7 @@ internal sealed class ClusterUsers
     }
 
     /// <summary>The number of acknowledged records.</summary>
-    public int Acknowledged => _partitions.Sum(static one => one.Producer.Acknowledged.Count);
+    public int Acknowledged => _partitions.Sum(static partition => partition.Producer.Acknowledged.Count);
 
     public int Transactions => _copiers.Sum(static copier => copier.Committed);
 
@@ -153,8 +153,9 @@ internal sealed class ClusterUsers
     /// <summary>The result holds when every partition has taken records that were sent from now on.</summary>
     public Func<bool> ExpectRecords()
     {
-        int[] written = [.. _partitions.Select(static one => one.Producer.Written)];
-        return () => _partitions.Zip(written).All(static one => one.First.Producer.Acknowledged.Count > one.Second);
+        int[] written = [.. _partitions.Select(static partition => partition.Producer.Written)];
+        return () =>
+            _partitions.Zip(written).All(static entry => entry.First.Producer.Acknowledged.Count > entry.Second);
     }
 
     /// <summary>Lets all clients complete their work; a timeout is a finding.</summary>
@@ -173,7 +174,7 @@ internal sealed class ClusterUsers
         _zombies?.IsStopped = true;
         InTurn(_settings.Insist);
         return _cluster.Settle(
-                () => _partitions.TrueForAll(static one => one.Producer.IsDone), "take the last records")
+                () => _partitions.TrueForAll(static partition => partition.Producer.IsDone), "take the last records")
             && _cluster.Settle(AreAllRead, "let everything be read")
             && _cluster.Settle(AreCopiersDone, "finish the last transactions")
             && _cluster.Settle(() => _zombies?.IsDone != false, "fence the last zombies (I-31)")

@@ -27,8 +27,8 @@ internal sealed class ConsumerGroupMember(
             response is null ? null : new Answer(
                 (ErrorCode)response.ErrorCode,
                 response.MemberEpoch,
-                response.Assignment?.TopicPartitions.SelectMany(static one =>
-                    one.Partitions.Select(partition => new TopicIdPartition(one.TopicId, partition))))));
+                response.Assignment?.TopicPartitions.SelectMany(static partitions =>
+                    partitions.Partitions.Select(partition => new TopicIdPartition(partitions.TopicId, partition))))));
     }
 
     private List<ConsumerGroupHeartbeatRequest.TopicPartitionsData> Owned() =>

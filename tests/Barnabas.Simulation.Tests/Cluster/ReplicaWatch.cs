@@ -28,7 +28,8 @@ internal sealed class ReplicaWatch(SimulatedWorld world, SimulatedCluster cluste
         ILookup<TopicIdPartition, Replica> partitions = cluster.Brokers.Where(WasReady)
             .SelectMany(static node => node.Gauges.Partitions.Select(partition => new Replica(node, partition)))
             .Where(static replica => replica.Partition is { IsOnline: true, HasFailed: false, IsRetired: false })
-            .ToLookup(static one => new TopicIdPartition(one.Partition.TopicId, one.Partition.Id.Partition));
+            .ToLookup(
+                static replica => new TopicIdPartition(replica.Partition.TopicId, replica.Partition.Id.Partition));
         MetadataImage newest = cluster.Nodes.Select(static node => node.Image).MaxBy(static image => image.Offset)!;
         foreach (IGrouping<TopicIdPartition, Replica> replicas in partitions)
         {

@@ -43,11 +43,11 @@ internal sealed class StreamsGroupMember(
         };
         Client.Ask<StreamsGroupHeartbeatResponse>(coordinator, request, HeartbeatVersion, response =>
         {
-            _standby = response?.StandbyTasks?.SelectMany(static one => one.Partitions).ToList() ?? _standby;
+            _standby = response?.StandbyTasks?.SelectMany(static ids => ids.Partitions).ToList() ?? _standby;
             then(response is null ? null : new Answer(
                 (ErrorCode)response.ErrorCode,
                 response.MemberEpoch,
-                response.ActiveTasks?.SelectMany(static one => one.Partitions).Select(Task)));
+                response.ActiveTasks?.SelectMany(static ids => ids.Partitions).Select(Task)));
         });
     }
 

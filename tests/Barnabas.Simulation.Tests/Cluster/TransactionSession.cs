@@ -57,7 +57,8 @@ internal sealed class TransactionSession(
             GroupId = id,
         };
         AskCoordinator<AddOffsetsToTxnResponse>(
-            CoordinatorType.Transaction, request, 3, () => AddOffsets(then), static one => one.ErrorCode, _ => then());
+            CoordinatorType.Transaction, request, 3, () => AddOffsets(then), static response => response.ErrorCode, _ =>
+                then());
     }
 
     /// <summary>
@@ -90,7 +91,7 @@ internal sealed class TransactionSession(
         Number(batches);
         // In the older protocol, a batch for a partition that was not added could join the transaction before.
         foreach (TransactionBatch batch in batches
-            .Where(one => !client.UsesZooKeeper || _added.Contains(one.Partition)))
+            .Where(batch => !client.UsesZooKeeper || _added.Contains(batch.Partition)))
         {
             if (client.Leader(topic, batch.Partition) is { } leader)
             {
@@ -136,7 +137,7 @@ internal sealed class TransactionSession(
             V3AndBelowProducerId = Producer.ProducerId,
             V3AndBelowProducerEpoch = Producer.Epoch,
             V3AndBelowTopics =
-                [new() { Name = topic, Partitions = [.. batches.Select(static one => one.Partition).Distinct()] }],
+                [new() { Name = topic, Partitions = [.. batches.Select(static batch => batch.Partition).Distinct()] }],
         };
         AskCoordinator<AddPartitionsToTxnResponse>(
             CoordinatorType.Transaction,

@@ -98,7 +98,7 @@ public sealed class TwoBrokerTests
         _world.RunFor(TimeSpan.FromSeconds(10));
         Assert.Equal(read, Read());
 
-        Partition led = _brokers[0].Gauges.Partitions.First(static one => one.Id.Topic == "t");
+        Partition led = _brokers[0].Gauges.Partitions.First(static partition => partition.Id.Topic == "t");
         byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _time);
         MonotonicTime now = _leaderTime.Monotonic;
         AppendResult appended = led.AppendAsLeader(batch, AppendOrigin.Client, true, _time.UnixMilliseconds);
@@ -112,7 +112,7 @@ public sealed class TwoBrokerTests
     public void A_follower_learns_the_high_watermark_soon_after_the_acknowledgement()
     {
         CreateTopic(partitions: 1, replicas: [1, 2]);
-        Partition follower = _brokers[1].Gauges.Partitions.First(static one => one.Id.Topic == "t");
+        Partition follower = _brokers[1].Gauges.Partitions.First(static partition => partition.Id.Topic == "t");
 
         Assert.Equal(ErrorCode.None, Produce(leader: 1, partition: 0));
 

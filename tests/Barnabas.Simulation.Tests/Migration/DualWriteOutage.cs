@@ -29,8 +29,9 @@ internal sealed class DualWriteOutage(MigratingBrokers brokers, MigratingQuorum 
         quorum.Ask(MigrationAction.Status);
         SimulatedBroker? victim = brokers.With(BrokerFile.Migrating)
             .Where(broker =>
-                losesDisk && !Partitions().Any(one => one.Replicas is [var only] && only.Value == broker.Id))
-            .MaxBy(broker => Partitions().Count(one => one.Isr is [var last] && last.Value == broker.Id));
+                losesDisk
+                    && !Partitions().Any(partition => partition.Replicas is [var only] && only.Value == broker.Id))
+            .MaxBy(broker => Partitions().Count(partition => partition.Isr is [var last] && last.Value == broker.Id));
         bool isEmptied = victim is not null && _random.OneIn(2);
         foreach ((int index, string path) in (victim?.Directories ?? []).Index())
         {

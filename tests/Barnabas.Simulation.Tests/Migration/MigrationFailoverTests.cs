@@ -57,7 +57,7 @@ public class MigrationFailoverTests
             if (fault >= Fault.KillLeaderBefore)
             {
                 ControllerZnode owner = operations
-                    .Select(static one => ControllerZnode.Decode(one.Data).Value).OfType<ControllerZnode>()
+                    .Select(static operation => ControllerZnode.Decode(operation.Data).Value).OfType<ControllerZnode>()
                     .FirstOrDefault() ?? rig.Owner ?? new(new(rig.Active + 1), 0);
                 SimulatedBroker leader = rig.Controllers[owner.Broker.Value - 1];
                 rig.World.After(delay, () => leader.Stop(SimulatedEnd.Kill));

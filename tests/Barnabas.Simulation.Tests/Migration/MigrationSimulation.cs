@@ -42,7 +42,8 @@ internal sealed class MigrationSimulation
         _faults = new ClusterFaults(_world, _cluster, _plan, _operator) { Listener = _listener };
         _quorum = new MigratingQuorum(
             _world, _cluster.Ensemble!, 101, 3, _plan.Protocol, $"min.insync.replicas={_plan.MinInSync}");
-        _quorum.Controllers.ForEach(one => one.Listener = line => _listener?.Invoke($"controller {one.Id}: {line}"));
+        _quorum.Controllers.ForEach(
+            controller => controller.Listener = line => _listener?.Invoke($"controller {controller.Id}: {line}"));
         _random = _world.Random.Split();
         _brokers = new MigratingBrokers(_cluster, _quorum, _listener);
         MistakeChoice choice = new(_world, _listener);

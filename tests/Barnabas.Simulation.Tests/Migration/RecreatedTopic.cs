@@ -61,7 +61,7 @@ internal sealed class RecreatedTopic(
             next = CommittedRecords.Read(data, next, seen, findings, Name);
             return next >= data.HighWatermark;
         });
-        findings.Require(seen.TrueForAll(one => one.Value > _earlier), $"{Name} serves records of a deleted topic");
+        findings.Require(seen.TrueForAll(entry => entry.Value > _earlier), $"{Name} serves records of a deleted topic");
         findings.Require(_acknowledged.TrueForAll(seen.Contains), $"{Name} has lost acknowledged records");
     }
 

@@ -77,8 +77,9 @@ public sealed class BrokerNodeTests
         Assert.True(broker.Close(TimeSpan.FromSeconds(30)));
         // One partition in each directory.
         string[] right = [.. broker.Directories.SelectMany(PartitionsIn)];
-        string[] wrong = [.. broker.Directories.SelectMany(one => new[] { $"{one}/t-0", $"{one}/t-1" }).Except(right)];
-        Assert.Equal(2, right.Select(static one => one[..^"/t-0".Length]).Distinct().Count());
+        string[] wrong = [.. broker.Directories.SelectMany(
+            directory => new[] { $"{directory}/t-0", $"{directory}/t-1" }).Except(right)];
+        Assert.Equal(2, right.Select(static text => text[..^"/t-0".Length]).Distinct().Count());
         foreach (string directory in wrong)
         {
             disk.CreateDirectory(directory);
@@ -171,7 +172,7 @@ public sealed class BrokerNodeTests
                 ? partition
                 : null;
         SimulatedBroker Leader() => brokers.Single(broker => broker.Id == Find()!.Leader.Value);
-        Assert.True(world.RunUntil(() => brokers.All(static one => one.IsReady), TimeSpan.FromSeconds(30)));
+        Assert.True(world.RunUntil(() => brokers.All(static broker => broker.IsReady), TimeSpan.FromSeconds(30)));
         CreateTopic(world, brokers[0], "t", replicas: 2);
         world.RunFor(TimeSpan.FromSeconds(5));
         byte[] records = Values.ToBatch(

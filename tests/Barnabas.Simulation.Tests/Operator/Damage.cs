@@ -181,7 +181,7 @@ internal sealed class Damage(Machines machines, Volumes volumes, IReadOnlyList<W
 
     private static List<SimulatedSnapshot> Folders(
         List<(SimulatedBroker Node, SimulatedSnapshot Disk)> disks, WrittenTopic topic) =>
-        [.. disks.Where(one => topic.IsOn(one.Node))
-            .Select(one => one.Disk.Directories.GetValueOrDefault(topic.Folder))
+        [.. disks.Where(disk => topic.IsOn(disk.Node))
+            .Select(disk => disk.Disk.Directories.GetValueOrDefault(topic.Folder))
             .OfType<SimulatedSnapshot>()];
 }

@@ -86,11 +86,11 @@ internal sealed class EnsembleIncident(OperatorSimulation run, SimulatedRandom r
     private void RequireNoEmptyLeader()
     {
         ScriptedClient client = new(run.World);
-        foreach (WrittenTopic topic in SingleReplicas().Where(static one => one.Acknowledged > 0))
+        foreach (WrittenTopic topic in SingleReplicas().Where(static replica => replica.Acknowledged > 0))
         {
             ListOffsetsRequest request = new() { ReplicaId = -1 };
             request.Topics.Add(new() { Name = topic.Name, Partitions = [new() { Timestamp = -1 }] });
-            foreach (SimulatedBroker node in _machines.All.Where(static one => one.IsReady))
+            foreach (SimulatedBroker node in _machines.All.Where(static broker => broker.IsReady))
             {
                 ListOffsetsResponse answer = client.Ask<ListOffsetsResponse>(node, request, 6);
                 _machines.Require(
@@ -101,7 +101,7 @@ internal sealed class EnsembleIncident(OperatorSimulation run, SimulatedRandom r
     }
 
     private IEnumerable<WrittenTopic> SingleReplicas() =>
-        run.Users.Topics.Where(static one => one.Name.StartsWith("single", StringComparison.Ordinal));
+        run.Users.Topics.Where(static topic => topic.Name.StartsWith("single", StringComparison.Ordinal));
 
     private bool IsOutdated(KeyValuePair<string, byte[]?> znode) =>
         !Read(znode.Key).AsSpan().SequenceEqual(znode.Value);
@@ -110,7 +110,7 @@ internal sealed class EnsembleIncident(OperatorSimulation run, SimulatedRandom r
     private void RaiseLeaderEpochs()
     {
         _machines.Tell("leader_epoch is raised in all state znodes");
-        foreach (string topic in run.Users.Topics.Select(static one => one.Name))
+        foreach (string topic in run.Users.Topics.Select(static topic => topic.Name))
         {
             string path = ZnodePaths.PartitionState(topic, 0);
             PartitionStateZnode state = PartitionStateZnode.Decode(path, Read(path)).Value!;

@@ -96,7 +96,8 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
         else
         {
             run.Users.Reassign(
-                topic, [.. Shuffle(run.Cluster.Brokers).Take(state.Replicas.Length).Select(static one => one.Id)]);
+                topic,
+                    [.. Shuffle(run.Cluster.Brokers).Take(state.Replicas.Length).Select(static broker => broker.Id)]);
         }
     }
 
@@ -411,7 +412,7 @@ internal sealed class Incident(OperatorSimulation run, SimulatedRandom random)
                 && Voters.All(static voter => !voter.Node.IsRunning)
                 && Voters.All(voter => !_damagedVoters.Contains(voter) || MetadataLogOf(voter) == default)
                 && intact.Max(MetadataLogOf) == Voters.Max(MetadataLogOf)
-                && _machines.All.All(one => one.Image.Offset < intact.Max(MetadataLogOf).End));
+                && _machines.All.All(broker => broker.Image.Offset < intact.Max(MetadataLogOf).End));
     }
 
     /// <summary>The last epoch and the end of the best metadata log on the disks of a node.</summary>

@@ -61,7 +61,8 @@ public sealed class OperatorSimulationTests(ITestOutputHelper output)
     }
 
     private static string Summary(OperatorResult[] results) =>
-        $"{results.Sum(static one => one.Records)} records, {results.Sum(static one => one.Destroyed)} destroyed, "
+        $"{results.Sum(static result => result.Records)} records, "
+        + $"{results.Sum(static result => result.Destroyed)} destroyed, "
         + string.Join(", ", Enum.GetValues<OperatorActs>()[1..].Select(act =>
-            $"{results.Count(one => one.Done.HasFlag(act))} with {act}"));
+            $"{results.Count(result => result.Done.HasFlag(act))} with {act}"));
 }

@@ -72,7 +72,8 @@ internal sealed class OperatorUsers
     /// </summary>
     public void CreateTopic()
     {
-        int[] ready = [.. _cluster.Brokers.Where(static one => one.IsReady).Select(static one => one.Id).Take(3)];
+        int[] ready =
+            [.. _cluster.Brokers.Where(static broker => broker.IsReady).Select(static broker => broker.Id).Take(3)];
         if (ready.Length > 0)
         {
             WrittenTopic topic = Create($"late{_topics.Count}", ready, []);
@@ -160,7 +161,8 @@ internal sealed class OperatorUsers
             }
         }
 
-        foreach ((WrittenTopic topic, Func<bool> isRead) in expected.Select(static one => (one, one.Audit())).ToList())
+        foreach ((WrittenTopic topic, Func<bool> isRead) in
+            expected.Select(static topic => (topic, topic.Audit())).ToList())
         {
             _machines.Await(isRead, $"let {topic.Name} be written and read");
         }

@@ -131,7 +131,8 @@ internal sealed class Outage(OperatorSimulation run, SimulatedBroker victim, Out
         Block(TimeSpan.FromHours(1));
         _machines.Await(HasLeftAllIsrs, "replace a broker that is stalled");
         _machines.Await(
-            () => victim.Gauges.Partitions.All(static one => one.CheckServing(LeaderEpoch.None) != ErrorCode.None),
+            () => victim.Gauges.Partitions.All(
+                static partition => partition.CheckServing(LeaderEpoch.None) != ErrorCode.None),
             "stop serving by outdated metadata");
         return () => Block(TimeSpan.Zero);
     }
@@ -150,7 +151,7 @@ internal sealed class Outage(OperatorSimulation run, SimulatedBroker victim, Out
             () => $"node {victim.Id} has not learned that it was replaced");
     }
 
-    private bool HasLeftAllIsrs() => Partitions.All(one => !one.State.Isr.Contains(VictimId));
+    private bool HasLeftAllIsrs() => Partitions.All(partition => !partition.State.Isr.Contains(VictimId));
 
     private bool IsFenced() => run.Cluster.Brokers.Any(node =>
         node != victim && node.Image.Brokers.GetValueOrDefault(VictimId) is not { Fenced: false });

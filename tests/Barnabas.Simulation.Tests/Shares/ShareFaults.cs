@@ -78,7 +78,7 @@ internal sealed class ShareFaults(
     }
 
     private Uuid IdOf(string topic) =>
-        Images.SelectMany(static image => image.Topics.All).FirstOrDefault(one => one.Name == topic)?.Id ?? default;
+        Images.SelectMany(static image => image.Topics.All).FirstOrDefault(item => item.Name == topic)?.Id ?? default;
 
     private SimulatedNode NodeOf(BrokerId id) => cluster.Nodes[id.Value - 1].Node;
 

@@ -27,7 +27,8 @@ public sealed class ShareLeadershipTests
         Await(_cluster.IsWhole);
         _controller = _cluster.Nodes.Single(static node => node.IsController);
         _brokers = [.. _cluster.Brokers];
-        Array.ForEach(Topics, topic => _client.CreateTopic(Leader, topic, [.. _brokers.Select(static one => one.Id)]));
+        Array.ForEach(
+            Topics, topic => _client.CreateTopic(Leader, topic, [.. _brokers.Select(static broker => broker.Id)]));
         IncrementalAlterConfigsRequest reset = new();
         reset.Resources.Add(new() { ResourceType = 32, ResourceName = Group });
         reset.Resources[0].Configs.Add(new() { Name = "share.auto.offset.reset", Value = "earliest" });
@@ -114,7 +115,7 @@ public sealed class ShareLeadershipTests
         return end;
     }
 
-    private Uuid IdOf(string topic) => Leader.Image.Topics.All.Single(one => one.Name == topic).Id;
+    private Uuid IdOf(string topic) => Leader.Image.Topics.All.Single(item => item.Name == topic).Id;
 
     private void Run(int milliseconds) => _world.RunFor(TimeSpan.FromMilliseconds(milliseconds));
 
@@ -161,7 +162,8 @@ public sealed class ShareLeadershipTests
         public string? Take(ShareFetchResponse response)
         {
             Assert.Equal(0, response.ErrorCode);
-            if (response.Responses.Find(static one => one.Partitions[0].AcquiredRecords.Count > 0) is not { } topic)
+            if (response.Responses.Find(
+                static topicResponse => topicResponse.Partitions[0].AcquiredRecords.Count > 0) is not { } topic)
             {
                 return null;
             }

@@ -18,7 +18,8 @@ internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster
 
     /// <summary>A request is about to be sent.</summary>
     public Sending Send(Session session, IEnumerable<TopicPartition> fetched) =>
-        new(session, world.Now, fetched.ToDictionary(static one => one, one => TermOf(session.Broker, one)));
+        new(session, world.Now,
+            fetched.ToDictionary(static partition => partition, partition => TermOf(session.Broker, partition)));
 
     /// <param name="value">Null for a marker or a gap.</param>
     public void OnDelivered(Sending sent, TopicPartition partition, long offset, long? value)
@@ -67,7 +68,7 @@ internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster
             findings.Require(at >= sent.At, finding);
         }
 
-        sent.Session.Suspicions.RemoveAll(one => one.At < sent.At);
+        sent.Session.Suspicions.RemoveAll(suspicion => suspicion.At < sent.At);
     }
 
     public void OnDeadLetter(TopicPartition partition, long offset, long? value)
@@ -82,7 +83,7 @@ internal sealed class ShareLedger(SimulatedWorld world, SimulatedCluster cluster
     public void Expect(TopicPartition partition, Func<long, long, bool> isCommitted)
     {
         _expected[partition] = isCommitted;
-        foreach (((TopicPartition _, long offset), Fate fate) in _fates.Where(one => one.Key.Partition == partition))
+        foreach (((TopicPartition _, long offset), Fate fate) in _fates.Where(pair => pair.Key.Partition == partition))
         {
             CheckValue(partition, offset, fate);
         }

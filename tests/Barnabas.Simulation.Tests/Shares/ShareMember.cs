@@ -169,9 +169,9 @@ internal sealed class ShareMember(
             GroupId = ShareUsers.Group,
             MemberId = _id,
             ShareSessionEpoch = closes ? -1 : _epoch++,
-            IsRenewAck = decisions.Exists(static one => one.Type == ShareAcknowledgeType.Renew),
+            IsRenewAck = decisions.Exists(static decision => decision.Type == ShareAcknowledgeType.Renew),
         };
-        foreach (TopicIdPartition id in decisions.Select(static one => one.Partition).Distinct())
+        foreach (TopicIdPartition id in decisions.Select(static decision => decision.Partition).Distinct())
         {
             ShareAcknowledgeRequest.AcknowledgePartition partition = new() { PartitionIndex = id.Partition };
             partition.AcknowledgementBatches.AddRange(Batches(decisions, id).Select(static batch =>
@@ -200,7 +200,7 @@ internal sealed class ShareMember(
     private static List<(long First, List<sbyte> Types)> Batches(List<Decision> decisions, TopicIdPartition id)
     {
         List<(long First, List<sbyte> Types)> batches = [];
-        foreach (Decision decision in decisions.Where(one => one.Partition == id))
+        foreach (Decision decision in decisions.Where(decision => decision.Partition == id))
         {
             if (batches is not [.., var last] || last.First + last.Types.Count != decision.Offset)
             {
@@ -238,7 +238,7 @@ internal sealed class ShareMember(
         var error = (ErrorCode)code;
         // After a change of the leader, offsets can be beyond what the new one has delivered.
         bool isRefused = error is ErrorCode.InvalidRecordState or ErrorCode.InvalidRequest;
-        foreach (Decision decision in decisions.Where(one => one.Partition == id))
+        foreach (Decision decision in decisions.Where(decision => decision.Partition == id))
         {
             if (decision.Type == ShareAcknowledgeType.Accept && (isRefused || error == ErrorCode.None))
             {
@@ -254,8 +254,8 @@ internal sealed class ShareMember(
     private void GoOn(ShareLedger.Sending sent, ErrorCode? error, Func<List<ErrorCode>> take)
     {
         List<ErrorCode> errors = error == ErrorCode.None ? take() : [error ?? ErrorCode.NetworkException];
-        errors.RemoveAll(static one => one == ErrorCode.None);
-        errors.ForEach(one => findings.Require(one.IsRetriable(), $"share member {_id} is told {one}"));
+        errors.RemoveAll(static code => code == ErrorCode.None);
+        errors.ForEach(code => findings.Require(code.IsRetriable(), $"share member {_id} is told {code}"));
         if (error == ErrorCode.None)
         {
             ledger.OnAlive(sent);

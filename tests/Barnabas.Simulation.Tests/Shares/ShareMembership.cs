@@ -54,7 +54,8 @@ internal sealed class ShareMembership(
         {
             _epoch = response!.MemberEpoch;
             Assigned = response.Assignment?.TopicPartitions
-                .SelectMany(static one => one.Partitions.Select(number => new TopicIdPartition(one.TopicId, number)))
+                .SelectMany(static partitions =>
+                    partitions.Partitions.Select(number => new TopicIdPartition(partitions.TopicId, number)))
                 .ToList() ?? Assigned;
         }
         else if (error is ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId or ErrorCode.GroupIdNotFound)

@@ -81,7 +81,7 @@ internal sealed class ShareUsers
         _reactor.Post(new Turn(Faults.ConfigureDeadLetterTopic));
         Dictionary<Uuid, string> topics = ClusterSimulation.Topics.Select(static topic => topic.Name)
             .Append(TableKeeper.Topic)
-            .ToDictionary(name => _cluster.Brokers.First().Image.Topics.All.Single(one => one.Name == name).Id);
+            .ToDictionary(name => _cluster.Brokers.First().Image.Topics.All.Single(topic => topic.Name == name).Id);
         for (int i = 0; i < _plan.ShareMembers; i++)
         {
             ShareMembership membership = new(NewClient($"heartbeats-{i}"), topics, _world.Random.Split(), _findings);
@@ -104,8 +104,9 @@ internal sealed class ShareUsers
             [.. ClusterSimulation.Topics.SelectMany(topic => Enumerable.Range(0, topic.Partitions)
                 .Select(number => (new TopicPartition(topic.Name, number), NewReader(topic.Name, number))))];
         _reactor.Post(new Turn(deadLetters.Read));
-        readers.ForEach(one => _reactor.Post(new Turn(one.Reader.Read)));
-        if (!_cluster.Settle(() => readers.TrueForAll(static one => one.Reader.IsAtEnd), "let the topics be read"))
+        readers.ForEach(reader => _reactor.Post(new Turn(reader.Reader.Read)));
+        if (!_cluster.Settle(
+            () => readers.TrueForAll(static reader => reader.Reader.IsAtEnd), "let the topics be read"))
         {
             return false;
         }
@@ -125,7 +126,7 @@ internal sealed class ShareUsers
         _ledger.Expect(table, users.Table!.HasCommitted);
         bool IsDone()
         {
-            due.RemoveAll(one => _ledger.IsResolved(one.Partition, one.Offset));
+            due.RemoveAll(entry => _ledger.IsResolved(entry.Partition, entry.Offset));
             return due.Count == 0;
         }
 

@@ -34,11 +34,13 @@ public sealed class RemoteReadTests
         Array.ForEach([0, 1, 2], partition => rig.Produce(3, partition));
         rig.AwaitTiered();
 
-        Assert.Equal([231, 0, 0], rig.Fetch(0, 3, maxBytes: 250).Select(static one => one.Records!.Value.Length));
+        Assert.Equal(
+            [231, 0, 0], rig.Fetch(0, 3, maxBytes: 250).Select(static partition => partition.Records!.Value.Length));
         Assert.Equal(2, rig.Nodes[2].Tiering!.Counters.Total(RemoteCount.RemoteFetchRequests));
         rig.Pass(4);
-        Assert.Equal([231, 231, 231], rig.Fetch(0, 3).Select(static one => one.Records!.Value.Length));
-        Assert.Equal([77, 0, 0], rig.Fetch(0, 3, maxBytes: 1).Select(static one => one.Records!.Value.Length));
+        Assert.Equal([231, 231, 231], rig.Fetch(0, 3).Select(static partition => partition.Records!.Value.Length));
+        Assert.Equal(
+            [77, 0, 0], rig.Fetch(0, 3, maxBytes: 1).Select(static partition => partition.Records!.Value.Length));
     }
 
     /// <summary>apache/kafka#17676, #17659</summary>
@@ -57,10 +59,10 @@ public sealed class RemoteReadTests
         rig.Alter("local.retention.bytes=1");
         rig.Await(() => rig.Log(2).Local.Start.Value == 9);
         // Segments without aborts are not asked for them.
-        var between = rig.Bucket.Contents.Where(static one => one.Key.Contains("0003-")).ToList();
-        between.ForEach(one => rig.Bucket.Contents.Remove(one.Key));
+        var between = rig.Bucket.Contents.Where(static content => content.Key.Contains("0003-")).ToList();
+        between.ForEach(item => rig.Bucket.Contents.Remove(item.Key));
         Assert.Equal(7, Assert.Single(rig.Fetch(0)[0].AbortedTransactions!).ProducerId);
-        between.ForEach(one => rig.Bucket.Contents.Add(one.Key, one.Value));
+        between.ForEach(item => rig.Bucket.Contents.Add(item.Key, item.Value));
 
         rig.Alter("local.retention.ms=1");
         rig.AwaitTiered();
@@ -116,7 +118,8 @@ public sealed class RemoteReadTests
                 Topics = [new() { TopicId = rig.Log(2).Identity.TopicId, Partitions = [new()] }],
             };
             var acquired = rig.Nodes.Ask<ShareFetchResponse>(2, fetch, 1).Responses[0].Partitions[0].AcquiredRecords;
-            Assert.Equal([(first, first + 2)], acquired.Select(static one => (one.FirstOffset, one.LastOffset)));
+            Assert.Equal(
+                [(first, first + 2)], acquired.Select(static records => (records.FirstOffset, records.LastOffset)));
         }
     }
 
@@ -145,7 +148,7 @@ public sealed class RemoteReadTests
         TieredRig rig = new();
         rig.Produce(3);
         rig.AwaitTiered();
-        byte[] stored = rig.Bucket.Contents.Single(static one => one.Key.Contains(".log")).Value;
+        byte[] stored = rig.Bucket.Contents.Single(static content => content.Key.Contains(".log")).Value;
 
         // Every byte of the last batch, including those that its checksum does not cover.
         for (int at = 154; at < stored.Length; at++)

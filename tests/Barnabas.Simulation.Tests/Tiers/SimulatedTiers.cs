@@ -64,7 +64,7 @@ internal sealed class SimulatedTiers
     }
 
     public long LocalEverywhereFrom(string topic, int partition) =>
-        ClusterSimulation.Topics.Any(one => one.Name == topic)
+        ClusterSimulation.Topics.Any(entry => entry.Name == topic)
             ? _cluster.Brokers.Max(node => node.Gauges.Find(new(topic, partition))?.Log.Local.Start.Value ?? 0)
             : 0;
 

@@ -52,7 +52,7 @@ internal sealed class EntitySimulation
             Disturb();
             int[] before = [.. _entities.Select(static entity => entity.Acknowledged)];
             _cluster.Settle(
-                () => _entities.Zip(before).All(static one => one.First.Acknowledged > one.Second + 2),
+                () => _entities.Zip(before).All(static entry => entry.First.Acknowledged > entry.Second + 2),
                 "take changes again");
         }
 
@@ -158,6 +158,7 @@ internal sealed class EntitySimulation
     private sealed record Result(ulong Seed, int Changes, IReadOnlyList<string> Findings) : ISimulationResult
     {
         public override string ToString() =>
-            $"seed {Seed}: {Changes} changes" + string.Concat(Findings.Take(8).Select(static one => $"\n    {one}"));
+            $"seed {Seed}: {Changes} changes" + string.Concat(
+                Findings.Take(8).Select(static finding => $"\n    {finding}"));
     }
 }

@@ -50,7 +50,7 @@ internal sealed class TreeWatch
     public void OnRestored()
     {
         _written.Clear();
-        _controllers.Keys.Where(one => one > EpochOf(_store.Last)).ToList().ForEach(one => _controllers.Remove(one));
+        _controllers.Keys.Where(key => key > EpochOf(_store.Last)).ToList().ForEach(key => _controllers.Remove(key));
     }
 
     private static int EpochOf(EnsembleCommit commit) =>

@@ -152,7 +152,8 @@ internal sealed class CompactedTopic
                 RecordBatch batch = batches.Current;
                 next = batch.NextOffset;
                 Offset last = batch.LastOffset;
-                foreach (AbortedTransaction transaction in aborted.FindAll(one => one.FirstOffset <= last))
+                foreach (AbortedTransaction transaction in
+                    aborted.FindAll(transaction => transaction.FirstOffset <= last))
                 {
                     aborting.Add(transaction.ProducerId);
                     aborted.Remove(transaction);

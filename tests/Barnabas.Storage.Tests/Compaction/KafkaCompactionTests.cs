@@ -141,7 +141,7 @@ public sealed class KafkaCompactionTests : IDisposable
         Path.Combine(AppContext.BaseDirectory, "Kafka", "KafkaCleaner.java"),
         Path.Combine(_root, name, "orders-0"),
         TestLog.TopicId.ToString(),
-        .. compactions.SelectMany(static one => new[] { $"{one.FirstDirty}", $"{one.Now}" }),
+        .. compactions.SelectMany(static compaction => new[] { $"{compaction.FirstDirty}", $"{compaction.Now}" }),
     ]);
 
     private void Copy(string from, string to)

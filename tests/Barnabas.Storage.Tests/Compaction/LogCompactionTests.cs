@@ -99,7 +99,8 @@ public sealed class LogCompactionTests
 
         Assert.NotNull(topic.Compact());
 
-        Assert.Equal([1, 1, 1], LogScript.BatchesOf(topic.Log).Select(static one => new RecordBatch(one).RecordCount));
+        Assert.Equal(
+            [1, 1, 1], LogScript.BatchesOf(topic.Log).Select(static item => new RecordBatch(item).RecordCount));
     }
 
     // I-63

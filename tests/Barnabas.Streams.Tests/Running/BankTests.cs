@@ -140,7 +140,7 @@ public sealed class BankTests(StreamsGroupCluster cluster) : IClassFixture<Strea
         }
 
         Assert.Empty(await reader.PollAsync(TimeSpan.FromSeconds(1)));
-        Assert.Equal(expected.OrderBy(static one => one.Key), seen.OrderBy(static one => one.Key));
+        Assert.Equal(expected.OrderBy(static pair => pair.Key), seen.OrderBy(static pair => pair.Key));
     }
 
     /// <summary>Tells a fault of the reader from one of the application.</summary>

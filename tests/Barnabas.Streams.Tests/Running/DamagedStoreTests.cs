@@ -94,7 +94,7 @@ public sealed class DamagedStoreTests : EmbeddedCluster, IDisposable
 
     private void Flip(double place)
     {
-        FileInfo file = _folder.EnumerateFiles("*.sst", SearchOption.AllDirectories).MaxBy(static one => one.Length)!;
+        FileInfo file = _folder.EnumerateFiles("*.sst", SearchOption.AllDirectories).MaxBy(static item => item.Length)!;
         Flip(file.FullName, 10 + (long)(file.Length * place));
     }
 

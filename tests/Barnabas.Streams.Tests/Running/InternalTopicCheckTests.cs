@@ -22,12 +22,12 @@ public sealed class InternalTopicCheckTests : EmbeddedCluster
     {
         IEnumerable<string> findings = InternalTopicCheck.Findings(
             new NewTopic("t") { Configs = Parse(wanted) },
-            Parse(actual).Select(static one => new ConfigEntry(one.Key, one.Value, default, false, false)));
+            Parse(actual).Select(static pair => new ConfigEntry(pair.Key, pair.Value, default, false, false)));
         Assert.Equal(
             setting is null ? [] : [$"Internal topic t has {setting}"],
             findings.Select(static finding => finding.Split('=')[0]));
 
-        static Dictionary<string, string> Parse(string text) => text.Split(';').Select(static one => one.Split('='))
+        static Dictionary<string, string> Parse(string text) => text.Split(';').Select(static item => item.Split('='))
             .ToDictionary(static pair => pair[0], static pair => pair[1]);
     }
 

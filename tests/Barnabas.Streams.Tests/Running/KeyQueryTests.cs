@@ -68,7 +68,7 @@ public sealed class KeyQueryTests
         {
             await Task.Delay(50, limit.Token);
             key = Enumerable.Range(0, 10).Select(static number => $"key-{number}").FirstOrDefault(
-                one => first.Streams.Locate("counts", one)?.Active == new HostInfo("second", 1));
+                text => first.Streams.Locate("counts", text)?.Active == new HostInfo("second", 1));
         }
 
         int asked = 0;

@@ -33,7 +33,7 @@ public sealed class SlowCallTests : EmbeddedCluster
             _release.SetResult();
             await Topics.UntilAsync(
                 "out",
-                Enumerable.Range(0, 200).ToDictionary(static one => $"{one}", static one => (long)one),
+                Enumerable.Range(0, 200).ToDictionary(static number => $"{number}", static number => (long)number),
                 application.Ended);
         }
 
@@ -104,7 +104,7 @@ public sealed class SlowCallTests : EmbeddedCluster
     }
 
     private Task WriteAsync(int count) =>
-        Topics.WriteAsync("in", Enumerable.Range(0, count).Select(static one => ($"{one}", (long)one, 1L)));
+        Topics.WriteAsync("in", Enumerable.Range(0, count).Select(static number => ($"{number}", (long)number, 1L)));
 
     private async Task HoldAsync(long value, CancellationToken cancellation)
     {

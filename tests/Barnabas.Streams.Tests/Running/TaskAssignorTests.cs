@@ -29,8 +29,10 @@ public sealed class TaskAssignorTests
         foreach (IReadOnlyList<TopicPartition> partitions in _owned.Values)
         {
             Assert.Equal(
-                partitions.Where(static one => one.Topic == "orders").Select(static one => one.Partition).Order(),
-                partitions.Where(static one => one.Topic == "customers").Select(static one => one.Partition).Order());
+                partitions.Where(static partition => partition.Topic == "orders")
+                    .Select(static partition => partition.Partition).Order(),
+                partitions.Where(static partition => partition.Topic == "customers")
+                    .Select(static partition => partition.Partition).Order());
         }
     }
 
@@ -103,7 +105,8 @@ public sealed class TaskAssignorTests
     }
 
     private static HashSet<TaskId> TasksOf(IEnumerable<TopicPartition> partitions) =>
-        [.. partitions.Select(static one => new TaskId(one.Topic == "clicks" ? 1 : 0, one.Partition))];
+        [.. partitions.Select(
+            static partition => new TaskId(partition.Topic == "clicks" ? 1 : 0, partition.Partition))];
 
     private Dictionary<string, HashSet<TaskId>> Tasks() =>
         _owned.ToDictionary(static entry => entry.Key, static entry => TasksOf(entry.Value));

@@ -202,7 +202,7 @@ public sealed class StoredBytesTests : IDisposable
 
         if (number % 500 == 0)
         {
-            byte[][] inRange = [.. expected.Keys.Where(one => Order.Compare(one, key) >= 0 && one[0] < 2)];
+            byte[][] inRange = [.. expected.Keys.Where(item => Order.Compare(item, key) >= 0 && item[0] < 2)];
             Assert.Equal(inRange, bytes.Scan(key, [2]).Select(static row => row.Key));
             Assert.Equal(inRange.Reverse(), bytes.Scan(key, [2], backward: true).Select(static row => row.Key));
 

@@ -108,7 +108,7 @@ public sealed class BackupTests
     public void A_damaged_object_stops_the_restore(string suffix)
     {
         _rig.Leader(0).Save(_log, null, 1);
-        _rig.Bucket.Contents.Single(one => one.Key.EndsWith(suffix, StringComparison.Ordinal)).Value[7] ^= 1;
+        _rig.Bucket.Contents.Single(pair => pair.Key.EndsWith(suffix, StringComparison.Ordinal)).Value[7] ^= 1;
         Assert.Contains(
             suffix, StoreRig.AssertFails(StoreError.Damaged, () => _rig.Restore()), StringComparison.Ordinal);
     }
@@ -121,7 +121,8 @@ public sealed class BackupTests
     {
         LogBackup leader = _rig.Leader(0);
         leader.Save(_log, null, 1);
-        _rig.Bucket.Delete(_rig.Bucket.Contents.Single(one => one.Key.EndsWith(suffix, StringComparison.Ordinal)).Key);
+        _rig.Bucket.Delete(
+            _rig.Bucket.Contents.Single(pair => pair.Key.EndsWith(suffix, StringComparison.Ordinal)).Key);
         leader = changesLeader ? _rig.Leader(1) : leader;
         Exception?[] failures =
             [.. Enumerable.Range(2, changesLeader ? 2 : 13).Select(now => Record.Exception(() => Save(now)))];

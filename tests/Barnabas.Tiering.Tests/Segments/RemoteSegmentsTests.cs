@@ -46,7 +46,7 @@ public sealed class RemoteSegmentsTests
 
             Offset offset = new(random.Next(110));
             Assert.Equal(expected.Count, _segments.Finished.Count);
-            Assert.Equal(Ids(expected.Where(one => one.End > offset)), Ids(_segments.After(offset)));
+            Assert.Equal(Ids(expected.Where(segment => segment.End > offset)), Ids(_segments.After(offset)));
             if (step % 100 == 0)
             {
                 Assert.Equal(expected.Select(Describe), _segments.Finished.Select(Describe));
@@ -54,7 +54,7 @@ public sealed class RemoteSegmentsTests
             }
         }
 
-        static IEnumerable<Uuid> Ids(IEnumerable<RemoteSegment> all) => all.Select(static one => one.Id);
+        static IEnumerable<Uuid> Ids(IEnumerable<RemoteSegment> all) => all.Select(static segment => segment.Id);
 
         static string Describe(RemoteSegment one) =>
             $"{one} {string.Join(',', one.Epochs)} {Convert.ToHexString(one.CustomMetadata.AsSpan())}";
@@ -122,7 +122,8 @@ public sealed class RemoteSegmentsTests
     }
 
     private RemoteLineage Lineage(params (int Epoch, int Start)[] epochs) =>
-        new(_segments, [.. epochs.Select(static one => new EpochEntry(new(one.Epoch), new(one.Start)))], new(100));
+        new(_segments, [.. epochs.Select(static epoch => new EpochEntry(new(epoch.Epoch), new(epoch.Start)))],
+            new(100));
 
     private RemoteSegment AddRandom(SimulatedRandom random)
     {

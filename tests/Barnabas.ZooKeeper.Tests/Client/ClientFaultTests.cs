@@ -185,7 +185,8 @@ public class ClientFaultTests
             () => rig.Ensemble.Stop(server, random.OneIn(2) ? SimulatedEnd.Kill : SimulatedEnd.PowerLoss),
             () => rig.Ensemble.CutOff(server, time),
             () => rig.Ensemble.SetLag(server, time / 8),
-            () => rig.Ensemble.Machines.ToList().ForEach(one => rig.World.Links.Clog(one, rig.World.Nodes[^1], time)),
+            () => rig.Ensemble.Machines.ToList()
+                .ForEach(machine => rig.World.Links.Clog(machine, rig.World.Nodes[^1], time)),
             rig.Ensemble.Heal,
             rig.Ensemble.Heal,
         ];

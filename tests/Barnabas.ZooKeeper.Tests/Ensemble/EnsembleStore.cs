@@ -60,8 +60,8 @@ internal sealed class EnsembleStore
     /// <summary>Deletes a znode with all below it.</summary>
     public void Delete(string path) => Locked(() => Write(0,
     [
-        .. Paths.Where(one => one == path || one.StartsWith(path + "/", StringComparison.Ordinal)).Reverse()
-            .Select(one => ZnodeOperation.Delete(one, -1)),
+        .. Paths.Where(text => text == path || text.StartsWith(path + "/", StringComparison.Ordinal)).Reverse()
+            .Select(text => ZnodeOperation.Delete(text, -1)),
     ]));
 
     /// <summary>Ends a session at once, which real ZooKeeper does only after its timeout or on request.</summary>

@@ -96,7 +96,7 @@ public class TreeRecordsTests
         Random random = new(1);
         int problems = 0;
         ZnodeTree whole = SampleTrees.Parse(SampleTrees.Own);
-        foreach (Znode node in whole.Subtree("/").Where(static one => one.Data is not null))
+        foreach (Znode node in whole.Subtree("/").Where(static znode => znode.Data is not null))
         {
             for (int round = 0; round < 60; round++)
             {
@@ -130,7 +130,7 @@ public class TreeRecordsTests
 
         Assert.Equal(
             ["retention.ms=", "retention.bytes=1", nameof(RemoveDelegationTokenRecord)],
-            records.Select(static one => one is ConfigRecord c ? $"{c.Name}={c.Value}" : one.GetType().Name));
+            records.Select(static record => record is ConfigRecord c ? $"{c.Name}={c.Value}" : record.GetType().Name));
         Assert.Equal("/kafka-acl/TransactionalId/a:b", Assert.Single(problems).Path);
     }
 

@@ -47,8 +47,9 @@ public class TreeWritesTests
 
         Assert.Equal(
             ["prices 0", "0/state 4", "1/state 0", "1/state 1", "prices 1"],
-            writes.ToMultis().Single().Select(static one =>
-                $"{one.Path["/brokers/topics/".Length..].Replace("prices/partitions/", "")} {one.Version}"));
+            writes.ToMultis().Single().Select(static operation =>
+                $"{operation.Path["/brokers/topics/".Length..].Replace("prices/partitions/", "")} "
+                + $"{operation.Version}"));
         Assert.Null(Run(writes.ToMultis()));
         Assert.Equal(tree.TextOf("/brokers/topics/prices"), Store.Get("/brokers/topics/prices")!.Text);
     }

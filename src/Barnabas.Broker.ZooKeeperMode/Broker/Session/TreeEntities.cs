@@ -170,7 +170,8 @@ internal sealed class TreeEntities
 
     private void ReadNamed(Round round)
     {
-        List<string> paths = [.. _notices.Announced.Union(round.Waiting.SelectMany(static one => one.Paths ?? []))];
+        List<string> paths =
+            [.. _notices.Announced.Union(round.Waiting.SelectMany(static waiter => waiter.Paths ?? []))];
         ZnodeCalls.ForEach(paths, (path, then) => round.Tree.GetData(path, then), results =>
         {
             ZnodeTree tree = new();

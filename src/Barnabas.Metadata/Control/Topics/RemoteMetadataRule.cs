@@ -11,7 +11,7 @@ internal static class RemoteMetadataRule
     /// <summary>Why a topic must be neither deleted nor given more partitions; null if it may.</summary>
     public static string? FindObjection(MetadataImage image, TopicImage topic) =>
         topic.Name == Topic
-        && image.Topics.All.FirstOrDefault(one => ConfigChanges.IsTiered(image, one.Name)) is { } tiered
+        && image.Topics.All.FirstOrDefault(item => ConfigChanges.IsTiered(image, item.Name)) is { } tiered
             ? $"The remote records of tiered topics such as {tiered.Name} would become unreadable. {Topic} can be "
                 + "deleted or get more partitions only when no topic has remote.storage.enable=true."
             : null;

@@ -22,8 +22,8 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
         .. logs.OrderByDescending(static log => (log.Latest.FirstOrDefault()?.EventTimestamp, log.Partition))
             .Take(SampleSize)
             .SelectMany(static log => log.Latest.Take(SampleSize).Select(segment => (Log: log, Segment: segment)))
-            .OrderByDescending(static one => (one.Segment.EventTimestamp, one.Segment.Id))
-            .Select(static one => one.Log.Locate(one.Segment))
+            .OrderByDescending(static entry => (entry.Segment.EventTimestamp, entry.Segment.Id))
+            .Select(static entry => entry.Log.Locate(entry.Segment))
             .Where(static segment => !InheritedSegments.Contains(segment))
             .Take(SampleSize),
     ];
@@ -95,7 +95,7 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     {
         StoreUser[] seen = Array.FindAll(brokers, broker => broker.Id == self || HasMarker(folder, broker));
         StoreUser[] unseen = [.. brokers.Except(seen)];
-        bool isShared = unseen.Length == 0 || seen.Length > Math.Max(1, unseen.Count(static one => one.IsAlive));
+        bool isShared = unseen.Length == 0 || seen.Length > Math.Max(1, unseen.Count(static user => user.IsAlive));
         if (missing is not null)
         {
             return (
