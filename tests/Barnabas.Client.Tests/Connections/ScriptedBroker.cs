@@ -26,10 +26,11 @@ internal sealed class ScriptedBroker : IAsyncDisposable
         On<ApiVersionsRequest>(static _ => FakePeer.AllVersions());
         On<MetadataRequest>(_ => Metadata());
         On<FindCoordinatorRequest>(Coordinator);
-        // Not with AcceptAsync, for the reason that SocketListener gives.
-        _listener.Server.Blocking = false;
-        _listener.Server.Blocking = true;
-        _accepting = Task.Factory.StartNew(AcceptAll, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        // By polling, for the reasons that SocketListener gives.
+        Socket server = _listener.Server;
+        server.Blocking = false;
+        _accepting = Task.Factory.StartNew(
+            () => AcceptAll(server), default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     public static ScriptedBroker Start(params MetadataResponse.MetadataResponseTopic[] topics) => new(topics);
@@ -112,29 +113,33 @@ internal sealed class ScriptedBroker : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _listener.Dispose();
+        await _accepting;
         foreach (Socket connection in _connections)
         {
             connection.Dispose();
         }
 
-        await _accepting;
         await Task.WhenAll(_served);
     }
 
-    private void AcceptAll()
+    private void AcceptAll(Socket server)
     {
         try
         {
             while (true)
             {
-                Socket socket = _listener.AcceptSocket();
-                _connections.Add(socket);
-                _served.Add(ServeAsync(socket));
+                if (server.Poll(TimeSpan.FromMilliseconds(200), SelectMode.SelectRead))
+                {
+                    Socket socket = server.Accept();
+                    socket.Blocking = true;
+                    _connections.Add(socket);
+                    _served.Add(ServeAsync(socket));
+                }
             }
         }
         catch (Exception error) when (error is SocketException or InvalidOperationException)
         {
-            // The test is over. A listener that is disposed between two connections says that it does not listen.
+            // The test is over.
         }
     }
 

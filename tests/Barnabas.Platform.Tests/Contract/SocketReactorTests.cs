@@ -63,6 +63,22 @@ public sealed class SocketReactorTests
         Assert.Empty(stage.Faults);
     }
 
+    [Fact]
+    [Trait("Needs", "Linux")]
+    public async Task A_listener_that_is_disposed_while_it_waits_closes_no_other_descriptor()
+    {
+        string? standardInput = new FileInfo("/proc/self/fd/0").LinkTarget;
+        using RealStage stage = new(PlatformSeams.CreatePortable);
+        IListener listener = stage.Seams.Network.Listen(stage.Anywhere, new TestAcceptor(echo: true));
+        await Task.Delay(100);
+
+        listener.Dispose();
+        await Task.Delay(300);
+
+        Assert.NotNull(standardInput);
+        Assert.Equal(standardInput, new FileInfo("/proc/self/fd/0").LinkTarget);
+    }
+
     /// <summary>Like an IPv6 address on a machine without IPv6.</summary>
     private sealed class AbsentFamily() : IPEndPoint(IPAddress.Loopback, 1)
     {

@@ -7,10 +7,14 @@ namespace Barnabas.Platform;
 /// <summary>
 /// A listening <see cref="Socket"/> with a thread that accepts. <c>AcceptAsync</c> will not do: if the system gives no
 /// address for a connection that is already reset, as macOS can, it throws on the thread pool and ends the process.
+/// Nor will a blocking <c>Accept</c>: on Unix, .NET 10 closes descriptor 0 when <c>Dispose</c> interrupts it.
 /// </summary>
 internal sealed class SocketListener(
     SocketNetwork network, Socket socket, IConnectionAcceptor acceptor, TransportOptions options) : IListener
 {
+    /// <summary>Not every system ends a poll when its socket is disposed.</summary>
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(200);
+
     private bool _disposed;
 
     public IPEndPoint Local { get; } = (IPEndPoint)socket.LocalEndPoint!;
@@ -29,9 +33,12 @@ internal sealed class SocketListener(
         {
             try
             {
-                Socket accepted = socket.Accept();
-                SocketReactor reactor = network.NextReactor();
-                reactor.Post(new AdoptItem(reactor, accepted, acceptor));
+                if (socket.Poll(PollTimeout, SelectMode.SelectRead))
+                {
+                    Socket accepted = socket.Accept();
+                    SocketReactor reactor = network.NextReactor();
+                    reactor.Post(new AdoptItem(reactor, accepted, acceptor));
+                }
             }
             catch (SocketException failure) when (
                 failure.SocketErrorCode is SocketError.TooManyOpenSockets or SocketError.NoBufferSpaceAvailable)

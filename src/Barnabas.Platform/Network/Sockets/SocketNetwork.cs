@@ -43,9 +43,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
 
             socket.Bind(local);
             socket.Listen(_options.Backlog);
-            // On Unix, this makes Accept wait in the class library, where Dispose can end it on any system.
             socket.Blocking = false;
-            socket.Blocking = true;
         }
         catch (SocketException refused)
         {
