@@ -127,7 +127,8 @@ class Bench:
         subprocess.run(["cc", "-O2", "-march=native", KIT / "kload.c", "-o", folder / "kload", "-lpthread"], check=True)
 
     def kload(self, mode: str, node: Node, topic: str, **options: float) -> dict[str, float]:
-        words = [f"--{name.replace('_', '-')}={value}" for name, value in {"partitions": 1, **options}.items()]
+        options.setdefault("partitions", 1)
+        words = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
         return dict(json.loads(subprocess.check_output([
             self.folder / "kload", mode, f"--brokers={node.address}", f"--topic={topic}",
             "--timeout=600", "--max-bytes=1048576", *words])))

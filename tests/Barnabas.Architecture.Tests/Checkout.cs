@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -6,6 +7,8 @@ namespace Barnabas.Architecture.Tests;
 /// <summary>The files of this checkout, read once.</summary>
 internal static class Checkout
 {
+    private static readonly ConcurrentDictionary<string, Lazy<SyntaxNode>> Trees = [];
+
     public static string Root { get; } = FindRoot();
 
     /// <summary>All C# files that people write: not what is generated or built.</summary>
@@ -18,9 +21,9 @@ internal static class Checkout
     /// <summary>A path below the root with forward slashes.</summary>
     public static string Relative(string path) => Path.GetRelativePath(Root, path).Replace('\\', '/');
 
-    public static SyntaxNode Parse(SourceFile file) => CSharpSyntaxTree
+    public static SyntaxNode Parse(SourceFile file) => Trees.GetOrAdd(file.Path, _ => new(() => CSharpSyntaxTree
         .ParseText(file.Text, new CSharpParseOptions(LanguageVersion.Preview), file.Path)
-        .GetRoot();
+        .GetRoot())).Value;
 
     private static IEnumerable<string> Find(string folder, string pattern)
     {

@@ -134,8 +134,8 @@ public sealed class RemoteReadTests
 
         Assert.True(rig.Fetch(3) is [{ ErrorCode: 0, Records.Length: 0 }]);
         rig.List(0, ErrorCode.RequestTimedOut);
-        Assert.True(rig.Nodes[2].Tiering is
-            { UnfinishedReads: 1, Counters: { SearchesEnded.Value: 1, SearchesExpired.Value: 1 } });
+        Assert.True(rig.Nodes[2].Tiering
+            is { UnfinishedReads: 1, Counters: { SearchesEnded.Value: 1, SearchesExpired.Value: 1 } });
         rig.Pass(2);
 
         Assert.True(rig.Fetch(3) is [{ Records.Length: > 0 }]);
