@@ -35,8 +35,8 @@ public sealed class StartingBrokerTests
         for (ulong seed = 1; seed <= 50; seed++)
         {
             SimulatedWorld world = new(seed);
-            ScriptedClient client = new(world);
             SimulatedCluster cluster = new(world, new ClusterLayout(0, 1, 1), new Findings(world));
+            ScriptedClient client = new(world);
             SimulatedBroker broker = cluster.Brokers.Single();
             cluster.Revive();
             Assert.True(world.RunUntil(() => broker.IsReady, TimeSpan.FromSeconds(30)));
