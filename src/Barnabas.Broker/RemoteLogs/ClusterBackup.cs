@@ -69,9 +69,11 @@ internal sealed class ClusterBackup
             _led.Values.Where(static led => !led.Job.IsRunning).ToList().ForEach(Advance);
         }
 
+        // Read once, so that of equally old jobs the metadata come first, whose problem explains the others.
+        MonotonicTime now = _context.Now;
         Job oldest = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job)
-            .Prepend(_peerJob).Prepend(_metadataJob).MaxBy(job => _context.Now - job.CompleteAt)!;
-        TimeSpan lag = _context.Now - oldest.CompleteAt;
+            .Prepend(_peerJob).Prepend(_metadataJob).MaxBy(job => now - job.CompleteAt)!;
+        TimeSpan lag = now - oldest.CompleteAt;
         _delay = lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
         {
             Detail = $"{oldest.Subject}: {oldest.Problem ?? "the backup is behind"}",
