@@ -2,6 +2,7 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 using RequestedResource = Barnabas.Protocol.AlterConfigsRequest.AlterConfigsResource;
+using Result = Barnabas.Protocol.AlterConfigsResponse.AlterConfigsResourceResponse;
 
 namespace Barnabas.Broker;
 
@@ -24,33 +25,37 @@ internal sealed class AlterConfigsHandler(
 
     protected override void Handle(Request request, AlterConfigsRequest message)
     {
-        if (RefuseProtected(request, message.Resources) is { } refusal)
+        List<(RequestedResource Change, string Problem)> refused =
+            guard.TakeRefused(message.Resources, ResourceOf, static (requested, _) => Proposed(requested));
+        if (refused.Count > 0 && message.Resources.Count == 0)
         {
-            request.Reply(refusal);
+            request.Reply(new AlterConfigsResponse { Responses = refused.ConvertAll(Refusal) });
             return;
         }
 
-        List<(RequestedResource Change, string Problem)> refused = brokers?.TakeRefused(
-            message.Resources,
-            static requested => new((ConfigResourceType)requested.ResourceType, requested.ResourceName),
-            static (requested, _) => Proposed(requested)) ?? [];
+        refused.AddRange(
+            brokers?.TakeRefused(message.Resources, ResourceOf, static (requested, _) => Proposed(requested)) ?? []);
         ControllerRequests.Submit(
             controller,
             request,
             new AlterConfigsCommand(message) { ThroughBroker = brokers is not null || request.IsForwarded },
             done =>
             {
-                done.Response.Responses.AddRange(refused.Select(
-                    static item => new AlterConfigsResponse.AlterConfigsResourceResponse
-                    {
-                        ErrorCode = (short)ErrorCode.InvalidRequest,
-                        ErrorMessage = item.Problem,
-                        ResourceType = item.Change.ResourceType,
-                        ResourceName = item.Change.ResourceName,
-                    }));
+                done.Response.Responses.AddRange(refused.Select(Refusal));
                 return done.Response;
             });
     }
+
+    private static ConfigResource ResourceOf(RequestedResource requested) =>
+        new((ConfigResourceType)requested.ResourceType, requested.ResourceName);
+
+    private static Result Refusal((RequestedResource Change, string Problem) refused) => new()
+    {
+        ErrorCode = (short)ErrorCode.InvalidRequest,
+        ErrorMessage = refused.Problem,
+        ResourceType = refused.Change.ResourceType,
+        ResourceName = refused.Change.ResourceName,
+    };
 
     private static Dictionary<string, string>? Proposed(RequestedResource requested)
     {
@@ -59,19 +64,4 @@ internal sealed class AlterConfigsHandler(
             ? proposed
             : null;
     }
-
-    private IApiMessage? RefuseProtected(Request request, List<RequestedResource> resources) => DeniedItems.Refuse(
-        request,
-        resources,
-        requested => guard.ErrorOf(
-            new ConfigResource((ConfigResourceType)requested.ResourceType, requested.ResourceName),
-            _ => Proposed(requested)),
-        (AlterConfigsResponse response, RequestedResource requested, short error) =>
-            response.Responses.Add(new()
-            {
-                ErrorCode = error,
-                ErrorMessage = guard.Objection,
-                ResourceType = requested.ResourceType,
-                ResourceName = requested.ResourceName,
-            }));
 }

@@ -30,13 +30,10 @@ internal sealed class IncrementalAlterConfigsHandler(
 
     protected override void Handle(Request request, IncrementalAlterConfigsRequest message)
     {
-        if (RefuseProtected(request, message.Resources) is { } refusal)
-        {
-            request.Reply(refusal);
-            return;
-        }
-
-        List<Result> own = loggers.TakeChanges(message);
+        List<Result> own = guard
+            .TakeRefused(message.Resources, ResourceOf, Preview, IncrementalAlterConfigsCommand.EditsList)
+            .ConvertAll(Refusal);
+        own.AddRange(loggers.TakeChanges(message));
         if (own.Count > 0 && message.Resources.Count == 0)
         {
             // Also while there is no controller, which is when more may have to be logged.
@@ -44,17 +41,7 @@ internal sealed class IncrementalAlterConfigsHandler(
             return;
         }
 
-        List<(RequestedResource Change, string Problem)> refused = brokers?.TakeRefused(
-            message.Resources,
-            static requested => new((ConfigResourceType)requested.ResourceType, requested.ResourceName),
-            (requested, current) => IncrementalAlterConfigsCommand.Preview(requested, current, validation)) ?? [];
-        own.AddRange(refused.Select(static item => new Result
-        {
-            ErrorCode = (short)ErrorCode.InvalidRequest,
-            ErrorMessage = item.Problem,
-            ResourceType = item.Change.ResourceType,
-            ResourceName = item.Change.ResourceName,
-        }));
+        own.AddRange(brokers?.TakeRefused(message.Resources, ResourceOf, Preview).Select(Refusal) ?? []);
         ControllerRequests.Submit(
             controller,
             request,
@@ -66,18 +53,18 @@ internal sealed class IncrementalAlterConfigsHandler(
             });
     }
 
-    private IApiMessage? RefuseProtected(Request request, List<RequestedResource> resources) => DeniedItems.Refuse(
-        request,
-        resources,
-        requested => guard.ErrorOf(
-            new ConfigResource((ConfigResourceType)requested.ResourceType, requested.ResourceName),
-            current => IncrementalAlterConfigsCommand.Preview(requested, current, validation)),
-        (IncrementalAlterConfigsResponse response, RequestedResource requested, short error) =>
-            response.Responses.Add(new()
-            {
-                ErrorCode = error,
-                ErrorMessage = guard.Objection,
-                ResourceType = requested.ResourceType,
-                ResourceName = requested.ResourceName,
-            }));
+    private static ConfigResource ResourceOf(RequestedResource requested) =>
+        new((ConfigResourceType)requested.ResourceType, requested.ResourceName);
+
+    private static Result Refusal((RequestedResource Change, string Problem) refused) => new()
+    {
+        ErrorCode = (short)ErrorCode.InvalidRequest,
+        ErrorMessage = refused.Problem,
+        ResourceType = refused.Change.ResourceType,
+        ResourceName = refused.Change.ResourceName,
+    };
+
+    private IReadOnlyDictionary<string, string>? Preview(
+        RequestedResource requested, IReadOnlyDictionary<string, string> current) =>
+        IncrementalAlterConfigsCommand.Preview(requested, current, validation);
 }

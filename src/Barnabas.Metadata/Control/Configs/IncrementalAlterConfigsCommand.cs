@@ -44,6 +44,10 @@ public sealed class IncrementalAlterConfigsCommand(IncrementalAlterConfigsReques
         }
     }
 
+    /// <summary>True if the change appends to this key or subtracts from it.</summary>
+    public static bool EditsList(IncrementalAlterConfigsRequest.AlterConfigsResource asked, string key) =>
+        asked.Configs.Exists(config => config.Name == key && config.ConfigOperation is Append or Subtract);
+
     public override ErrorCode Error => ErrorOf(Response.Responses, static resource => resource.ErrorCode);
 
     public override void Fail(ErrorCode error, string? message)
