@@ -173,6 +173,69 @@ public class ClusterTests
         }
     }
 
+    /// <summary>The topic is compact only by the file of its broker.</summary>
+    [Theory]
+    [InlineData(Listener, "")]
+    [InlineData("", Listener)]
+    public void No_change_brings_deletion_to_a_topic_without_a_policy_of_its_own(string controllers, string broker)
+    {
+        SimulatedRegistry.StartCluster(_world, 3, controllers);
+        SimulatedRegistry node = new(_world, 4, $"{broker}\nlog.cleanup.policy=compact");
+        SimulatedRegistry.Revive(node);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        CreateOn(node, 4);
+        foreach ((sbyte type, string name) in new (sbyte, string)[] { (2, "_schemas"), (4, ""), (4, "4") })
+        {
+            (sbyte Operation, string Value)[] changes = [(2, "compact"), (3, "delete"), (2, "delete"), (0, "delete")];
+            Assert.All(changes, change => Assert.Equal(
+                ErrorCode.InvalidRequest, AlterPolicy(node, type, name, change.Operation, change.Value)));
+        }
+
+        Assert.Equal(ErrorCode.None, AlterPolicy(node, 4, "", operation: 0, "compact"));
+        Assert.Equal(ErrorCode.InvalidRequest, AlterPolicy(node, 4, "", operation: 1, null));
+        AlterConfigsRequest omit = new() { Resources = [new() { ResourceType = 4, ResourceName = "" }] };
+        Assert.Equal((short)ErrorCode.InvalidRequest, node.Send<AlterConfigsResponse>(omit).Responses[0].ErrorCode);
+
+        Assert.Equal(ErrorCode.None, AlterPolicy(node, 2, "_schemas", operation: 0, "compact"));
+        Assert.Equal(ErrorCode.None, AlterPolicy(node, 2, "_schemas", operation: 2, "compact"));
+        Assert.Equal(ErrorCode.None, AlterPolicy(node, 4, "", operation: 2, "delete"));
+        Assert.Equal("1", node.Register("a", 1).Field("id"));
+        DeleteRecordsRequest trim = new();
+        trim.Topics.Add(new() { Name = "_schemas", Partitions = [new() { Offset = 1 }] });
+        Assert.Equal(
+            (short)ErrorCode.PolicyViolation,
+            node.Send<DeleteRecordsResponse>(trim).Topics.First().Partitions.First().ErrorCode);
+    }
+
+    /// <summary>The bits are in the second of three batches: in its records, its magic, and twice its offset.</summary>
+    [Theory]
+    [InlineData(80, 0)]
+    [InlineData(16, 4)]
+    [InlineData(7, 1)]
+    [InlineData(7, 2)]
+    public void A_damaged_batch_is_logged_once_and_stops_registrations(int position, int bit)
+    {
+        const string Path = "/data/_schemas-0/00000000000000000000.log";
+        SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3, "log.roll.ms=600000");
+        CreateOn(nodes[0], 1);
+        AlterPolicy(nodes[0], 2, "_schemas", operation: 0, "compact");
+        nodes[0].Register("a", 1);
+        long second;
+        using (IDiskFile file = nodes[0].Machine.Disk.Open(Path, FileOpening.Read))
+        {
+            second = file.Length;
+        }
+
+        Assert.Equal(("2", "3"), (nodes[0].Register("a", 2).Field("id"), nodes[0].Register("a", 3).Field("id")));
+        nodes[0].Machine.Disk.FlipBit(Path, second + position, bit);
+        SimulatedRegistry late = new(_world, 4, "");
+        SimulatedRegistry.Revive(late);
+        _world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Matches("_schemas is damaged.*fsck", late.Register("b", 4).Field("message"));
+        Assert.Matches("_schemas is damaged.*fsck", Assert.Single(late.Warnings));
+    }
+
     [Fact]
     public void A_running_broker_reports_a_deleted_topic_and_does_not_repeat_its_ids()
     {
@@ -208,5 +271,30 @@ public class ClusterTests
         DeleteTopicsRequest request = new() { TimeoutMs = 3000 };
         Array.ForEach(names, name => request.Topics.Add(new() { Name = name }));
         return node.Send<DeleteTopicsResponse>(request).Responses;
+    }
+
+    private void CreateOn(SimulatedRegistry node, int broker)
+    {
+        CreateTopicsRequest request = new() { TimeoutMs = 3000 };
+        request.Topics.Add(new()
+        {
+            Name = "_schemas",
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { BrokerIds = [broker] }],
+        });
+        Assert.Equal(0, node.Send<CreateTopicsResponse>(request).Topics.First().ErrorCode);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+    }
+
+    private ErrorCode AlterPolicy(SimulatedRegistry node, sbyte type, string name, sbyte operation, string? value)
+    {
+        string key = type == 2 ? "cleanup.policy" : "log.cleanup.policy";
+        IncrementalAlterConfigsRequest request = new();
+        request.Resources.Add(new() { ResourceType = type, ResourceName = name });
+        request.Resources[0].Configs.Add(new() { Name = key, ConfigOperation = operation, Value = value });
+        short error = node.Send<IncrementalAlterConfigsResponse>(request).Responses[0].ErrorCode;
+        _world.RunFor(TimeSpan.FromSeconds(1));
+        return (ErrorCode)error;
     }
 }

@@ -9,6 +9,8 @@ internal sealed class MemoryRegistry
 
     public RegistryRequest.AccessCheck? Access { get; set; }
 
+    public bool SkipsMalformed { get; init; }
+
     public SteppingClock Clock { get; } = new();
 
     public IEnumerable<string> Lines => Records.Select(static record =>
@@ -20,12 +22,24 @@ internal sealed class MemoryRegistry
     {
         RegistryState state = new();
         Enumerable.Reverse(Records).DistinctBy(static record => Convert.ToHexString(record.Key))
-            .Where(static record => record.Value is not null).Reverse().ToList().ForEach(state.Replay);
+            .Where(static record => record.Value is not null).Reverse().ToList().ForEach(Replay);
         RegistryRequest request = Request(line, body, Access);
         Decision decision = RestApi.Decide(state, request, Clock);
         Assert.Equal(decision.Response.Body, (IdLookup.TryFromMemory(state, request) ?? decision.Response).Body);
         Records.AddRange(decision.Change?.Records ?? []);
         return decision.Response;
+
+        void Replay(RegistryRecord record)
+        {
+            try
+            {
+                state.Replay(record);
+            }
+            catch (RegistryException) when (SkipsMalformed)
+            {
+                // As the reader of the topic does.
+            }
+        }
     }
 
     public string Ok(string line, string body = "")

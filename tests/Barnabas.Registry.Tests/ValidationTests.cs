@@ -182,6 +182,17 @@ public class ValidationTests
     }
 
     [Fact]
+    public void A_body_with_a_duplicate_id_must_have_the_format_of_its_own_subject()
+    {
+        AppendForeign("t-value", Body("{'type':'string'}", "'id':7,'schemaType':'JSON',"));
+        AppendForeign("u-value", Body("{'type':'string'}", "'id':7,"));
+        Create("t", 2, $"{Bodies}=true");
+        Assert.Equal(
+            (ErrorCode.None, ErrorCode.InvalidRecord),
+            (ErrorOf(Value(7, [.. "\"x\""u8])), ErrorOf(Value(7, [2, (byte)'x']))));
+    }
+
+    [Fact]
     public void A_duplicate_id_counts_also_if_it_arrives_after_the_id_was_used()
     {
         AppendForeign("u-value", Body("'string'", "'id':7,"));

@@ -72,11 +72,16 @@ internal sealed class Candidate
         }
     }
 
-    /// <summary>One text can be both an Avro and a JSON schema, so the sum of the latter gets a further part.</summary>
+    /// <summary>
+    /// One text can be both an Avro and a JSON schema, and one object both metadata and rules, so the sum gets a
+    /// further part for the latter of each.
+    /// </summary>
     public Guid ComputeGuid()
     {
         IEnumerable<Guid> parts = Referenced.Select(static target => target.ReadGuid());
-        return Content.ComputeGuid(Content.Format == SchemaFormat.Json ? parts.Append(Guid.Empty) : parts);
+        parts = Content.Format == SchemaFormat.Json ? parts.Append(Guid.Empty) : parts;
+        return Content.ComputeGuid(
+            Content is { Metadata: null, RuleSet: not null } ? parts.Append(Guid.AllBitsSet) : parts);
     }
 
     public SchemaVersion LookUp()

@@ -24,6 +24,11 @@ internal static class DataContract
     public static bool AreEqual(SchemaContent left, SchemaContent right) =>
         AreEqual(left.Metadata, right.Metadata) && AreEqual(left.RuleSet, right.RuleSet);
 
+    /// <summary>Also in their spelling. The GUID cannot tell: it lacks the format.</summary>
+    public static bool AreIdentical(SchemaContent left, SchemaContent right) =>
+        left.Type == right.Type && left.Text == right.Text && left.References.SequenceEqual(right.References)
+        && AreEqual(left, right);
+
     /// <summary>A copy without null and empty members, which some clients send and others omit.</summary>
     private static JsonNode? Trim(JsonNode? node) => node switch
     {

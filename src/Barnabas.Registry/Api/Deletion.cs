@@ -71,13 +71,13 @@ internal static class Deletion
     {
         List<SchemaVersion> later =
             [.. call.State.WithId(rewritten.Subject.Context, rewritten.Id).TakeWhile(other => other != rewritten)];
-        Guid own = rewritten.ReadContent().ComputeGuid();
+        SchemaContent own = rewritten.ReadContent();
         return later.Exists(Differs) ? later.Select(static other => Rewrite(other, other.IsDeleted)).Reverse() : [];
 
         bool Differs(SchemaVersion other)
         {
             call.CheckDeadline();
-            return other.ReadContent().ComputeGuid() != own;
+            return !DataContract.AreIdentical(other.ReadContent(), own);
         }
     }
 

@@ -55,8 +55,10 @@ internal sealed class Registration(ApiCall call, Subject subject)
         return response;
     }
 
-    private int NextVersion() =>
-        Next(_state.VersionsOf(subject, withDeleted: true).LastOrDefault()?.Version ?? 0, "version");
+    private int NextVersion() => Next(
+        _state.Skipped.Select(skipped => skipped.Key is { } key && key.Subject == subject ? key.Version : 0)
+            .Append(_state.VersionsOf(subject, withDeleted: true).LastOrDefault()?.Version ?? 0).Max(),
+        "version");
 
     private Decision Add(List<SchemaVersion> live)
     {
@@ -77,9 +79,13 @@ internal sealed class Registration(ApiCall call, Subject subject)
         SchemaVersion? same = _state.Index.Find(_candidate.Fingerprint, call.CheckDeadline)
             .DistinctBy(static other => other.Id)
             .FirstOrDefault(other => IsFreeOrSame(other.Id, _candidate.Content) && !_candidate.IsRenumberedBy(other));
-        return same is null
-            ? Store(version, Next(_state.MaxId(subject.Context), "id"), _candidate.Content, _candidate.ComputeGuid())
-            : Store(version, same.Id, same.ReadContent(), same.ReadGuid());
+        if (same is not null)
+        {
+            return Store(version, same.Id, same.ReadContent(), same.ReadGuid());
+        }
+
+        Guid guid = FirstFree(_candidate.ComputeGuid(), _candidate.Content);
+        return Store(version, Next(_state.MaxId(subject.Context), "id"), _candidate.Content, guid);
     }
 
     /// <summary>The text is kept as the other registry has it, and compatibility is not checked.</summary>
@@ -87,29 +93,70 @@ internal sealed class Registration(ApiCall call, Subject subject)
     {
         call.RequireAdministrator();
         _candidate.RequireNoAliasedReference();
-        int version = _version ?? NextVersion();
-        if (!IsFreeOrSame(id, _candidate.Sent))
+        VersionKey key = new(subject, _version ?? NextVersion());
+        SchemaContent content = _candidate.Sent;
+        if (!IsFreeOrSame(id, content))
         {
             throw NotPermitted($"The id {id} belongs to another schema.");
         }
 
-        if (_state.Find(new VersionKey(subject, version)) is { } taken && taken.Id != id)
+        SchemaVersion? taken = _state.Find(key);
+        if (taken is not null && taken.Id != id)
         {
             throw NotPermitted($"There is a {taken.Key} already, with the id {taken.Id}.");
         }
 
-        return Store(version, id, _candidate.Sent, Guid.TryParse(call.Body.Text("guid"), out Guid guid) ? guid : null);
+        bool isNewId = _state.WithId(subject.Context, id).IsEmpty;
+        if (_state.Skipped.Any(skipped =>
+            skipped.Key == key || (isNewId && skipped.Id == id && skipped.Key?.Subject.Context == subject.Context)))
+        {
+            throw NotPermitted($"The id or the version is that of {SkippedRecord.Advice}");
+        }
+
+        // Records may name a soft-deleted version by its GUID, so that stays.
+        return Store(key.Version, id, content, taken?.ReadGuid() ?? ImportedGuid(content));
     }
 
-    private bool IsFreeOrSame(int id, SchemaContent content)
+    private Guid ImportedGuid(SchemaContent content) =>
+        !Guid.TryParse(call.Body.Text("guid"), out Guid guid) ? FirstFree(content.ComputeGuid(), content)
+        : IsFreeOrSame(guid, content) ? guid
+        : throw NotPermitted($"The GUID {guid} belongs to another schema.");
+
+    /// <summary>A schema of another registry can have any GUID, and MD5 sums can be made to collide.</summary>
+    private Guid FirstFree(Guid guid, SchemaContent content)
+    {
+        while (!IsFreeOrSame(guid, content))
+        {
+            guid = content.ComputeGuid(guid, Guid.AllBitsSet);
+        }
+
+        return guid;
+    }
+
+    /// <summary>Equal schemas in different contexts share their GUID.</summary>
+    private bool IsFreeOrSame(Guid guid, SchemaContent content)
     {
         call.CheckDeadline();
-        return _state.WithId(subject.Context, id) is not [var owner, ..]
-            || (_state.Index.FingerprintOf(owner, call.CheckDeadline) == _candidate.Fingerprint
-                && DataContract.AreEqual(owner.ReadContent(), content) && !_candidate.IsRenumberedBy(owner));
+        return _state.Index.Find(guid.ToString(), call.CheckDeadline)
+            .DistinctBy(static owner => (owner.Subject.Context, owner.Id))
+            .All(owner => DataContract.AreIdentical(owner.ReadContent(), content) || IsSame(owner, content));
     }
 
-    private Decision Store(int version, int id, SchemaContent content, Guid? guid)
+    /// <summary>
+    /// An id that another registry gave to several schemas means the last one, and in a subject that subject's own.
+    /// </summary>
+    private bool IsFreeOrSame(int id, SchemaContent content) => _state.WithId(subject.Context, id)
+        .Where((owner, index) => index == 0 || owner.Subject == subject)
+        .All(owner => IsSame(owner, content));
+
+    private bool IsSame(SchemaVersion owner, SchemaContent content)
+    {
+        call.CheckDeadline();
+        return _state.Index.FingerprintOf(owner, call.CheckDeadline) == _candidate.Fingerprint
+            && DataContract.AreEqual(owner.ReadContent(), content) && !_candidate.IsRenumberedBy(owner);
+    }
+
+    private Decision Store(int version, int id, SchemaContent content, Guid guid)
     {
         VersionKey key = new(subject, version);
         if (content.Text != _candidate.Sent.Text)
@@ -121,7 +168,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
         RegistryRecord record = RegistryRecord.Schema(key, id, content, guid);
         bool opensContext = subject.Context != Subject.DefaultContext && !_state.HasHadSchemas(subject.Context);
         return Decision.Write(
-            InSentForm(ApiCall.Describe(key, id, guid ?? content.ComputeGuid(), content)),
+            InSentForm(ApiCall.Describe(key, id, guid, content)),
             subject,
             $"registered {key} with id {id}",
             opensContext ? [RegistryRecord.Context(subject.Context), record] : [record]);

@@ -14,7 +14,7 @@ internal static class RestApi
         try
         {
             return Route(request.Method, request.Path) is { } route
-                ? route(new ApiCall(state, request, new Deadline(time)))
+                ? KeepSkipped(state, route(new ApiCall(state, request, new Deadline(time))))
                 : Array.Exists(Methods, method => Route(method, request.Path) is not null)
                     ? new(RegistryResponse.Failure(RegistryError.MethodNotAllowed, "HTTP 405 Method Not Allowed"))
                     : new(RegistryResponse.Failure(RegistryError.NoSuchRoute, "HTTP 404 Not Found"));
@@ -28,6 +28,12 @@ internal static class RestApi
             return new(RegistryResponse.Failure(RegistryError.InvalidSchema, $"Invalid schema: {failure.Message}"));
         }
     }
+
+    /// <summary>A malformed record may be the only copy of a schema or a setting.</summary>
+    private static Decision KeepSkipped(RegistryState state, Decision decision) =>
+        decision.Change?.Records.Any(state.ReplacesSkipped) == true
+            ? throw new RegistryException(RegistryError.NotPermitted, $"This would replace {SkippedRecord.Advice}")
+            : decision;
 
     private static Func<ApiCall, Decision>? Route(string method, string[] path) => (method, path) switch
     {

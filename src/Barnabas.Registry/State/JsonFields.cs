@@ -40,31 +40,6 @@ internal static class JsonFields
         }
     }
 
-    /// <summary>Finds a member even if the object is malformed after it. Null if there is none.</summary>
-    public static int? ScanForInteger(ReadOnlySpan<byte> utf8, ReadOnlySpan<byte> name)
-    {
-        Utf8JsonReader reader = new(utf8);
-        try
-        {
-            while (reader.Read())
-            {
-                if (reader.CurrentDepth == 1 && reader.TokenType == JsonTokenType.PropertyName
-                    && reader.ValueSpan.SequenceEqual(name) && reader.Read())
-                {
-                    return reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int number)
-                        ? number
-                        : null;
-                }
-            }
-
-            return null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
     public static byte[] ToBytes(this JsonNode node) => JsonText.ToBytes(writer => node.WriteTo(writer));
 
     /// <summary>Ignores the order of members. Unlike <c>DeepEquals</c>, it accepts numbers of any size.</summary>

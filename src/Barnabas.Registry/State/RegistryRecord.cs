@@ -13,11 +13,11 @@ internal sealed record RegistryRecord(byte[] Key, byte[]? Value)
     /// <summary>The subject in the key of a <see cref="Marker"/>.</summary>
     public const string MarkerSubject = "__barnabas";
 
-    public static RegistryRecord Schema(VersionKey key, int id, SchemaContent content, Guid? guid)
+    public static RegistryRecord Schema(VersionKey key, int id, SchemaContent content, Guid guid)
     {
         string subject = key.Subject.ToString();
         JsonObject value = new() { ["subject"] = subject, ["version"] = key.Version, ["id"] = id };
-        if (guid is not null && guid != content.ComputeGuid())
+        if (guid != content.ComputeGuid())
         {
             value["guid"] = guid.ToString();
         }

@@ -13,6 +13,9 @@ internal sealed class RegistryState
     private readonly Dictionary<VersionKey, HashSet<SchemaVersion>> _referrers = [];
     private readonly Dictionary<string, int> _maxIds = [];
     private readonly HashSet<string> _usedContexts = [];
+
+    /// <summary>By the record's key in base64, until another record with that key follows.</summary>
+    private readonly Dictionary<string, SkippedRecord> _skipped = [];
     private int _revocations;
 
     public RegistryState() => Index = new SchemaIndex(Find);
@@ -31,6 +34,11 @@ internal sealed class RegistryState
 
     /// <summary>Those that have ever had a schema or reserved ids.</summary>
     public IEnumerable<string> Contexts => _maxIds.Keys;
+
+    public IEnumerable<SkippedRecord> Skipped => _skipped.Values;
+
+    /// <summary>True if compaction would remove a malformed record in favor of this one.</summary>
+    public bool ReplacesSkipped(RegistryRecord record) => _skipped.ContainsKey(Convert.ToBase64String(record.Key));
 
     public bool HasHadSchemas(string context) => _usedContexts.Contains(context);
 
@@ -58,8 +66,46 @@ internal sealed class RegistryState
     public IEnumerable<SchemaVersion> ReferrersOf(VersionKey key) => _referrers.GetValueOrDefault(key) ?? [];
 
     /// <summary>Records of unknown types have no effect.</summary>
-    /// <exception cref="RegistryException">The record is malformed. An id that can be read stays used.</exception>
+    /// <exception cref="RegistryException">The record is malformed, and is now in <see cref="Skipped"/>.</exception>
     public void Replay(RegistryRecord record)
+    {
+        bool replaces = _skipped.Count > 0 && _skipped.Remove(Convert.ToBase64String(record.Key));
+        try
+        {
+            Apply(record);
+        }
+        catch (RegistryException) when (record.Value is not null)
+        {
+            SkippedRecord skipped = SkippedRecord.Guess(record.Key, record.Value);
+            _skipped[Convert.ToBase64String(record.Key)] = skipped;
+            Reserve(skipped.Key?.Subject.Context ?? Subject.DefaultContext, skipped.Id);
+            throw;
+        }
+        catch (RegistryException) when (replaces)
+        {
+            // The tombstone of a malformed key has done its work.
+        }
+    }
+
+    private static int Required(JsonObject json, string name) =>
+        json.Integer(name) ?? throw new RegistryException(RegistryError.Store, $"\"{name}\" is missing.");
+
+    private static byte[][] WithKey(byte[][]? known, byte[] key) =>
+        known is null ? [key] : [.. known.Where(other => !other.AsSpan().SequenceEqual(key)), key];
+
+    private static void ReplaySetting(RegistrySettings settings, Subject scope, RegistryRecord record)
+    {
+        if (record.Value is null)
+        {
+            settings.Stored.Remove(scope);
+            return;
+        }
+
+        settings.Stored[scope] = new StoredSetting(
+            JsonFields.Parse(record.Value), WithKey(settings.Stored.GetValueOrDefault(scope)?.RecordKeys, record.Key));
+    }
+
+    private void Apply(RegistryRecord record)
     {
         if (PlainSchemaRecord.TryRead(record) is { } plain)
         {
@@ -70,7 +116,7 @@ internal sealed class RegistryState
 
         JsonObject key = JsonFields.Parse(record.Key);
         Subject subject = Subject.Parse(key.Text("subject") ?? "");
-        switch (key.Text("keytype"))
+        switch (key.Text("keytype") ?? throw new RegistryException(RegistryError.Store, "\"keytype\" is missing."))
         {
             case RegistryRecord.SchemaType:
                 ReplaySchema(new VersionKey(subject, Required(key, "version")), record);
@@ -93,29 +139,10 @@ internal sealed class RegistryState
         }
     }
 
-    private static int Required(JsonObject json, string name) =>
-        json.Integer(name) ?? throw new RegistryException(RegistryError.Store, $"\"{name}\" is missing.");
-
-    private static byte[][] WithKey(byte[][]? known, byte[] key) =>
-        known is null ? [key] : [.. known.Where(other => !other.AsSpan().SequenceEqual(key)), key];
-
-    private static void ReplaySetting(RegistrySettings settings, Subject scope, RegistryRecord record)
-    {
-        if (record.Value is null)
-        {
-            settings.Stored.Remove(scope);
-            return;
-        }
-
-        settings.Stored[scope] = new StoredSetting(
-            JsonFields.Parse(record.Value), WithKey(settings.Stored.GetValueOrDefault(scope)?.RecordKeys, record.Key));
-    }
-
     private void ReplaySchema(VersionKey key, RegistryRecord record)
     {
         if (record.Value is not null)
         {
-            Reserve(key.Subject.Context, JsonFields.ScanForInteger(record.Value, "id"u8) ?? 0);
             JsonObject value = JsonFields.Parse(record.Value);
             int id = Required(value, "id");
             Reserve(key.Subject.Context, id);

@@ -35,9 +35,14 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     /// <summary>Gets the first sequence number and the marker of each batch that still has its marker.</summary>
     public Action<int, byte[]>? MarkerRead { get; set; }
 
-    /// <summary>Stops at a damaged batch, because the ids in it would be given out again.</summary>
-    public TopicProblem? Replay(ReadOnlySpan<byte> batches, CompressionCodecs codecs, Action<string> warn)
+    /// <summary>Stops at a damaged batch and returns false, because the ids in it would be given out again.</summary>
+    public bool TryReplay(ReadOnlySpan<byte> batches, CompressionCodecs codecs, Action<string> warn)
     {
+        if (!AreInOrder(batches, out bool endsMalformed))
+        {
+            return false;
+        }
+
         RecordScratch scratch = new();
         foreach (RecordBatch batch in new RecordBatchIterator(batches))
         {
@@ -49,7 +54,7 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
             if (!batch.IsCrcValid()
                 || (!batch.IsControl && !Replay(batch, scratch.Read(batch, codecs, DecompressionLimit.Default), warn)))
             {
-                return new TopicProblem($"the batch at offset {batch.BaseOffset} is damaged", RegistryError.Store);
+                return false;
             }
 
             (NextOffset, LastEpoch) = (batch.NextOffset.Value, batch.PartitionLeaderEpoch);
@@ -59,7 +64,21 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
             }
         }
 
-        return null;
+        return !endsMalformed;
+    }
+
+    /// <summary>No checksum covers a batch's offset, length and magic. A wrong offset would hide batches.</summary>
+    private static bool AreInOrder(ReadOnlySpan<byte> bytes, out bool endsMalformed)
+    {
+        RecordBatchIterator batches = new(bytes);
+        bool areInOrder = true;
+        for (long end = long.MinValue; batches.MoveNext(); end = batches.Current.NextOffset.Value)
+        {
+            areInOrder &= batches.Current.NextOffset.Value > end;
+        }
+
+        endsMalformed = batches.End is BatchFrame.BadLength or BatchFrame.BadMagic;
+        return areInOrder;
     }
 
     private bool Replay(RecordBatch batch, RecordReader records, Action<string> warn)
@@ -75,7 +94,8 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
             {
                 if (_skipped++ < WarningsMax)
                 {
-                    warn($"The schema registry skips the record at offset {records.Offset}: {failure.Message}");
+                    warn($"The schema registry skips the record at offset {records.Offset} of its topic until a "
+                        + $"corrected record or a tombstone with the same key follows: {failure.Message}");
                 }
             }
 

@@ -19,6 +19,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     /// <summary>Becomes the published one when it has caught up. Null if the topic is to be reread.</summary>
     private TopicCopy? _reading;
     private MonotonicTime _readAt;
+    private TopicProblem? _reportedDamage;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
@@ -162,9 +163,31 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             return new TopicProblem($"{topic.Name} was truncated");
         }
 
+        if (result is { ErrorCode: (short)ErrorCode.CorruptMessage })
+        {
+            return ReportDamage(copy);
+        }
+
         return TopicProblem.Of($"reading {topic.Name}", result?.ErrorCode)
-            ?? copy.Replay(result!.Records.GetValueOrDefault().Span, cluster.Codecs, warn)
+            ?? (copy.TryReplay(result!.Records.GetValueOrDefault().Span, cluster.Codecs, warn)
+                ? null
+                : ReportDamage(copy))
             ?? (copy.NextOffset == before && before < end ? new($"{topic.Name} has nothing at offset {before}") : null);
+    }
+
+    private TopicProblem ReportDamage(TopicCopy copy)
+    {
+        TopicProblem damage = new(
+            $"the leader's replica of {topic.Name} is damaged at or after offset {copy.NextOffset}. Stop that broker "
+            + "and run 'barnabas fsck'; set the replica aside if there is another, or else restore it from a backup",
+            RegistryError.Store);
+        if (damage != _reportedDamage)
+        {
+            warn($"The schema registry cannot read on: {damage.Reason}.");
+            _reportedDamage = damage;
+        }
+
+        return damage;
     }
 
     private void EndRound(TopicProblem? problem)

@@ -62,12 +62,12 @@ internal sealed class KnownSchemas(RegistryState state)
     private Dictionary<string, KnownSchema>? ParseDuplicates(
         KnownSchema schema, List<SchemaVersion> versions, Deadline deadline)
     {
-        Guid winner = versions[0].ReadContent().ComputeGuid();
+        SchemaContent winner = versions[0].ReadContent();
         Dictionary<string, KnownSchema>? duplicates = null;
         foreach (SchemaVersion version in versions.DistinctBy(static version => version.Subject).Skip(1))
         {
             deadline.ThrowIfExpired();
-            if (version.ReadContent().ComputeGuid() != winner)
+            if (!DataContract.AreIdentical(version.ReadContent(), winner))
             {
                 (duplicates ??= [])[version.Subject.Name] = Parse(schema, version, deadline);
             }
