@@ -27,6 +27,21 @@ public sealed class StrayFolderTests
     private StrayFolders Strays => new(_test.Disk, TestLog.Root);
 
     [Fact]
+    public void The_report_also_names_the_records_above_the_high_watermark()
+    {
+        List<string> reports = [];
+        _test.Directory.FoundDamage += (_, what) => reports.Add(what);
+        lock (_log.Gate)
+        {
+            _log.AppendAsLeader(TestLog.Batch(), new LeaderEpoch(3), AppendOrigin.Client, TestLog.Now, default);
+        }
+
+        Assert.Equal(ErrorCode.None, _log.KeepCopy(new Offset(4), TestLog.Now));
+
+        Assert.Contains("4 to 9 of orders-0 were committed, and those up to 10 may have been", Assert.Single(reports));
+    }
+
+    [Fact]
     public void A_copy_has_all_that_is_truncated_is_reported_once_and_survives_a_power_failure()
     {
         byte[] all = _log.ReadAll();

@@ -73,8 +73,10 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         string folder = $"{path}/{PartitionDirectoryName.OfStray(log.Identity.Partition, id)}";
         (Offset end, string verb) =
             from < log.Marks.HighWatermark ? (log.Marks.HighWatermark, "were") : (log.Marks.LogEnd, "may have been");
+        // The high watermark of a follower lags, and after a restart it is that of the last checkpoint.
+        string rest = end < log.Marks.LogEnd ? $", and those up to {log.Marks.LogEnd.Value - 1} may have been" : "";
         string what = $"Offsets {from} to {end.Value - 1} of {log.Identity.Partition} {verb} "
-            + "committed, but a leader that was elected without them made this replica truncate them.";
+            + $"committed{rest}, but a leader that was elected without them made this replica truncate them.";
         lock (_lock)
         {
             if (disk.FileExists($"{folder}/{PartitionMetadataFile.Name}"))
