@@ -19,6 +19,9 @@ internal sealed class DualWriter : IDisposable
     private readonly NoticePurge _purge;
     private readonly HashSet<ZnodeProblem> _reported = [];
 
+    /// <summary>Znodes that could not be deleted, because they have children that a read of the tree skips.</summary>
+    private readonly HashSet<string> _withForeignChildren = new(StringComparer.Ordinal);
+
     /// <summary>The calls of <see cref="Verify"/> since the last pause of retention; null if there was none.</summary>
     private long? _checksSincePause;
 
@@ -83,52 +86,22 @@ internal sealed class DualWriter : IDisposable
     /// <summary>Calls back with null, or with the reason why the tree must be read again.</summary>
     public void Write(MetadataImage image, Action<Finding?> done)
     {
-        var writes = new TreeWrites(Tree!, _context.Passwords);
-        // ZooKeeper's epoch, not the quorum's: after a rollback a controller must be able to exceed it.
-        writes.AddDifference(Written, image, _controllerEpoch);
-        if (Written is null && _announced is not null)
+        if (_withForeignChildren.Count == 0)
         {
-            writes.AddNotices(_announced, image);
+            WriteDifference(image, done);
+            return;
         }
 
-        foreach (Finding request in AdminZnodes.In(Tree!))
+        TreeReader.ReadSubtrees(_zooKeeper, _withForeignChildren, Tree!, problem =>
         {
-            writes.Delete(request.Subject);
-            _context.Events.ClusterImpaired($"Migration: {request}");
-        }
-
-        if (Tree!.Contains(ZnodePaths.RetentionPaused))
-        {
-            _checksSincePause = 0;
-        }
-
-        // After the writes above, the tree has the retention of the log.
-        writes.Delete(ZnodePaths.RetentionPaused);
-        if (!writes.IsEmpty || Written is null)
-        {
-            MigrationZnode progress = _progress with { MetadataOffset = image.Offset, MetadataEpoch = image.Epoch };
-            writes.Put(ZnodePaths.Migration, progress.Encode());
-            if (Written is null)
+            if (problem is null)
             {
-                writes.Put(ZnodePaths.MigrationCopy, progress.Encode());
+                WriteDifference(image, done);
             }
-        }
-
-        foreach (ZnodeProblem problem in writes.Problems.Where(_reported.Add))
-        {
-            _context.Events.ClusterImpaired($"Migration: a change is not written to ZooKeeper: {problem}");
-        }
-
-        var fence = ZnodeOperation.Check(ZnodePaths.ControllerEpoch, _fence);
-        MultiSequence.Run(_zooKeeper, writes.ToMultis(fence), failure =>
-        {
-            if (failure is null)
+            else
             {
-                Written = _announced = image;
-                _channels.Update(new ControlState(image));
+                done(new Finding("ZooKeeper", $"a read has failed: {problem}"));
             }
-
-            done(failure is null ? null : new Finding("ZooKeeper", $"a write has failed: {failure}"));
         });
     }
 
@@ -177,6 +150,62 @@ internal sealed class DualWriter : IDisposable
     {
         _purge.Stop();
         _channels.Close();
+    }
+
+    private void WriteDifference(MetadataImage image, Action<Finding?> done)
+    {
+        var writes = new TreeWrites(Tree!, _context.Passwords);
+        // ZooKeeper's epoch, not the quorum's: after a rollback a controller must be able to exceed it.
+        writes.AddDifference(Written, image, _controllerEpoch);
+        if (Written is null && _announced is not null)
+        {
+            writes.AddNotices(_announced, image);
+        }
+
+        foreach (Finding request in AdminZnodes.In(Tree!))
+        {
+            writes.Delete(request.Subject);
+            _context.Events.ClusterImpaired($"Migration: {request}");
+        }
+
+        if (Tree!.Contains(ZnodePaths.RetentionPaused))
+        {
+            _checksSincePause = 0;
+        }
+
+        // After the writes above, the tree has the retention of the log.
+        writes.Delete(ZnodePaths.RetentionPaused);
+        if (!writes.IsEmpty || Written is null)
+        {
+            MigrationZnode progress = _progress with { MetadataOffset = image.Offset, MetadataEpoch = image.Epoch };
+            writes.Put(ZnodePaths.Migration, progress.Encode());
+            if (Written is null)
+            {
+                writes.Put(ZnodePaths.MigrationCopy, progress.Encode());
+            }
+        }
+
+        foreach (ZnodeProblem problem in writes.Problems.Where(_reported.Add))
+        {
+            _context.Events.ClusterImpaired($"Migration: a change is not written to ZooKeeper: {problem}");
+        }
+
+        var fence = ZnodeOperation.Check(ZnodePaths.ControllerEpoch, _fence);
+        MultiSequence.Run(_zooKeeper, writes.ToMultis(fence), failure =>
+        {
+            if (failure is null)
+            {
+                Written = _announced = image;
+                _withForeignChildren.Clear();
+                _channels.Update(new ControlState(image));
+            }
+            else if (failure.Error == ZooKeeperError.NotEmpty && _withForeignChildren.Add(failure.Path))
+            {
+                _context.Events.ClusterImpaired($"Migration: {failure.Path} is deleted with its unknown children");
+            }
+
+            done(failure is null ? null : new Finding("ZooKeeper", $"a write has failed: {failure}"));
+        });
     }
 
     /// <summary>

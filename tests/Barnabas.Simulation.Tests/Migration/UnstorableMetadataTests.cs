@@ -52,6 +52,35 @@ public sealed class UnstorableMetadataTests
         _rig.Until(() => _rig.Brokers[0].Epoch >= 0);
     }
 
+    [Fact]
+    public void Unknown_children_of_deleted_znodes_do_not_block_the_writes()
+    {
+        const string Acls = "/kafka-acl/Group/team";
+        const string Topic = "/brokers/topics/prices";
+        Assert.Equal(ErrorCode.None, Deny("team"));
+        _rig.Until(() => _rig.Store.Get(Acls) is not null);
+        _rig.Store.Put($"{Acls}/note/text", "x");
+        _rig.Store.Put($"{Topic}/owner", "x");
+        DeleteAclsRequest request = new();
+        request.Filters.Add(new()
+        {
+            ResourceTypeFilter = 1,
+            ResourceNameFilter = null,
+            PatternTypeFilter = 1,
+            PrincipalFilter = null,
+            HostFilter = null,
+            Operation = 1,
+            PermissionType = 1,
+        });
+
+        _rig.Ask<DeleteAclsResponse>(request, 3, static told => told.FilterResults[0].ErrorCode);
+        _rig.Ask<DeleteTopicsResponse>(
+            new DeleteTopicsRequest { TopicNames = ["prices"] }, 5, static told => told.Responses[0].ErrorCode);
+
+        _rig.Until(() => _rig.Store.Get(Acls) is null && _rig.Store.Get(Topic) is null);
+        Assert.Equal(2, _rig.Store.Children("/kafka-acl-changes").Count);
+    }
+
     private ErrorCode Deny(string group)
     {
         CreateAclsRequest.AclCreation acl = new()

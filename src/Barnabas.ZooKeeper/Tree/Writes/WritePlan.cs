@@ -43,7 +43,8 @@ internal sealed class WritePlan(ZnodeTree tree)
         foreach (Znode node in tree.Subtree(path).Reverse())
         {
             // Without a notice the caller removes something as a whole, whatever was written to it.
-            TryAdd(ZnodeOperation.Delete(node.Path, notifies ? node.Version : ZnodeStat.AnyVersion), notifies);
+            bool isEntity = notifies && node.Path == path;
+            TryAdd(ZnodeOperation.Delete(node.Path, isEntity ? node.Version : ZnodeStat.AnyVersion), isEntity);
         }
 
         tree.Remove(path);
