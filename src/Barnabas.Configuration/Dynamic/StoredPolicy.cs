@@ -7,9 +7,10 @@ namespace Barnabas.Configuration;
 public static class StoredPolicy
 {
     public const string BrokerKey = "log.cleanup.policy";
+    public const string TopicKey = "cleanup.policy";
 
-    private const string TopicKey = "cleanup.policy";
-    private const string Prefix = "unknown:";
+    /// <summary>With an unpaired surrogate, which no value from a znode, a record or a request can contain.</summary>
+    private const string Prefix = "unknown\uDFFF:";
 
     /// <summary>An invalid value that takes the place of a doubtful one in a broker's memory.</summary>
     /// <param name="last">The last value that was read; null if there is none.</param>

@@ -58,6 +58,8 @@ public sealed class UnknownPolicyTests
     [InlineData("delete", AllBrokers, "compact", "}", ErrorCode.InvalidRecord)]
     [InlineData("compact", AllBrokers, "delete", "}", ErrorCode.None)]
     [InlineData("delete", Topic, "keep", "", ErrorCode.InvalidRecord)]
+    [InlineData("delete", Topic, "unknown:", "", ErrorCode.InvalidRecord)]
+    [InlineData("delete", Topic, "unknown:delete", "", ErrorCode.InvalidRecord)]
     public void After_a_restart_the_stored_text_and_the_inherited_policy_decide(
         string inFile, string path, string stored, string trailing, ErrorCode expected)
     {
@@ -68,6 +70,24 @@ public sealed class UnknownPolicyTests
         rig.Start(1);
 
         Assert.Equal(expected, rig.Produce(1));
+    }
+
+    [Theory]
+    [InlineData(Topic, """{"version":1,"config":{"cleanup.policy":"compact",""", ErrorCode.InvalidRecord)]
+    [InlineData(Topic, "{'config':{'cleanup.policy':'delete,compact'}}", ErrorCode.InvalidRecord)]
+    [InlineData(Topic, """{"version":1,"config":{"min.compaction.lag.ms":"1",""", ErrorCode.None)]
+    [InlineData(AllBrokers, """{"version":1,"config":{"log.cleanup.policy":"compact",""", ErrorCode.InvalidRecord)]
+    public void So_does_the_text_of_a_znode_that_is_no_JSON(string path, string data, ErrorCode expected)
+    {
+        BrokerRig rig = Start();
+        rig.Close(1);
+        rig.Tree.Put(path, data);
+
+        rig.Start(1);
+
+        Assert.Equal(expected, rig.Produce(1));
+        Edit(rig, path, """{"version":1,"config":{}}""");
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
     }
 
     private static BrokerRig Start(string properties = "")

@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Configuration;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
@@ -13,6 +14,11 @@ internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, Config
 
     /// <summary>False if only a single value cannot be read.</summary>
     private bool IsUnparsable => ConfigZnode.Decode(problem.Path, data).Problem is not null;
+
+    /// <summary>True if the text names that policy, and not only a key such as <c>min.compaction.lag.ms</c>.</summary>
+    private bool MentionsCompact => Encoding.UTF8.GetString(data ?? [])
+        .Replace("compaction", "", StringComparison.OrdinalIgnoreCase)
+        .Contains("compact", StringComparison.OrdinalIgnoreCase);
 
     private string Effect => problem.Path switch
     {
@@ -35,13 +41,20 @@ internal sealed class MalformedEntity(ZnodeProblem problem, byte[]? data, Config
             return [];
         }
 
+        string key = owner.Type == ConfigResourceType.Broker ? StoredPolicy.BrokerKey : StoredPolicy.TopicKey;
         string? policy = changes.OfType<ConfigRecord>()
-            .LastOrDefault(change => change.Name == StoredPolicy.BrokerKey
+            .LastOrDefault(change => change.Name == key
                 && new ConfigResource((ConfigResourceType)change.ResourceType, change.ResourceName) == owner)
-            ?.Value;
+            ?.Value
+            ?? image.ConfigsOf(owner).GetValueOrDefault(key);
+        string? guessed = policy is null && MentionsCompact ? "compact" : null;
+        (string, string)[] ofTopic = guessed is not null && owner.Type == ConfigResourceType.Topic
+            ? [(key, StoredPolicy.PlaceholderFor(guessed))]
+            : [];
         return
         [
-            .. SafeValuesOf(owner, policy ?? image.ConfigsOf(owner).GetValueOrDefault(StoredPolicy.BrokerKey))
+            .. SafeValuesOf(owner, policy ?? guessed)
+                .Concat<(string Key, string Value)>(ofTopic)
                 .Where(config => config.Key != "min.insync.replicas" || image.ConfigsOf(owner).IsEmpty)
                 .Select(config => ImageRecords.ConfigChange(owner, config.Key, config.Value).Message),
         ];
