@@ -6,6 +6,11 @@ namespace Barnabas.Broker;
 /// <summary>Answers the controller's questions about configurations from the key tables.</summary>
 internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidation
 {
+    /// <summary>A message quotes values, and must fit into a string of the protocol at three bytes each.</summary>
+    private const int MessageCharsMax = 10_000;
+
+    public bool StoresInZooKeeper { get; } = node.ZooKeeper is not null;
+
     public string? Validate(ConfigResource resource, IReadOnlyDictionary<string, string> proposed)
     {
         IReadOnlyList<string> problems = resource.Type switch
@@ -16,13 +21,17 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
             ConfigResourceType.Group => GroupConfigs.Check(proposed, node.Values),
             _ => [$"This version keeps no configuration of resources of type {resource.Type}."],
         };
-        return problems.Count == 0 ? null : string.Join(' ', problems);
+        return problems.Count > 0
+            ? Shorten(string.Join(' ', problems))
+            : proposed.Select(config => ProblemInZooKeeper(resource.Type, config.Key, config.Value))
+                .FirstOrDefault(static problem => problem is not null);
     }
 
     public bool IsOutdated(ConfigResourceType type, string key, string value) =>
         type == ConfigResourceType.Topic
         && (Find(type, key) is not { } known
-            || (known == TopicKeys.SegmentBytes && !known.TryParse(value, out _, out _)));
+            || (known == TopicKeys.SegmentBytes && !known.TryParse(value, out _, out _))
+            || (ProblemInZooKeeper(type, key, value) is not null && known.TryParse(value, out _, out _)));
 
     public bool IsList(ConfigResourceType type, string key) => Find(type, key)?.Type == ConfigType.List;
 
@@ -38,6 +47,10 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
             _ => null,
         };
 
+    private static string Shorten(string message) => message.Length <= MessageCharsMax
+        ? message
+        : $"{message[..(MessageCharsMax / 2)]}...{message[^(MessageCharsMax / 2)..]}";
+
     private static ConfigKey? Find(ConfigResourceType type, string key) => type switch
     {
         ConfigResourceType.Topic => ConfigTables.Topic.Find(key),
@@ -47,10 +60,13 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
         _ => null,
     };
 
+    private string? ProblemInZooKeeper(ConfigResourceType type, string key, string value) =>
+        StoresInZooKeeper ? Kafka3Values.ProblemOf(type, key, value, node.Values) : null;
+
     /// <summary>With ZooKeeper, topics may have keys that Kafka 4 has dropped. They have no effect.</summary>
     private IReadOnlyList<string> CheckTopic(IReadOnlyDictionary<string, string> configs)
     {
-        if (node.ZooKeeper is null)
+        if (!StoresInZooKeeper)
         {
             return TopicConfigs.Check(configs, node.Values);
         }

@@ -16,6 +16,10 @@ internal static class TieredTopics
         $"Its topic has {Key}=true, and there is no remote storage here. The files are kept unchanged. Set "
         + "remote.log.storage.system.enable=true and the store of the other brokers, or move the replica.";
 
+    public const string InZooKeeperMode =
+        $"{Key}=true, but there is no remote storage in ZooKeeper mode. Open logs go on; after a restart its replicas "
+        + "are offline. If no records are in remote storage, set it to false, with remote.log.delete.on.disable=true";
+
     public static bool Contains(MetadataImage image, string topic) =>
         image.ConfigsOf(ConfigResource.Topic(topic)).TryGetValue(Key, out string? value) && IsOn(value);
 

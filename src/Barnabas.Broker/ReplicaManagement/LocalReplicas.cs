@@ -134,8 +134,10 @@ internal sealed class LocalReplicas(
         bool lacksStore = inForce.LacksStore;
         for (int number = 0; number < topic.PartitionCount; number++)
         {
+            // In ZooKeeper mode nothing has validated the key. As in Kafka 3, an open log goes on: it is complete.
             if (topic.Find(number) is { } before
-                && lacksStore != (before.OfflineReason == TieredTopics.OfflineReason))
+                && lacksStore != (before.OfflineReason == TieredTopics.OfflineReason)
+                && (metadata.IsImageAuthoritative || !before.IsOnline))
             {
                 Reopen(before);
             }

@@ -203,7 +203,8 @@ public sealed class BrokerConfigs
                 // Controllers of Apache Kafka and ZooKeeper also store keys that are read-only here.
                 if (Find(name) is { } key && (layer == 0 || key.Mode != DynamicMode.ReadOnly)
                     && !ListenerKeys.IsIgnoredLimit(name, ignored)
-                    && key.TryParse(text, out object? value, out _))
+                    && (key.TryParse(text, out object? value, out _)
+                        || (value = StoredValues.SmallSegmentBytes(key, text)) is not null))
                 {
                     values[key] = value;
                 }

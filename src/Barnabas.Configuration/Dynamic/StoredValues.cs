@@ -106,6 +106,14 @@ public static class StoredValues
                 && key.TryParse(safe, out value, out _));
     }
 
+    /// <summary>A size of segments that Kafka 3 accepts, for a topic or for brokers; otherwise null.</summary>
+    internal static int? SmallSegmentBytes(ConfigKey key, string text) =>
+        key.Name is "segment.bytes" or "log.segment.bytes"
+        && int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out int bytes)
+        && bytes >= FormerSegmentBytesMin
+            ? bytes
+            : null;
+
     /// <summary>A layer of brokers in which each invalid value is replaced by a safe one, or by the last one.</summary>
     public static IReadOnlyDictionary<string, string> Repair(
         IReadOnlyDictionary<string, string> layer, IReadOnlyDictionary<string, string> last)
@@ -115,6 +123,7 @@ public static class StoredValues
         {
             if (ConfigTables.Broker.Find(name) is { } key
                 && !key.TryParse(text, out _, out _)
+                && SmallSegmentBytes(key, text) is null
                 && (SafeValueOf(name) ?? last.GetValueOrDefault(name) ?? FallbackOf(name, text)) is { } instead)
             {
                 Replace(repaired ??= new(layer, StringComparer.Ordinal), name, instead);
@@ -174,13 +183,6 @@ public static class StoredValues
         "flush.ms" or "log.flush.interval.ms" => "0",
         _ => null,
     };
-
-    private static int? SmallSegmentBytes(ConfigKey key, string text) =>
-        key == TopicKeys.SegmentBytes
-        && int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out int bytes)
-        && bytes >= FormerSegmentBytesMin
-            ? bytes
-            : null;
 
     private static IEnumerable<string> ProblemsOf(ConfigTable table, IReadOnlyDictionary<string, string> values)
     {

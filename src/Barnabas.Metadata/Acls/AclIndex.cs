@@ -23,7 +23,7 @@ public sealed class AclIndex
     public static AclIndex Empty { get; } =
         new([.. Enumerable.Repeat(PatternNode.Empty, TypeLimit)], new PatternRules?[TypeLimit], allowsRanges: true);
 
-    /// <summary>For ZooKeeper mode: as in Kafka 3, an ACL whose host is a range allows nothing.</summary>
+    /// <summary>For ZooKeeper mode: a grant's host is compared as in <see cref="Kafka3Hosts"/>.</summary>
     internal static AclIndex EmptyWithoutRanges { get; } = new(Empty._trees, Empty._wildcards, allowsRanges: false);
 
     /// <summary>An index of ACLs that do not come from the metadata log.</summary>

@@ -15,7 +15,7 @@ internal sealed class AclRule
         IsDeny = entry.PermissionType != AclPermissionType.Allow;
         PrincipalHash = Requester.HashOf(entry.Principal);
         _operations = OperationsOf(entry.Operation, IsDeny);
-        bool applies = allowsRanges || IsDeny || !entry.Host.Contains('/', StringComparison.Ordinal);
+        bool applies = allowsRanges || IsDeny || !Kafka3Hosts.AppliesOnlyInKRaftMode(entry.Host);
         _hosts = applies && HostRange.TryParse(entry.Host, out HostRange hosts) ? hosts : default;
     }
 

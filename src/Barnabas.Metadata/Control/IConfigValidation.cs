@@ -5,6 +5,9 @@ namespace Barnabas.Metadata;
 /// </summary>
 public interface IConfigValidation
 {
+    /// <summary>True if changes are written to ZooKeeper, where brokers of Kafka 3 may read them.</summary>
+    bool StoresInZooKeeper => false;
+
     /// <summary>
     /// Validates the whole dynamic configuration that a resource would have after a change. Null if it is valid, else
     /// the message for INVALID_CONFIG.

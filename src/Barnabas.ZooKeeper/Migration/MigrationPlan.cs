@@ -9,6 +9,8 @@ namespace Barnabas.ZooKeeper;
 /// <summary>What a migration would copy from a tree, and what in the tree blocks it.</summary>
 public sealed class MigrationPlan
 {
+    private const string RemoteLogMetadata = "__remote_log_metadata";
+
     private readonly TreeContents _contents;
     private readonly List<TreeTopic> _topics;
     private readonly List<IRecordMessage> _entities;
@@ -26,11 +28,11 @@ public sealed class MigrationPlan
             .Where(problem => TopicOf(problem.Path) is not { } topic || copied.Contains(topic))
             .Select(Finding.Of));
         _topics.ForEach(Check);
-        Blockers.AddRange(_entities.OfType<ConfigRecord>()
-            .Where(static config => Encoding.UTF8.GetByteCount(config.Value ?? "") > KafkaReader.MaxStringLength)
-            .Select(static config => new Finding(
-                EntityPaths.Of(new ConfigResource((ConfigResourceType)config.ResourceType, config.ResourceName))!,
-                $"the value of {config.Name} exceeds {KafkaReader.MaxStringLength} bytes; shorten or delete it")));
+        foreach (ConfigRecord config in _entities.OfType<ConfigRecord>())
+        {
+            Check(config, isTiered: copied.Contains(RemoteLogMetadata));
+        }
+
         if (tree.Contains(ZnodePaths.ReassignPartitions))
         {
             Blockers.Add(new Finding(
@@ -89,6 +91,32 @@ public sealed class MigrationPlan
     private static string? TopicOf(string path) =>
         path.Split('/') is ["", "brokers" or "config", "topics", var topic, ..] ? topic : null;
 
+    /// <param name="isTiered">True if brokers of Apache Kafka in this cluster use remote storage.</param>
+    private void Check(ConfigRecord config, bool isTiered)
+    {
+        const int BytesMax = KafkaReader.MaxStringLength;
+        ConfigResource resource = new((ConfigResourceType)config.ResourceType, config.ResourceName);
+        string path = EntityPaths.Of(resource)!;
+        if (Encoding.UTF8.GetByteCount(config.Name) > BytesMax)
+        {
+            Blockers.Add(new Finding(path, $"the name of a key exceeds {BytesMax} bytes; delete it"));
+        }
+        else if (Encoding.UTF8.GetByteCount(config.Value ?? "") > BytesMax)
+        {
+            Blockers.Add(new Finding(
+                path, $"the value of {config.Name} exceeds {BytesMax} bytes; shorten or delete it"));
+        }
+        else if (resource.Type == ConfigResourceType.Topic
+            && config.Name == TopicKeys.RemoteStorageEnable.Name
+            && string.Equals(config.Value?.Trim(), "true", StringComparison.OrdinalIgnoreCase))
+        {
+            (isTiered ? Notes : Blockers).Add(new Finding(
+                path,
+                $"{config.Name}=true takes the replicas of a broker without remote storage offline at its next start; "
+                + "if no records are in remote storage, set it to false, with remote.log.delete.on.disable=true"));
+        }
+    }
+
     private void Check(TreeTopic topic)
     {
         if (topic.Id.IsZero)
@@ -128,10 +156,10 @@ public sealed class MigrationPlan
             ZnodePaths.DeleteTopic(topic),
             "the topic is being deleted and is not copied; brokers set its remaining logs aside")));
         Notes.AddRange(_entities.OfType<AccessControlEntryRecord>()
-            .Where(static acl => acl.Host.Contains('/', StringComparison.Ordinal))
+            .Where(static acl => Kafka3Hosts.AppliesOnlyInKRaftMode(acl.Host))
             .Select(static acl => new Finding(
                 EntityPaths.Of(acl)!,
-                $"the ACL for {acl.Principal} from {acl.Host} has no effect in Kafka 3, but applies to that range in "
+                $"the ACL for {acl.Principal} from {acl.Host} has no effect in Kafka 3, but applies in "
                 + "KRaft mode; delete it unless you want that")));
         foreach (ConfigRecord config in _entities.OfType<ConfigRecord>())
         {

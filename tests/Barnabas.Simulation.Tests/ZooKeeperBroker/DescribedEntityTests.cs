@@ -60,6 +60,8 @@ public sealed class DescribedEntityTests
 
     [Theory]
     [InlineData("segment.bytes", "50000", ErrorCode.None)]
+    [InlineData("leader.replication.throttled.replicas", "0:1, 1:1", ErrorCode.None)]
+    [InlineData("remote.log.copy.disable", "true", ErrorCode.None)]
     [InlineData("plugin.setting", "false", ErrorCode.None)]
     [InlineData("segment.ms", "daily", ErrorCode.InvalidConfig)]
     public void What_only_another_version_accepts_prevents_no_other_change(string key, string value, ErrorCode error)
@@ -105,14 +107,7 @@ public sealed class DescribedEntityTests
             _rig.Announce(Former);
         }
 
-        AlterClientQuotasRequest request = new();
-        request.Entries.Add(new()
-        {
-            Entity = [new() { EntityType = "ip", EntityName = "::1" }],
-            Ops = [new() { Key = "connection_creation_rate", Value = 9, Remove = removes }],
-        });
-
-        Assert.Equal(0, _rig.Ask<AlterClientQuotasResponse>(1, request, 1).Entries[0].ErrorCode);
+        Assert.Equal(ErrorCode.None, AlterQuota("::1", removes));
 
         Assert.Null(_rig.Tree.Get(Former));
         Assert.Equal(!removes, _rig.Tree.Get("/config/ips/::1")!.Text!.Contains("\"9\"", StringComparison.Ordinal));
@@ -124,6 +119,18 @@ public sealed class DescribedEntityTests
     [Theory]
     [InlineData("message.format.version", "0.10.2-IV0", "banana")]
     [InlineData("message.format.version", "2.8.1", "2.9")]
+    [InlineData("message.format.version", "3.9-IV0", "3.9-IV1")]
+    [InlineData("message.format.version", "3.7-IV4", "2.5-IV3")]
+    [InlineData("message.format.version", "0.9.0.1", "0.9.0-IV0")]
+    [InlineData("message.format.version", "4.0-IV1", "4.0")]
+    [InlineData("message.format.version", "2.8", " 2.8")]
+    [InlineData("message.format.version", "2.8.x", "2.8.")]
+    [InlineData("message.downconversion.enable", " true", "\u00A0true")]
+    [InlineData("remote.log.copy.disable", "false", "true")]
+    [InlineData("remote.log.delete.on.disable", "false", "TRUE")]
+    [InlineData("leader.replication.throttled.replicas", "0:1,1:1,", "0:1,,1:1")]
+    [InlineData("leader.replication.throttled.replicas", "*", "0:1, 1:1")]
+    [InlineData("follower.replication.throttled.replicas", "", "0:2147483648")]
     [InlineData("message.downconversion.enable", "FALSE", "no")]
     [InlineData("message.timestamp.difference.max.ms", "0", "-1")]
     public void A_value_with_which_Kafka_3_would_not_start_is_refused(string key, string valid, string invalid)
@@ -134,11 +141,114 @@ public sealed class DescribedEntityTests
         Assert.Equal(ErrorCode.InvalidConfig, Set(key, invalid));
     }
 
-    private ErrorCode Set(string key, string value)
+    [Theory]
+    [InlineData("100", ErrorCode.None)]
+    [InlineData("100 ", ErrorCode.InvalidRequest)]
+    public void So_is_such_a_rate_of_a_broker(string rate, ErrorCode expected) =>
+        Assert.Equal(expected, Alter(4, "1", ("leader.replication.throttled.rate", rate)));
+
+    [Theory]
+    [InlineData("[::1]", "%5B::1%5D")]
+    [InlineData("[::1]:9092", "%5B::1%5D:9092")]
+    [InlineData("::1%1", "::1%251")]
+    [InlineData("0x7f.1", "0x7f.1")]
+    [InlineData("client.example", "client.example")]
+    public void A_quota_for_anything_but_a_plain_address_can_only_be_removed(string address, string znode)
+    {
+        string path = $"/config/ips/{znode}";
+        Assert.Equal(ErrorCode.InvalidRequest, AlterQuota(address, removes: false));
+        Assert.Null(_rig.Tree.Get(path));
+        _rig.Tree.Put(path, """{"version":1,"config":{"connection_creation_rate":"9"}}""");
+        _rig.Announce(path);
+
+        Assert.Equal(ErrorCode.None, AlterQuota(address, removes: true));
+
+        Assert.Null(_rig.Tree.Get(path));
+        Assert.Empty(_rig.Ask<DescribeClientQuotasResponse>(1, new DescribeClientQuotasRequest(), 1).Entries!);
+    }
+
+    [Fact]
+    public void A_value_that_exceeds_the_protocol_is_an_error_of_its_resource_and_prevents_no_other_change()
+    {
+        const string Key = "leader.replication.throttled.replicas";
+        _rig.CreateTopic(1, [1]);
+        string replicas = string.Join(',', Enumerable.Range(0, 6000).Select(static number => $"{number}:1001"));
+        _rig.Configure($$"""{"version":1,"config":{"{{Key}}":"{{replicas}}"} }""");
+        DescribeConfigsRequest request = new();
+        request.Resources.Add(new() { ResourceType = 2, ResourceName = "t", ConfigurationKeys = null });
+        request.Resources.Add(new() { ResourceType = 4, ResourceName = "1", ConfigurationKeys = null });
+
+        DescribeConfigsResponse response = _rig.Ask<DescribeConfigsResponse>(1, request, 4);
+
+        Assert.Equal(
+            [ErrorCode.InvalidConfig, ErrorCode.None],
+            response.Results.Select(static result => (ErrorCode)result.ErrorCode));
+        Assert.Contains($"{Key} of 't'", response.Results[0].ErrorMessage, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.None, Set("retention.ms", "-1"));
+        Assert.Equal("-1", Retention());
+    }
+
+    [Fact]
+    public void An_invalid_value_of_the_greatest_length_gets_its_error()
+    {
+        _rig.CreateTopic(1, [1]);
+
+        Assert.Equal(ErrorCode.InvalidConfig, Set("retention.ms", new string('x', KafkaReader.MaxStringLength)));
+    }
+
+    [Fact]
+    public void A_small_stored_size_of_segments_applies_to_a_broker_and_is_described()
+    {
+        const string Path = "/config/brokers/1";
+        Assert.Equal(ErrorCode.None, Alter(4, "1", ("log.segment.bytes", "2000000")));
+        _rig.Tree.Put(Path, """{"version":1,"config":{"log.segment.bytes":"500000"}}""");
+        _rig.Announce(Path);
+        DescribeConfigsRequest request = new();
+        request.Resources.Add(
+            new() { ResourceType = 4, ResourceName = "1", ConfigurationKeys = ["log.segment.bytes"] });
+
+        Assert.Equal("500000", _rig.Ask<DescribeConfigsResponse>(1, request, 4).Results[0].Configs[0].Value);
+    }
+
+    [Fact]
+    public void Remote_storage_in_a_znode_stops_no_open_log_and_can_be_turned_off()
+    {
+        const string Key = "remote.storage.enable";
+        _rig.CreateTopic(1, [1]);
+
+        _rig.Configure($$"""{"version":1,"config":{"{{Key}}":"true"} }""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Assert.Contains("no remote storage in ZooKeeper mode", Assert.Single(_rig[1].Problems));
+        _rig.Close(1);
+        _rig.Start(1);
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        Assert.Equal(ErrorCode.InvalidConfig, Set(Key, "false"));
+        Assert.Equal(ErrorCode.None, Alter(2, "t", (Key, "false"), ("remote.log.delete.on.disable", "true")));
+        Assert.DoesNotContain("delete.on.disable", _rig.Tree.Get("/config/topics/t")!.Text, StringComparison.Ordinal);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(1, _rig.Offset(1, -1));
+    }
+
+    private ErrorCode AlterQuota(string address, bool removes)
+    {
+        AlterClientQuotasRequest request = new();
+        request.Entries.Add(new()
+        {
+            Entity = [new() { EntityType = "ip", EntityName = address }],
+            Ops = [new() { Key = "connection_creation_rate", Value = 9, Remove = removes }],
+        });
+        return (ErrorCode)_rig.Ask<AlterClientQuotasResponse>(1, request, 1).Entries[0].ErrorCode;
+    }
+
+    private ErrorCode Set(string key, string value) => Alter(2, "t", (key, value));
+
+    private ErrorCode Alter(sbyte type, string name, params List<(string Key, string Value)> configs)
     {
         IncrementalAlterConfigsRequest request = new();
-        request.Resources.Add(
-            new() { ResourceType = 2, ResourceName = "t", Configs = [new() { Name = key, Value = value }] });
+        request.Resources.Add(new() { ResourceType = type, ResourceName = name });
+        configs.ForEach(config => request.Resources[0].Configs.Add(new() { Name = config.Key, Value = config.Value }));
         return (ErrorCode)_rig.Ask<IncrementalAlterConfigsResponse>(1, request, 1).Responses[0].ErrorCode;
     }
 

@@ -131,21 +131,67 @@ public sealed class HandWrittenZnodeTests
     }
 
     [Theory]
-    [InlineData("10.0.0.1", true)]
-    [InlineData("10.0.0.0/8", false)]
-    public void A_grant_for_a_range_of_hosts_admits_nobody(string host, bool isAllowed)
+    [InlineData("10.0.0.1", "10.0.0.1", true)]
+    [InlineData("10.0.0.0/8", "10.0.0.1", false)]
+    [InlineData("010.0.0.1", "10.0.0.1", false)]
+    [InlineData("2001:db8::a", "2001:db8::a", true)]
+    [InlineData("[2001:db8::a]:9092", "2001:db8::a", false)]
+    public void A_grant_for_anything_but_a_plain_address_admits_nobody(string host, string client, bool isAllowed)
     {
         BrokerRig rig = new(1);
         rig.Tree.Put("/kafka-acl/Topic/t", $$"""
             {"version":1,"acls":[{"principal":"User:x","permissionType":"Allow","operation":"Read","host":"{{host}}"}]}
             """);
         AccessPolicy policy = new([], allowsWithoutAcls: true);
-        Requester requester = policy.Identify("User:x", [], IPAddress.Parse("10.0.0.1"));
+        Requester requester = policy.Identify("User:x", [], IPAddress.Parse(client));
 
         AccessDecision decision =
             policy.Decide(rig.Start()[1].Image.AclIndex, requester, Permission.Topic(AccessOperation.Read), "t"u8);
 
         Assert.Equal(isAllowed, decision.IsAllowed);
+    }
+
+    [Theory]
+    [InlineData(",iterations", ",disabled=true,iterations")]
+    [InlineData(",iterations", ", iterations")]
+    public void A_credential_that_Apache_Kafka_cannot_parse_admits_nobody(string valid, string invalid)
+    {
+        const string Path = "/config/users/eve";
+        BrokerRig rig = new(1);
+        rig.Tree.Put(Path, Credential);
+        Assert.Single(rig.Start()[1].Image.ScramCredentials);
+
+        Edit(rig, Path, Credential.Replace(valid, invalid, StringComparison.Ordinal));
+
+        Assert.Empty(rig[1].Image.ScramCredentials);
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(2, "User:a")]
+    [InlineData(3, "User:b")]
+    [InlineData(4, null)]
+    public void The_version_of_a_token_decides_who_has_requested_it(int version, string? requester)
+    {
+        BrokerRig rig = new(1);
+        rig.Tree.Put("/delegation_token/tokens/k", $$"""
+            {"version":{{version}},"tokenId":"k","owner":"User%3Aa","tokenRequester":"User%3Ab","renewers":[],
+            "issueTimestamp":1,"expiryTimestamp":9000000000000,"maxTimestamp":9000000000000}
+            """);
+
+        Assert.Equal(requester, rig.Start()[1].Image.DelegationTokens.Values.SingleOrDefault()?.Requester);
+    }
+
+    [Fact]
+    public void A_misspelled_permission_grants_nothing()
+    {
+        BrokerRig rig = new BrokerRig(1).Start();
+
+        Edit(rig, "/kafka-acl/Topic/t", """
+            {"version":1,"acls":[{"principal":"User:x","permissionType":"Allow_","operation":"Read","host":"*"}]}
+            """);
+
+        Assert.Equal("Malformed:entry", Assert.Single(rig[1].Image.Acls.Values).Principal);
     }
 
     [Fact]
@@ -295,7 +341,7 @@ public sealed class HandWrittenZnodeTests
 
     /// <param name="expiry">In units of about 32 years since 1970.</param>
     internal static string Token(int expiry) => $$"""
-        {"version":3,"tokenId":"k","owner":"User%3Aeve","renewers":[],"issueTimestamp":1,
+        {"version":2,"tokenId":"k","owner":"User%3Aeve","renewers":[],"issueTimestamp":1,
          "expiryTimestamp":{{expiry}}000000000000,"maxTimestamp":99000000000000}
         """;
 

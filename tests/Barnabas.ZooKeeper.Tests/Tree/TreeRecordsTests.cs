@@ -107,6 +107,19 @@ public class TreeRecordsTests
         Assert.Contains(plan.Blockers, static blocker => blocker.Subject == "/config/topics/prices");
     }
 
+    [Theory]
+    [InlineData("true", true)]
+    [InlineData("false", false)]
+    public void Remote_storage_in_a_cluster_without_it_blocks_a_migration(string value, bool blocks)
+    {
+        ZnodeTree tree = SampleTrees.Parse(
+            SampleTrees.Own, $$$"""/config/topics/prices {"config":{"remote.storage.enable":"{{{value}}}"}}""");
+
+        MigrationPlan plan = new(tree, TreeContents.Of(tree, SampleTrees.Encoder()));
+
+        Assert.Equal(blocks, plan.Blockers.Exists(static blocker => blocker.Subject == "/config/topics/prices"));
+    }
+
     [Fact]
     public void No_damage_to_a_znode_throws()
     {

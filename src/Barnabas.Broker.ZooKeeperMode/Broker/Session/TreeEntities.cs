@@ -358,11 +358,20 @@ internal sealed class TreeEntities
         {
             if (ResourceOf(path) is { } resource
                 && ConfigZnode.Decode(path, tree.Find(path)?.Data).TryGet(out ConfigZnode? stored)
-                && string.Join(". ", InvalidValues.Of(resource, stored.Values, _self.Value)) is { Length: > 0 } text)
+                && string.Join(". ", ProblemsOf(resource, stored)) is { Length: > 0 } text)
             {
                 _warnings[path] = text;
             }
         }
+    }
+
+    private IEnumerable<string> ProblemsOf(ConfigResource resource, ConfigZnode stored)
+    {
+        IEnumerable<string> invalid = InvalidValues.Of(resource, stored.Values, _self.Value);
+        return resource.Type == ConfigResourceType.Topic
+            && TieredTopics.IsOn(stored.Values.GetValueOrDefault(TieredTopics.Key))
+                ? invalid.Append($"Topic {resource.Name} has {TieredTopics.InZooKeeperMode}")
+                : invalid;
     }
 
     private MalformedEntity EntityOf(ZnodeTree tree, ZnodeProblem problem) =>

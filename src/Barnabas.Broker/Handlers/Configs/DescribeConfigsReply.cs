@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
@@ -87,8 +88,26 @@ internal sealed class DescribeConfigsReply(
             }
         }
 
+        // A znode can hold more than the protocol. A client that got only the other keys might send those back as all.
+        if (result.Configs.Find(CannotBeEncoded) is { } large)
+        {
+            result.Configs.Clear();
+            result.ErrorCode = (short)ErrorCode.InvalidConfig;
+            result.ErrorMessage = $"The stored {(IsTooLong(large.Name) ? "name of a key" : $"value of {large.Name}")} "
+                + $"of '{resource.ResourceName}' exceeds {KafkaReader.MaxStringLength} bytes; shorten or delete it.";
+        }
+
         return result;
     }
+
+    private static bool CannotBeEncoded(DescribeConfigsResponse.DescribeConfigsResourceResult config) =>
+        IsTooLong(config.Name)
+        || IsTooLong(config.Value)
+        || config.Synonyms.Exists(static synonym => IsTooLong(synonym.Value));
+
+    private static bool IsTooLong(string? text) =>
+        text is { Length: > KafkaReader.MaxStringLength / 3 }
+        && Encoding.UTF8.GetByteCount(text) > KafkaReader.MaxStringLength;
 
     private (ErrorCode Error, string? Message) Find(
         DescribeConfigsRequest.DescribeConfigsResource resource,

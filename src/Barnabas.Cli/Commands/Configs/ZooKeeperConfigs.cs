@@ -118,7 +118,9 @@ internal sealed class ZooKeeperConfigs(ZooKeeperLink link, ZooKeeperEntity entit
                     ResourceType = (sbyte)Metadata.ConfigResource.AllBrokers.Type,
                     ResourceName = entity.Name ?? "",
                     Name = change.Name,
-                    Value = change.Value,
+
+                    // Apache Kafka does not start with spaces around the rate of a throttle.
+                    Value = PasswordEncoder.IsPassword(change.Name) ? change.Value : change.Value?.Trim(),
                 }),
             ];
     }

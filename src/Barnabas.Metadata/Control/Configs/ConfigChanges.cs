@@ -66,25 +66,14 @@ internal static class ConfigChanges
     {
         foreach ((string key, string value) in proposed)
         {
-            // The maximum length of a string in the protocol, and therefore in a record.
-            if (Encoding.UTF8.GetByteCount(value) > KafkaReader.MaxStringLength)
+            // The maximum length of a string in the protocol, and therefore in a record. A znode can have more.
+            if (Encoding.UTF8.GetByteCount(value) > KafkaReader.MaxStringLength
+                && step.Image.ConfigsOf(resource).GetValueOrDefault(key) != value)
             {
                 throw new ControllerException(
                     ErrorCode.InvalidConfig,
                     $"The value of {key} exceeds the maximum value size of {KafkaReader.MaxStringLength} bytes.");
             }
-        }
-
-        // As in Apache Kafka. Without remote storage, the log begins with the first local record.
-        if (resource.Type == ConfigResourceType.Topic
-            && IsOn(step.Image.ConfigsOf(resource), RemoteStorage)
-            && !IsOn(proposed, RemoteStorage)
-            && !IsOn(proposed, RemoteDeletion))
-        {
-            throw new ControllerException(
-                ErrorCode.InvalidConfig,
-                $"Turning {RemoteStorage} off gives up the records that are only in remote storage. To confirm that, "
-                + $"also set {RemoteDeletion}=true.");
         }
 
         if (step.Configs.Validate(resource, proposed) is { } problem)
@@ -101,6 +90,33 @@ internal static class ConfigChanges
 
     private static bool IsOn(IReadOnlyDictionary<string, string> configs, string key) =>
         string.Equals(configs.GetValueOrDefault(key)?.Trim(), "true", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>As in Apache Kafka. Without remote storage, the log begins with the first local record.</summary>
+    private static void ConfirmEndOfTiering(
+        ControllerStep step, ConfigResource resource, SortedDictionary<string, string> proposed)
+    {
+        if (resource.Type != ConfigResourceType.Topic
+            || !IsTiered(step.Image, resource.Name)
+            || IsOn(proposed, RemoteStorage))
+        {
+            return;
+        }
+
+        if (!IsOn(proposed, RemoteDeletion))
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidConfig,
+                $"Turning {RemoteStorage} off gives up the records that are only in remote storage. To confirm that, "
+                + $"also set {RemoteDeletion}=true.");
+        }
+
+        // Where the confirmation cannot be stored, it still counts.
+        if (step.Configs.StoresInZooKeeper
+            && step.Configs.Validate(resource, new Dictionary<string, string> { [RemoteDeletion] = "true" }) != null)
+        {
+            proposed.Remove(RemoteDeletion);
+        }
+    }
 
     /// <summary>Throws if the resource does not exist or cannot have a configuration.</summary>
     private static void RequireResource(ControllerStep step, ConfigResource resource)
@@ -157,6 +173,7 @@ internal static class ConfigChanges
         IReadOnlyCollection<string> touched)
     {
         RequireResource(step, resource);
+        ConfirmEndOfTiering(step, resource, proposed);
         ImmutableSortedDictionary<string, string> current = step.Image.ConfigsOf(resource);
         var changes = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         foreach ((string key, string value) in proposed)

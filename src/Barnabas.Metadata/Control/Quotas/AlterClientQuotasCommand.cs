@@ -48,6 +48,15 @@ public sealed class AlterClientQuotasCommand(AlterClientQuotasRequest request)
         [
             .. entry.Entity.Select(static part => KeyValuePair.Create(part.EntityType, part.EntityName)),
         ];
+
+        // Apache Kafka also stores host names, which must be removable.
+        bool removesStored = entry.Ops.Count > 0 && entry.Ops.TrueForAll(change =>
+            change.Remove && step.Image.ClientQuotas.ContainsKey(new ClientQuotaKey(entity, change.Key)));
+        if (!removesStored && entity is [(ClientQuotaRules.Ip, { } address)])
+        {
+            ClientQuotaRules.RequireAddress(address, step.Configs.StoresInZooKeeper);
+        }
+
         foreach (AlterClientQuotasRequest.OpData change in entry.Ops)
         {
             ClientQuotaKey key = new(entity, change.Key);

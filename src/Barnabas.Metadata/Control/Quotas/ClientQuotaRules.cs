@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Net;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
@@ -51,10 +50,11 @@ public static class ClientQuotaRules
             [ConnectionCreationRate] = (int.MaxValue, "INT"),
         }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>
-    /// Throws INVALID_REQUEST if the entity cannot have quotas. Unlike Apache Kafka, host names are not accepted,
-    /// because resolving them would block the controller.
-    /// </summary>
+    /// <summary>True for an IP address without brackets or a zone, which needs no encoding in a znode's name.</summary>
+    public static bool IsPlainAddress(string name) =>
+        !name.Contains('%', StringComparison.Ordinal) && JavaAddress.Parse(name) is not null;
+
+    /// <summary>Throws INVALID_REQUEST if the entity cannot have quotas.</summary>
     internal static void RequireEntity(List<AlterClientQuotasRequest.EntityData> entity)
     {
         RefuseIf(entity.Count == 0, "Invalid empty client quota entity");
@@ -68,14 +68,24 @@ public static class ClientQuotaRules
                 !types.Add(part.EntityType),
                 $"Invalid client quota entity, duplicate entity entry {part.EntityType}");
             RefuseIf(part.EntityName?.Length == 0, $"Empty {part.EntityType} not supported");
-            RefuseIf(
-                part.EntityType == Ip && part.EntityName is { } name && !IPAddress.TryParse(name, out _),
-                $"{part.EntityName} is not a valid IP address.");
         }
 
         RefuseIf(
             types.Contains(Ip) && types.Count > 1,
             "Invalid quota entity combination, IP entity should not be combined with User or ClientId");
+    }
+
+    /// <summary>
+    /// Throws INVALID_REQUEST unless the name is an IP address. Unlike Apache Kafka, host names are not accepted,
+    /// because resolving them would block the controller.
+    /// </summary>
+    internal static void RequireAddress(string name, bool storesInZooKeeper)
+    {
+        string bare = name is ['[', .., ']'] && name.Contains(':', StringComparison.Ordinal) ? name[1..^1] : name;
+        RefuseIf(JavaAddress.Parse(bare) is null, $"{name} is not a valid IP address.");
+        RefuseIf(
+            storesInZooKeeper && !IsPlainAddress(name),
+            $"{name} cannot be stored in ZooKeeper; write the address without brackets or a zone.");
     }
 
     /// <summary>Throws INVALID_REQUEST if the entity cannot have this quota with this value.</summary>

@@ -24,6 +24,11 @@ internal static class ScramText
     public static UserScramCredentialRecord Parse(string user, sbyte mechanism, string text)
     {
         var fields = new TextFields(text, '=');
+
+        // Apache Kafka admits nobody with such a credential.
+        ZnodeJson.Require(
+            !text.Any(char.IsWhiteSpace) && text.TrimEnd(',').Split(',').Length <= 4,
+            "it has spaces, or more fields than salt, stored_key, server_key and iterations");
         return new UserScramCredentialRecord
         {
             Name = user,

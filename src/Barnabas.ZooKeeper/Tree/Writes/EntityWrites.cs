@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.ZooKeeper;
@@ -70,7 +71,7 @@ internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, Wr
         return entries.Count == 0 ? null : new AclZnode([.. entries]).Encode();
     }
 
-    private byte[] WithValues(string path, byte[]? stored, IEnumerable<EntityItem> items)
+    private byte[]? WithValues(string path, byte[]? stored, IEnumerable<EntityItem> items)
     {
         ImmutableSortedDictionary<string, string> values =
             (Stored(ConfigZnode.Decode(path, stored)) ?? ConfigZnode.Empty).Values;
@@ -81,7 +82,12 @@ internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, Wr
                 : values.SetItem(item.Key, item.IsPassword ? Encrypt(item.Key, item.Value) : item.Value);
         }
 
-        return new ConfigZnode(values).Encode();
+        // At its start Apache Kafka must be able to resolve the name of an empty znode too.
+        return values.IsEmpty
+            && EntityPaths.ParseQuotaEntity(path) is [{ EntityType: ClientQuotaRules.Ip, EntityName: { } name }]
+            && !ClientQuotaRules.IsPlainAddress(name)
+                ? null
+                : new ConfigZnode(values).Encode();
     }
 
     private string Encrypt(string key, string password)

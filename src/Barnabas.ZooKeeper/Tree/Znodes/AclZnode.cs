@@ -117,7 +117,8 @@ public sealed record AclZnode(ImmutableArray<AclZnodeEntry> Entries)
         ZnodeJson.Require(entry.Principal.Contains(':', StringComparison.Ordinal), "a 'principal' is not TYPE:NAME");
 
         // Apache Kafka grants nothing for a spelling such as ALTER_CONFIGS.
-        bool isMisspelled = json.Text("operation").Contains('_', StringComparison.Ordinal);
+        bool isMisspelled = (json.Text("operation") + json.Text("permissionType"))
+            .Contains('_', StringComparison.Ordinal);
         return isMisspelled && entry.PermissionType != AclNames.Deny ? entry with { Operation = -1 } : entry;
     }
 }

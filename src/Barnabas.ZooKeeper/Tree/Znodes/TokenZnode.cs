@@ -8,11 +8,13 @@ public sealed record TokenZnode(DelegationTokenRecord Token)
     public static Decoded<TokenZnode> Decode(string path, byte[]? data) => ZnodeJson.Decode(path, data, json =>
     {
         ZnodeJson.Require(json.Text("tokenId") == ZnodePaths.NameOf(path), "'tokenId' is not the name of the znode");
+        int version = json.Int("version");
+        ZnodeJson.Require(version is >= 1 and <= 3, "'version' is not 1, 2 or 3");
         return new TokenZnode(new DelegationTokenRecord
         {
             TokenId = json.Text("tokenId"),
             Owner = Principal(json.Text("owner")),
-            Requester = Principal(json.Text(json.Has("tokenRequester") ? "tokenRequester" : "owner")),
+            Requester = Principal(json.Text(version == 3 ? "tokenRequester" : "owner")),
             Renewers = [.. json.Items("renewers").Select(static item => Principal(item.AsText("renewers")))],
             IssueTimestamp = json.Long("issueTimestamp"),
             ExpirationTimestamp = json.Long("expiryTimestamp"),
