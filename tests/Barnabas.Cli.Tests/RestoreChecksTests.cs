@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Barnabas.Broker;
 using Barnabas.Configuration;
 using Barnabas.Host;
+using Barnabas.Kernel;
 using Barnabas.Platform;
 using Barnabas.Protocol;
 using Barnabas.Security;
@@ -23,6 +24,17 @@ public sealed class RestoreChecksTests : IDisposable
     private const string KeyFile = OAuth + "sasl.oauthbearer.jwks.endpoint.url=file:/{0}/";
     private const string Stores = "ssl.keystore.type=PEM\nssl.keystore.location={0}/own\nssl.truststore.location={0}/";
     private const string Tls = Protocols + "SSL\nssl.client.auth=required\n" + Stores;
+
+    private const string Tokens = Scram + "delegation.token.secret.key=";
+
+    private const string Provider = OAuth + "sasl.oauthbearer.jwks.endpoint.url=https://127.0.0.1:1/keys\n"
+        + "listener.name.clients.oauthbearer.sasl.jaas.config="
+        + "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required ssl.truststore.location=\"{0}/";
+
+    private const string Keytab = Sasl + "GSSAPI\nlistener.name.clients.gssapi.sasl.jaas.config="
+        + "com.sun.security.auth.module.Krb5LoginModule required keyTab=\"{0}/";
+
+    private const string Krb5 = Keytab + "own\";\njava.security.krb5.conf={0}/";
 
     private const string Quorum = "listener.security.protocol.map=CLIENTS:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT\n"
         + "sasl.enabled.mechanisms=PLAIN\nsasl.mechanism.controller.protocol=PLAIN\n"
@@ -67,6 +79,13 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData(Tls + "one", Tls + "none", "does not exist")]
     [InlineData(Tls + "one", Tls + "one\nssl.principal.mapping.rules=RULE:^.*$/admin/", "admin")]
     [InlineData(Broker, Controller + " user_node=\"old\";", "user node, whose password differs")]
+    [InlineData(Keytab + "one\";", Keytab + "both\";", "keytab of node 1, whose content differs")]
+    [InlineData(Krb5 + "one", Krb5 + "both", "krb5.conf of node 1")]
+    [InlineData(Provider + "one\";", Provider + "both\";", "CN=two")]
+    [InlineData(Scram, Tokens + "old", "delegation.token.secret.key")]
+    [InlineData(Tokens + "new", Tokens + "old", "delegation.token.secret.key, whose password differs")]
+    [InlineData("", "barnabas.console.enable=true", "the console without")]
+    [InlineData("", "barnabas.schema.registry.listener=127.0.0.1:3", "the schema registry without")]
     public void Other_logins_are_refused(string old, string now, string cause) =>
         AssertRefused(old, now, cause, new("first", AllowWiderAccess: true));
 
@@ -76,6 +95,11 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData(Plain + " user_bob=\"b\" user_alice=\"new\";", Alice)]
     [InlineData(Tls + "both", Tls + "one")]
     [InlineData(Broker, Controller + " user_node=\"new\";")]
+    [InlineData(Krb5 + "one", Krb5 + "one")]
+    [InlineData(Provider + "both\";", Provider + "one\";")]
+    [InlineData(Tokens + "new", Tokens + "new")]
+    [InlineData(Tokens + "new", Scram)]
+    [InlineData(Scram, Scram + "barnabas.console.enable=true")]
     public void The_same_or_safer_settings_are_accepted(string old, string now)
     {
         Save(old);
@@ -114,6 +138,54 @@ public sealed class RestoreChecksTests : IDisposable
     }
 
     [Fact]
+    public void A_missing_keytab_is_refused()
+    {
+        Save(Keytab + "one\";");
+        Assert.Contains("keytab cannot be read", Check(Keytab + "none\";").Refusals[^1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".log")]
+    [InlineData(".index")]
+    public void A_missing_object_of_a_middle_segment_is_refused(string suffix)
+    {
+        const string Tiered = "remote.storage.enable";
+        Uuid id = new(7, 7);
+        Save(
+            "",
+            new(new TopicRecord { Name = "t", TopicId = id }, 0),
+            new(new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = [1] }, 0),
+            new(new ConfigRecord { ResourceType = 2, ResourceName = "t", Name = Tiered, Value = "true" }, 0));
+        string root = $"{_folder}/store/kafka-tiered-storage";
+        Directory.CreateDirectory($"{root}/t-0-{id}");
+        Directory.CreateDirectory($"{root}/backups/first/logs/{id}/0");
+        File.WriteAllBytes($"{root}/backups/first/logs/{id}/0/0000000000-0000000001.manifest", Manifest(3));
+        string[] suffixes = [".log", ".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint"];
+        for (int number = 0; number < 3; number++)
+        {
+            Array.ForEach(suffixes, kind => File.WriteAllText(NameOf(number) + kind, "x"));
+        }
+
+        Assert.Empty(Check("").Refusals);
+        File.Delete(NameOf(1) + suffix);
+        Assert.Contains("offsets 10 to 19", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
+
+        string NameOf(int number) => $"{root}/t-0-{id}/{10 * number:D20}-{new Uuid(1, number)}";
+    }
+
+    [Fact]
+    public void Metadata_with_the_highest_offset_are_refused_if_they_are_much_older_than_others()
+    {
+        Save("");
+        Write(new(2, 9, 1000, [], 0, default, [], []));
+        Write(new(3, 8, 60_000, [], 0, default, [], []));
+        Assert.Empty(Check("").Refusals);
+        Write(new(3, 8, 901_000, [], 0, default, [], []));
+        Assert.Contains("saved 900 s later", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_unmounted_store_is_not_created()
     {
         Assert.Contains("Mount", Assert.ThrowsAny<Exception>(() => Check("")).Message, StringComparison.Ordinal);
@@ -140,6 +212,29 @@ public sealed class RestoreChecksTests : IDisposable
         using X509Certificate2 certificate = new CertificateRequest(subject, key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
         return certificate.ExportCertificatePem() + "\n";
+    }
+
+    /// <summary>Of remote segments with ten offsets and one byte each, and without chunks.</summary>
+    private static byte[] Manifest(int segments)
+    {
+        using MemoryStream bytes = new();
+        using BinaryWriter writer = new(bytes);
+        writer.Write((byte)1);
+        Array.ForEach([0L, 10L * segments], writer.Write);
+        writer.Write(segments);
+        for (long number = 0; number < segments; number++)
+        {
+            Array.ForEach([1L, number, 10 * number, 10 * (number + 1)], writer.Write);
+            writer.Write(1);
+            // The timestamp, the epochs, whether it has aborts, and the custom metadata.
+            writer.Write(new byte[8 + 4 + 1 + 4]);
+        }
+
+        // The chunks, the last epoch, and how far it is compacted; then when it was complete.
+        writer.Write(new byte[4 + 4 + 8]);
+        writer.Write(1L);
+        writer.Write(Crc32C.Compute(bytes.ToArray()));
+        return bytes.ToArray();
     }
 
     private void AssertRefused(string old, string now, string cause, RestoreRequest overruling)

@@ -18,21 +18,25 @@ public sealed class AcceptedLogins
     private readonly SortedSet<string> _rules = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _passwords = [];
     private readonly List<string> _problems = [];
+    private readonly NodeConfiguration _node;
+    private readonly JavaSettings _java;
+    private readonly IDisk _disk;
 
     private AcceptedLogins(
         NodeConfiguration node, BrokerConfigs configs, JavaSettings java, IDisk disk, IEnumerable<string> ofOthers)
     {
+        (_node, _java, _disk) = (node, java, disk);
         string[] served = [.. node.Listeners.Select(static listener => listener.Name)];
         foreach (string name in served.Union(ofOthers))
         {
             try
             {
                 TlsLink? link = node.TlsLinks.FirstOrDefault(tlsLink => tlsLink.Name == name);
-                bool needsCertificate = link is not null && AddCertificates(TlsValues.Of(link, configs), disk);
+                bool needsCertificate = link is not null && AddCertificates(TlsValues.Of(link, configs));
                 if (node.ProtocolOf(name) is SecurityProtocol.SaslPlaintext or SecurityProtocol.SaslSsl)
                 {
                     bool isOfQuorum = node.ControllerListenerNames is [var first, ..] && first == name;
-                    AddSasl(new(node.Written, name), java, served.Contains(name), isOfQuorum);
+                    AddSasl(new(node.Written, name), served.Contains(name), isOfQuorum);
                     if (!needsCertificate)
                     {
                         Add(name, "logins without a client certificate");
@@ -49,7 +53,7 @@ public sealed class AcceptedLogins
     /// <summary>Each admits somebody. They contain no secrets.</summary>
     public IReadOnlyCollection<string> Rules => _rules;
 
-    /// <summary>Hashes without a salt, by the rule of their user. They are secrets.</summary>
+    /// <summary>Hashes without a salt, by the rule of their user or a name of their file. They are secrets.</summary>
     public IReadOnlyDictionary<string, string> Passwords => _passwords;
 
     /// <summary>Why listeners are missing from the rules.</summary>
@@ -87,7 +91,7 @@ public sealed class AcceptedLogins
     private static string Hash(string text) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     /// <summary>Returns true if clients must have a certificate.</summary>
-    private bool AddCertificates(TlsValues values, IDisk disk)
+    private bool AddCertificates(TlsValues values)
     {
         string listener = values.Link.Name;
         if (values is { Link.Serves: true, ClientAuth: TlsClientAuth.None })
@@ -95,7 +99,7 @@ public sealed class AcceptedLogins
             return false;
         }
 
-        TlsParameters tls = new TlsFiles(values, disk).Parse();
+        TlsParameters tls = new TlsFiles(values, _disk).Parse();
         if (tls.Trusted is null)
         {
             Add(listener, "certificates of all public authorities");
@@ -119,14 +123,14 @@ public sealed class AcceptedLogins
         return values.ClientAuth == TlsClientAuth.Required;
     }
 
-    private void AddSasl(SaslSettings listener, JavaSettings java, bool isServed, bool isOfQuorum)
+    private void AddSasl(SaslSettings listener, bool isServed, bool isOfQuorum)
     {
         string? ofQuorum = isOfQuorum ? listener.Get(SaslKeys.ControllerMechanism) : null;
         IEnumerable<string> enabled = listener.Get(SaslKeys.EnabledMechanisms);
         foreach (string mechanism in isServed ? enabled : enabled.Append(ofQuorum!))
         {
             SaslSettings settings = listener.For(mechanism);
-            ServerJaas jaas = ServerJaas.Find(settings, java);
+            ServerJaas jaas = ServerJaas.Find(settings, _java);
             if (isServed && jaas.All.Count == 0 && mechanism == SaslMechanisms.Plain)
             {
                 // The node would not start like this, so it gets its users from somewhere that is unknown here.
@@ -134,6 +138,7 @@ public sealed class AcceptedLogins
             }
 
             AddMechanism(settings, jaas);
+            AddSecrets(settings, jaas, isServed);
             bool acceptsOwn = mechanism == ofQuorum && (!isServed || ScramAlgorithm.Find(mechanism) is not null);
             if (acceptsOwn && jaas.Login is var (user, password))
             {
@@ -158,7 +163,7 @@ public sealed class AcceptedLogins
         string reserved = string.Join(',', settings.Get(SaslKeys.ReservedUsers).Order(StringComparer.Ordinal));
         IEnumerable<string> rules = settings.Mechanism switch
         {
-            SaslMechanisms.OAuthBearer => TokenRules(settings),
+            SaslMechanisms.OAuthBearer => [.. TokenRules(settings), .. ProviderRules(settings, jaas)],
             SaslMechanisms.Gssapi =>
             [
                 $"the Kerberos realm {jaas["principal"]?.Split('@').ElementAtOrDefault(1) ?? "of krb5.conf"}",
@@ -169,6 +174,67 @@ public sealed class AcceptedLogins
         foreach (string rule in rules.Append($"{settings.Mechanism} for all but the reserved users [{reserved}]"))
         {
             Add(settings.Listener, rule);
+        }
+    }
+
+    /// <summary>Whoever can pose as the provider can publish signing keys.</summary>
+    private List<string> ProviderRules(SaslSettings settings, ServerJaas jaas)
+    {
+        const string Rule = "signing keys from a provider that is certified by";
+        if (IdentityProvider.ParseAddress(settings.Get(SaslKeys.JwksUrl) ?? "") is not { Scheme: "https" } address)
+        {
+            return [];
+        }
+
+        if (OAuthSetup.ProviderOf(address, jaas, _java).Roots is not { } roots)
+        {
+            return [$"{Rule} any public authority"];
+        }
+
+        List<string> rules = [];
+        foreach (X509Certificate2 root in roots)
+        {
+            rules.Add($"{Rule} '{root.Subject}' ({root.GetCertHashString(HashAlgorithmName.SHA256)})");
+            root.Dispose();
+        }
+
+        return rules;
+    }
+
+    /// <summary>An old key admits the tokens or tickets that its replacement has revoked.</summary>
+    private void AddSecrets(SaslSettings settings, ServerJaas jaas, bool isServed)
+    {
+        if (ScramAlgorithm.Find(settings.Mechanism) is not null
+            && TokenKeys.SecretKey.In(_node.Values) is { Length: > 0 } key)
+        {
+            _passwords.TryAdd(Add(settings.Listener, $"the tokens of {TokenKeys.SecretKey.Name}"), Hash(key));
+        }
+        else if (settings.Mechanism == SaslMechanisms.Gssapi && isServed)
+        {
+            AddFile(settings.Listener, "keytab", KerberosJaas.PathOf(jaas["keyTab"]));
+            AddFile(settings.Listener, "krb5.conf", _java["java.security.krb5.conf"]);
+        }
+    }
+
+    /// <summary>It is no rule, and is compared only with that of the same node: each host has its own.</summary>
+    private void AddFile(string listener, string kind, string? path)
+    {
+        string name = $"listener {listener} with the {kind} of node {_node.NodeId}";
+        _passwords[name] = "";
+        if (path is not { Length: > 0 })
+        {
+            return;
+        }
+
+        try
+        {
+            using IDiskFile file = _disk.Open(Path.GetFullPath(path), FileOpening.Read);
+            byte[] bytes = new byte[Math.Min(file.Length, StoreFile.BytesMax)];
+            _passwords[name] = Convert.ToHexString(SHA256.HashData(bytes.AsSpan(0, file.Read(bytes, 0))));
+        }
+        catch (Exception failure) when (failure is DiskException or ArgumentException)
+        {
+            _problems.Add($"listener {listener}: its {kind} cannot be read: {failure.Message}");
         }
     }
 

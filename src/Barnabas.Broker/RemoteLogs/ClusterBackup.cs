@@ -42,7 +42,7 @@ internal sealed class ClusterBackup
         _logWorkers = new("backup", context.Seams.Scheduler, context.Mailbox, static () => Threads);
         _lagMax = context.Duration(BackupKeys.LagMsMax);
         _metadataJob = new("the metadata", _lagMax / 4, context.Now);
-        _peerJob = new("the partitions of other brokers", _metadataJob.Interval, context.Now);
+        _peerJob = new("the backups of other brokers", _metadataJob.Interval, context.Now);
     }
 
     /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
@@ -98,34 +98,30 @@ internal sealed class ClusterBackup
     private void SaveMetadata(MetadataImage image, string owner)
     {
         bool isUrgent = _saved is not null && _metadataJob is { IsRunning: false, Problem: null }
-            && MetadataBackup.DifferInAccess(_saved, image);
+            && MetadataBackup.DifferInAccess(_saved, image, _context.Cluster.Self);
         if (isUrgent || _metadataJob.Due <= _context.Now)
         {
             (TopicIdPartition, long)[] logs = [.. _led.Values.Select(static led => (led.Id, led.Job.CompleteAtMs))];
-            BrokerId? lacking = null;
-            Start(_metadataJob, _metadataWorker, Save, () => OnMetadataSaved(image, lacking));
+            string? ofPeer = null;
+            Start(_metadataJob, _metadataWorker, Save, () => OnMetadataSaved(image, ofPeer));
 
             bool Save(long nowMs)
             {
                 _folder.Claim(owner);
                 _metadata.Save(image, nowMs, logs);
-                lacking = _metadata.FindBrokerWithoutBackup(image);
+                ofPeer = _metadata.FindProblemOfPeer(image);
                 return true;
             }
         }
     }
 
-    private void OnMetadataSaved(MetadataImage image, BrokerId? lacking)
+    private void OnMetadataSaved(MetadataImage image, string? ofPeer)
     {
         _saved = _metadataJob.Problem is null ? image : null;
-        if (lacking is null)
+        _peerJob.Problem = ofPeer;
+        if (ofPeer is null)
         {
-            (_peerJob.Problem, _peerJob.CompleteAt) = (null, _metadataJob.CompleteAt);
-        }
-        else
-        {
-            _peerJob.Problem = $"broker {lacking} has saved nothing to {_folder.Location} since its start. "
-                + $"Check its log, and that it has the same {BackupKeys.Name.Name}";
+            _peerJob.CompleteAt = _metadataJob.CompleteAt;
         }
     }
 

@@ -13,10 +13,18 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
         ? new(key, context.Seams.Entropy)
         : null;
 
+    private byte[]? _ownSample;
+
+    /// <summary>The last result, since each decryption derives a key, which is slow by design.</summary>
+    private (byte[] Sample, bool HasSameKey) _peer = ([], false);
+
     /// <summary>Such changes are saved at once, so that a restore does not undo a revocation.</summary>
-    public static bool DifferInAccess(MetadataImage one, MetadataImage other) =>
+    public static bool DifferInAccess(MetadataImage one, MetadataImage other, BrokerId self) =>
         one.Acls != other.Acls || one.ScramCredentials != other.ScramCredentials
-        || one.DelegationTokens != other.DelegationTokens;
+        || one.DelegationTokens != other.DelegationTokens
+        // The dynamic values of a broker can replace its trust store.
+        || (new ConfigResource(ConfigResourceType.Broker, $"{self.Value}") is var own
+            && one.ConfigsOf(own) != other.ConfigsOf(own));
 
     public void Save(MetadataImage image, long timeMs, IReadOnlyList<(TopicIdPartition, long)> logs)
     {
@@ -25,6 +33,8 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
         NodeConfiguration node = context.Configs.Node;
         AcceptedLogins logins =
             AcceptedLogins.WithControllers(node, context.Configs.Broker, context.Java, context.Seams.Disk);
+        _ownSample ??= _cipher?.EncryptMap(new Dictionary<string, string>()) ?? [];
+        folder.WriteKeySample(context.Cluster.Self.Value, _ownSample);
         folder.Write(new SavedBroker(
             context.Cluster.Self.Value,
             image.Offset,
@@ -41,16 +51,36 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
     }
 
     /// <summary>
-    /// The next running broker, if it has saved nothing since its start. It may lack the backup's name, and then does
-    /// not report that itself. Each broker checks only one other.
+    /// What is wrong with the backup of the next running broker. It may lack the backup's name or key, and cannot know
+    /// that itself. Each broker checks only one other, which finds a difference anywhere in the ring.
     /// </summary>
-    public BrokerId? FindBrokerWithoutBackup(MetadataImage image)
+    public string? FindProblemOfPeer(MetadataImage image)
     {
         BrokerId self = context.Cluster.Self;
         BrokerRegistration? next = image.Brokers.Values.Where(broker => broker.IsActive && broker.Id != self)
             .MinBy(broker => (broker.Id.Value < self.Value, broker.Id.Value));
+        if (next is null)
+        {
+            return null;
+        }
+
         // The epoch of a broker is the offset of its registration.
-        return next is not null && folder.ReadMetadataOffset(next.Id.Value) < next.Epoch ? next.Id : null;
+        if (folder.ReadMetadataOffset(next.Id.Value) < next.Epoch)
+        {
+            return $"broker {next.Id} has saved nothing to {folder.Location} since its start. "
+                + $"Check its log, and that it has the same {BackupKeys.Name.Name}";
+        }
+
+        if (_cipher is null || folder.ReadKeySample(next.Id.Value) is not { } sample)
+        {
+            return null;
+        }
+
+        _peer = sample.AsSpan().SequenceEqual(_peer.Sample) ? _peer : (sample, _cipher.DecryptMap(sample) is not null);
+        return _peer.HasSameKey
+            ? null
+            : $"broker {next.Id} has {(sample.Length == 0 ? "no" : "another")} {BackupKeys.SecretKey.Name}, so a "
+                + $"restore may lack the secrets. Give it the same as broker {self}";
     }
 
     private static bool IsSecret(MessageAndVersion record) =>

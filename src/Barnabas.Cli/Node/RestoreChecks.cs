@@ -43,6 +43,7 @@ internal sealed class RestoreChecks
             out _);
         CheckAccess(AcceptedLogins.Of(node, configs, services.Java, services.Disk));
         CheckPartitionCounts();
+        CheckMetadataAge();
         if (node.Roles.HasFlag(ProcessRoles.Broker))
         {
             Refuse(
@@ -134,7 +135,7 @@ internal sealed class RestoreChecks
 
     private IEnumerable<string> FindOtherPasswords(AcceptedLogins logins, SavedBroker saved)
     {
-        if (!logins.Passwords.Keys.Intersect(saved.Access).Any())
+        if (!logins.Passwords.Keys.Except(logins.Rules.Except(saved.Access)).Any())
         {
             return [];
         }
@@ -142,12 +143,13 @@ internal sealed class RestoreChecks
         if (_cipher.DecryptMap(saved.Passwords.Span) is { } hashes)
         {
             return logins.Passwords.Where(entry => hashes.GetValueOrDefault(entry.Key, entry.Value) != entry.Value)
-                .Select(static entry => $"{entry.Key}, whose password differs");
+                .Select(entry =>
+                    $"{entry.Key}, whose {(logins.Rules.Contains(entry.Key) ? "password" : "content")} differs");
         }
 
         Refuse(
             saved.Passwords.IsEmpty || _request.WithoutSecrets,
-            "The passwords in this configuration cannot be compared with the old ones",
+            "The passwords and keytabs in this configuration cannot be compared with the old ones",
             [$"{BackupKeys.SecretKey.Name} {(saved.Passwords.IsEmpty ? "was not set" : "does not decrypt them")}"],
             $"Correct the key, or add {WithoutSecrets}");
         return [];
@@ -170,6 +172,22 @@ internal sealed class RestoreChecks
             {
                 _refusals.Add($"The backup of {topic} needs {key}={saved}.");
             }
+        }
+    }
+
+    /// <summary>After a quorum has lost metadata, a broker that never returned has the highest offset.</summary>
+    private void CheckMetadataAge()
+    {
+        SavedBroker source = _plan.Source;
+        long aheadMs = _plan.OtherSources.Select(broker => broker.TimeMs - source.TimeMs).DefaultIfEmpty().Max();
+        if (aheadMs > 2 * BackupKeys.LagMsMax.In(_node.Values))
+        {
+            Refuse(
+                _request.AllowWiderAccess,
+                "The metadata may be outdated",
+                [$"broker {source.Id} has the highest offset, but another has saved {aheadMs / 1000} s later"],
+                $"If the quorum had lost metadata, move {_plan.Folder.LocationOf(source)} away, and begin again on "
+                + $"all nodes. If a clock was wrong, add {WiderAccess}");
         }
     }
 
@@ -201,6 +219,12 @@ internal sealed class RestoreChecks
         if (log.Saved.CompleteAtMs == 0)
         {
             return $"{log.Partition} was never fully saved";
+        }
+
+        if (log.MissingSegments is [var first, ..])
+        {
+            return $"{log.Partition} has lost objects of {log.MissingSegments.Count} remote segments, the first with "
+                + $"offsets {first.Start} to {first.End + -1}";
         }
 
         if (log is { Saved.Remote.Count: 0, ExpiredUpToMs: null })

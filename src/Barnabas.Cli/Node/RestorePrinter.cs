@@ -23,6 +23,7 @@ internal static class RestorePrinter
                 $"{log.Partition}: start {saved.Start}, end {saved.End}, {saved.ChunkBytes} bytes to download, "
                 + (saved.Remote.Count > 0 ? $"{saved.Remote.Count} remote segments, " : "")
                 + (log.ExpiredSegments > 0 ? $"{log.ExpiredSegments} remote segments DELETED since, " : "")
+                + (log.MissingSegments.Count > 0 ? $"{log.MissingSegments.Count} remote segments MISSING, " : "")
                 + (saved.CompleteAtMs > 0 ? $"up to {Time(saved.CompleteAtMs)}" : "INCOMPLETE: never fully saved"));
         }
     }

@@ -19,9 +19,34 @@ public static class OpenAccess
 
     private static IEnumerable<string> WithoutLogin(NodeConfiguration node) =>
         node.Listeners.Select(static listener => listener.Name).Union(node.ControllerListenerNames)
-            .Where(name => node.ProtocolOf(name) == SecurityProtocol.Plaintext
-                || (node.ProtocolOf(name) == SecurityProtocol.Ssl && !RequiresCertificate(node, name)))
-            .Select(static name => $"listener {name} without authentication");
+            .Where(name => IsOpen(node, name))
+            .Select(static name => $"listener {name}")
+            .Concat(node.Roles.HasFlag(ProcessRoles.Broker) ? OpenServices(node) : [])
+            .Select(static entrance => $"{entrance} without authentication");
+
+    /// <summary>They have ports of their own, so they bypass a firewall that protects their listener.</summary>
+    private static IEnumerable<string> OpenServices(NodeConfiguration node)
+    {
+        if (ConsoleKeys.Enable.In(node.Values) == "true" && UsesOpenListener(ConsoleKeys.ListenerName))
+        {
+            yield return "the console";
+        }
+
+        if (SchemaRegistryKeys.Listener.In(node.Values) != "" && UsesOpenListener(SchemaRegistryKeys.ListenerName))
+        {
+            yield return "the schema registry";
+        }
+
+        bool UsesOpenListener(ConfigKey<string> key) =>
+            node.Listeners.Select(static listener => listener.Name).Except(node.ControllerListenerNames)
+                .Where(name => key.In(node.Values) is var named
+                    && (named == "" || name.Equals(named, StringComparison.OrdinalIgnoreCase)))
+                .All(name => IsOpen(node, name));
+    }
+
+    private static bool IsOpen(NodeConfiguration node, string listener) =>
+        node.ProtocolOf(listener) == SecurityProtocol.Plaintext
+        || (node.ProtocolOf(listener) == SecurityProtocol.Ssl && !RequiresCertificate(node, listener));
 
     private static bool RequiresCertificate(NodeConfiguration node, string listener) => string.Equals(
         (node.Written.GetValueOrDefault($"listener.name.{listener.ToLowerInvariant()}.ssl.client.auth")

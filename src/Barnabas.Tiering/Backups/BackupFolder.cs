@@ -63,6 +63,24 @@ public sealed class BackupFolder(IObjectStore store, StoreSettings settings, str
         }
     }
 
+    /// <param name="sample">Anything that its key has encrypted; empty if it has none.</param>
+    public void WriteKeySample(int broker, byte[] sample) =>
+        store.PutVerified(SampleKeyOf(broker), new(BackupFormat.Encode(writer => writer.WriteBlob(sample))));
+
+    /// <summary>Null if it is missing or damaged: its broker writes it again in each round.</summary>
+    public byte[]? ReadKeySample(int broker)
+    {
+        try
+        {
+            string key = SampleKeyOf(broker);
+            return BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", BackupFormat.ReadBlob);
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Damaged)
+        {
+            return null;
+        }
+    }
+
     public IEnumerable<SavedBroker> ReadBrokers() => store.List($"{_root}brokers/").Order(StringComparer.Ordinal)
         .Select(key => BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", SavedBroker.Read));
 
@@ -71,4 +89,6 @@ public sealed class BackupFolder(IObjectStore store, StoreSettings settings, str
     public LogFolder Of(TopicIdPartition id) => new(store, $"{_root}logs/{id.TopicId}/{id.Partition}/");
 
     private string KeyOf(int broker) => $"{_root}brokers/{broker}";
+
+    private string SampleKeyOf(int broker) => $"{_root}key-samples/{broker}";
 }

@@ -44,7 +44,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         bool isComplete = false;
         for (int i = 0; i < ChunksPerCall && !isComplete; i++)
         {
-            isComplete = !UploadChunk(log, limit);
+            isComplete = !UploadChunk(log, ref limit);
         }
 
         _caughtUpAtMs = isComplete ? nowMs : _caughtUpAtMs;
@@ -59,7 +59,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             return isComplete ? throw Failure("its high watermark is still below the end of its backup") : false;
         }
 
-        if (!isComplete && log.Config.Append.IsCompacted && published is { CompleteAtMs: > 0, Chunks.Count: > 0 }
+        if (!isComplete && IsCompactedFrom(log, next.Start) && published is { CompleteAtMs: > 0, Chunks.Count: > 0 }
             && !next.Chunks.Intersect(published.Chunks).Any())
         {
             // The draft lacks the keys whose latest values it has not reached yet.
@@ -80,6 +80,10 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     }
 
     private static StoreException Failure(string problem) => new(StoreError.SourceUnreadable, problem);
+
+    /// <summary>Also true for the records of a topic that has ceased to be compacted.</summary>
+    private static bool IsCompactedFrom(PartitionLog log, Offset from) =>
+        log.Config.Append.IsCompacted || log.CompactedTo > from;
 
     /// <param name="manifest">The end of its name.</param>
     private static string? FindMissing(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest) =>
@@ -206,17 +210,16 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             kept = new(_draft.Start, _draft.Start, [], kept.Chunks);
         }
 
-        bool mayLackTombstones =
-            _draft.End < log.ActiveSegmentBase && nowMs - _caughtUpAtMs >= log.Config.DeleteRetentionMs;
-        bool hasShrunk = !log.HasGap && kept.ChunkBytes > (2 * log.SizeInBytes) + SmallChunkBytes;
-        return kept.ChunksFrom < _draft.ChunksFrom
-            || (log.Config.Append.IsCompacted && (mayLackTombstones || hasShrunk))
-                ? fresh
-                : kept;
+        bool mayLackTombstones = IsCompactedFrom(log, _draft.End)
+            && _draft.End < log.ActiveSegmentBase && nowMs - _caughtUpAtMs >= log.Config.DeleteRetentionMs;
+        bool hasShrunk =
+            log.Config.Append.IsCompacted && !log.HasGap && kept.ChunkBytes > (2 * log.SizeInBytes) + SmallChunkBytes;
+        return kept.ChunksFrom < _draft.ChunksFrom || mayLackTombstones || hasShrunk ? fresh : kept;
     }
 
     /// <summary>Returns false if there was nothing to upload.</summary>
-    private bool UploadChunk(PartitionLog log, Offset limit)
+    /// <param name="limit">Grows if a record that was to be read may have been replaced by a later one.</param>
+    private bool UploadChunk(PartitionLog log, ref Offset limit)
     {
         Offset end = _draft.End;
         if (end >= limit)
@@ -228,10 +231,20 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         byte[] extended = _draft.Chunks is [.., { Size: < SmallChunkBytes } small] ? ReadBack(small) : [];
         ArrayBufferWriter<byte> bytes = new();
         bytes.Write(extended);
-        while (end < limit && bytes.WrittenCount < ChunkBytes / 2
-            && ReadBatches(log, end, limit, bytes) is var next && next > end)
+        while (end < limit && bytes.WrittenCount < ChunkBytes / 2)
         {
-            end = next;
+            (Offset from, Offset until) = (end, limit);
+            end = ReadBatches(log, from, until, bytes);
+            if (IsCompactedFrom(log, from))
+            {
+                // After the read: no compaction that it has seen knew a record beyond this.
+                limit = Offset.Max(limit, Offset.Min(log.ActiveSegmentBase, log.HighWatermark));
+            }
+
+            if (end == from && limit == until)
+            {
+                break;
+            }
         }
 
         if (end == _draft.End)

@@ -32,6 +32,9 @@ public sealed class OffsetClamp(IReadOnlyList<RestoredLog> logs)
     {
         long end = key switch
         {
+            // The id, since the commit may be for an earlier topic with this name.
+            OffsetCommitKey of when value is OffsetCommitValue { TopicId.IsZero: false } commit =>
+                _ends.GetValueOrDefault(new(commit.TopicId, of.Partition)),
             OffsetCommitKey of => _endsByName.GetValueOrDefault(new(of.Topic, of.Partition)),
             LegacyOffsetCommitKey of => _endsByName.GetValueOrDefault(new(of.Topic, of.Partition)),
             ShareSnapshotKey of => _ends.GetValueOrDefault(new(of.TopicId, of.Partition)),

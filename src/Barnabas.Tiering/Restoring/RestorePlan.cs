@@ -185,6 +185,7 @@ public sealed class RestorePlan
         {
             ExpiredSegments = saved.Remote.Count - remote.Length,
             ExpiredUpToMs = saved.Remote.SkipLast(remote.Length).Max(static segment => (long?)segment.MaxTimestamp),
+            MissingSegments = FindIncomplete(log, remote),
             Saved = saved with
             {
                 Start = Offset.Max(saved.Start, remote is [var first, ..] ? first.Start : saved.ChunksFrom),
@@ -193,6 +194,17 @@ public sealed class RestorePlan
                     saved.CompleteAtMs == 0 ? 0 : Math.Max(saved.CompleteAtMs, _completeAtMs.GetValueOrDefault(id)),
             },
         };
+    }
+
+    /// <summary>By a listing of their folder, since a request for each segment would take too long.</summary>
+    private RemoteSegment[] FindIncomplete(RestoredLog log, RemoteSegment[] segments)
+    {
+        HashSet<string> stored =
+        [
+            .. segments.Select(segment => Store.KeysOf(log.Locate(segment)).First())
+                .Select(static key => key[..(key.LastIndexOf('/') + 1)]).Distinct().SelectMany(Store.Objects.List)
+        ];
+        return Array.FindAll(segments, segment => !stored.IsSupersetOf(Store.KeysOf(log.Locate(segment))));
     }
 
     private bool Exists(StoredSegment segment)

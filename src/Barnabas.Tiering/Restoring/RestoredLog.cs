@@ -13,6 +13,9 @@ public sealed record RestoredLog(
     /// <summary>The latest timestamp in those segments; null if there are none.</summary>
     public long? ExpiredUpToMs { get; init; }
 
+    /// <summary>Later remote segments that lack an object. They are restored, so that it can be put back.</summary>
+    public IReadOnlyList<RemoteSegment> MissingSegments { get; init; } = [];
+
     public TopicPartition Partition => new(Topic, Id.Partition);
 
     internal StoredSegment Locate(RemoteSegment segment) => new RemoteSegments(Topic, Id).Locate(segment);

@@ -22,6 +22,9 @@ public interface ISegmentStore : IDisposable
     /// <summary>The size of the object with the records, as the store reports it now.</summary>
     long SizeOf(StoredSegment segment);
 
+    /// <summary>The keys of the objects that a segment must have. Does not block.</summary>
+    IEnumerable<string> KeysOf(StoredSegment segment);
+
     /// <summary>Reads a whole index. An absent transaction index is empty.</summary>
     ReadOnlyMemory<byte> ReadIndex(StoredSegment segment, SegmentIndexKind kind);
 

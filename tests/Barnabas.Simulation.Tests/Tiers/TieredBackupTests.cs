@@ -63,6 +63,48 @@ public sealed class TieredBackupTests
         Assert.Contains("cannot be created", Assert.Single(Delays(nodes, 1)));
     }
 
+    [Theory]
+    [InlineData("", "has no barnabas.backup.secret.key")]
+    [InlineData("barnabas.backup.secret.key=other", "has another barnabas.backup.secret.key")]
+    public void A_broker_without_the_key_of_the_others_is_reported(string line, string problem)
+    {
+        const string Key = "barnabas.backup.secret.key=key";
+        TieredRig rig = new(Backup + "2000");
+        rig.Pass(5);
+        Assert.Empty(Delays(rig.Nodes, 2));
+
+        Restart(2, Key);
+        Restart(3, line);
+        Assert.Contains($"broker 3 {problem}", Assert.Single(Delays(rig.Nodes, 2)));
+
+        Restart(3, Key);
+        Assert.Empty(Delays(rig.Nodes, 2));
+
+        void Restart(int broker, string own)
+        {
+            rig.Nodes.Kill(broker);
+            rig.Nodes[broker].OwnProperties = own;
+            rig.Nodes.Run(broker);
+            rig.Pass(10);
+        }
+    }
+
+    [Fact]
+    public void A_dynamic_value_of_a_broker_is_saved_at_once()
+    {
+        const string Key = "log.cleaner.threads";
+        TieredRig rig = new(Backup + "3600000");
+        rig.Await(() => Folder(rig).ReadBrokers().Count() == 3);
+        IncrementalAlterConfigsRequest request = new() { Resources = [new() { ResourceType = 4, ResourceName = "2" }] };
+        request.Resources[0].Configs.Add(new() { Name = Key, Value = "2" });
+        Assert.Equal(0, rig.Nodes.Ask<IncrementalAlterConfigsResponse>(2, request, 1).Responses[0].ErrorCode);
+        rig.Pass(3);
+
+        Assert.Contains(
+            Folder(rig).ReadBrokers().MaxBy(static broker => broker.MetadataOffset)!.Records,
+            static record => record.Message is ConfigRecord { Name: Key });
+    }
+
     private static BackupFolder Folder(TieredRig rig) =>
         new(rig.Bucket, new("s3", new Dictionary<string, string>()), "first");
 

@@ -43,7 +43,12 @@ internal sealed class BackupRig
 
     public PartitionLog NewLog() => Open($"/logs/{_directories++}");
 
-    public LogBackup Leader(int epoch) => new(Folder.Of(Id), _stores.Open("s3"), new(epoch), static () => true);
+    public LogBackup Leader(int epoch, Action? beforeUpload = null) =>
+        new(Folder.Of(Id), _stores.Open("s3"), new(epoch), () =>
+        {
+            beforeUpload?.Invoke();
+            return true;
+        });
 
     /// <summary>Commits a batch of two records.</summary>
     public void Append(PartitionLog log, int epoch = 0, int size = 10, int gap = 0)

@@ -143,6 +143,55 @@ public sealed class BackupTests
         Assert.Equal(compacted.HighWatermark, _rig.Folder.Of(BackupRig.Id).ReadNewest()!.End);
     }
 
+    [Fact]
+    public void A_log_is_saved_again_if_tombstones_may_have_gone_before_its_compaction_was_turned_off()
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        PartitionLog compacted = _rig.NewLog();
+        _rig.Append(compacted, size: 0);
+        _rig.Append(compacted, gap: 8);
+        compacted.Roll(1);
+        compacted.Configure(new());
+        _rig.Leader(1).Save(compacted, null, 100_000_000);
+        _rig.AssertRestores(compacted);
+    }
+
+    /// <summary>They may replace records that the backup has yet to read. Those of the active segment cannot.</summary>
+    [Theory]
+    [InlineData(true, 8)]
+    [InlineData(false, 6)]
+    public void Records_that_become_compactable_during_a_round_are_saved_in_it(bool isCompacted, long end)
+    {
+        _log.Configure(new() { Append = new() { IsCompacted = isCompacted } });
+        _rig.Append(_log, size: 4_200_000);
+        _rig.Append(_log, size: 4_200_000);
+        LogBackup leader = _rig.Leader(0, () =>
+        {
+            if (_log.LogEndOffset == new Offset(6))
+            {
+                _rig.Append(_log);
+                _log.Roll(1);
+                _rig.Append(_log);
+            }
+        });
+        Assert.True(leader.Save(_log, null, 1));
+        Assert.Equal(new Offset(end), _rig.Restore().LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData("directory")]
+    [InlineData("s3")]
+    public void A_store_names_the_objects_of_a_segment(string kind)
+    {
+        StoreRig stores = new();
+        using ISegmentStore store = stores.Open(kind);
+        SegmentUpload upload = stores.NewSegment() with { TransactionIndex = default };
+        store.Copy(upload);
+        Assert.Equal(
+            store.Objects.List("orders").Order(StringComparer.Ordinal),
+            store.KeysOf(upload.Segment).Order(StringComparer.Ordinal));
+    }
+
     [Theory]
     [InlineData(".log")]
     [InlineData(".manifest")]
@@ -183,6 +232,23 @@ public sealed class BackupTests
         Assert.Equal(-1, box.AsSpan().IndexOf("alice"u8));
         Assert.Null(new BackupCipher("wrong", entropy).Decrypt(box));
         Assert.True(cipher.Decrypt(box) is [{ Message: UserScramCredentialRecord { Name: "alice" } }]);
+    }
+
+    [Theory]
+    [InlineData(7, 10)]
+    [InlineData(0, 10)]
+    [InlineData(6, 0)]
+    public void A_commit_for_another_topic_with_the_same_name_skips_nothing(long topicId, long offset)
+    {
+        OffsetClamp clamp = new([new("orders", BackupRig.Id, [1], new(0), new(new(10), new(10), [], []))]);
+        OffsetCommitKey key = new() { Topic = "orders" };
+        byte[]? lowered = clamp.Apply(
+            CoordinatorRecordCodec.Group,
+            CoordinatorRecordCodec.KeyToBytes(key),
+            CoordinatorRecordCodec.ValueToBytes(
+                new(new OffsetCommitValue { Offset = 500, TopicId = new(topicId, topicId) }, 4)));
+        CoordinatorRecordCodec.Group.TryReadValue(1, lowered, out MessageAndVersion value);
+        Assert.Equal(offset, Assert.IsType<OffsetCommitValue>(value.Message).Offset);
     }
 
     [Fact]

@@ -30,6 +30,12 @@ internal sealed class AivenLayout(IObjectStore objects, string prefix, int chunk
 
     public long SizeOf(StoredSegment segment) => objects.SizeOf(AivenNames.Of(segment, prefix) + LogSuffix);
 
+    public IEnumerable<string> KeysOf(StoredSegment segment)
+    {
+        string name = AivenNames.Of(segment, prefix);
+        return [name + LogSuffix, name + IndexesSuffix, name + ManifestSuffix];
+    }
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         // Only the manifest tells whether the object holds plain records.

@@ -28,6 +28,8 @@ public sealed class ChunkCache(ISegmentStore store, ChunkCacheOptions options, N
 
     public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
 
+    public IEnumerable<string> KeysOf(StoredSegment segment) => store.KeysOf(segment);
+
     public ReadOnlyMemory<byte> ReadIndex(StoredSegment segment, SegmentIndexKind kind) =>
         store.ReadIndex(segment, kind);
 

@@ -15,6 +15,8 @@ internal sealed class IndexCache(ISegmentStore store, long bytes) : ISegmentStor
 
     public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
 
+    public IEnumerable<string> KeysOf(StoredSegment segment) => store.KeysOf(segment);
+
     public int Read(StoredSegment segment, int position, Span<byte> destination) =>
         store.Read(segment, position, destination);
 

@@ -21,6 +21,11 @@ internal sealed class DirectoryLayout(DirectoryStore files) : ISegmentStore
 
     public long SizeOf(StoredSegment segment) => files.SizeOf(LogKey(segment));
 
+    public IEnumerable<string> KeysOf(StoredSegment segment) => Enum.GetValues<SegmentIndexKind>()
+        .Where(kind => kind != SegmentIndexKind.Transaction || TransactionIndexSize.Of(segment) is not null)
+        .Select(kind => IndexKey(segment, kind))
+        .Prepend(LogKey(segment));
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         int count = Math.Clamp(segment.Size - position, 0, destination.Length);

@@ -61,6 +61,8 @@ public sealed class MonitoredStore(ISegmentStore store, TimeProvider time) : ISe
 
     public long SizeOf(StoredSegment segment) => store.SizeOf(segment);
 
+    public IEnumerable<string> KeysOf(StoredSegment segment) => store.KeysOf(segment);
+
     public int Read(StoredSegment segment, int position, Span<byte> destination)
     {
         try

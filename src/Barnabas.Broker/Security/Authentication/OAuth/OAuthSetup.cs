@@ -32,7 +32,7 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
             ScopeClaim = settings.Get(SaslKeys.ScopeClaim),
             HasNoSessionLimit = settings.Get(SaslKeys.MaxReauthMs) <= 0,
         };
-        IdentityProvider provider = ProviderOf(address, jaas);
+        IdentityProvider provider = ProviderOf(address, jaas, java);
         KeySource source = new(
             address.AbsoluteUri,
             provider.Roots?.ExportCertificatePems(),
@@ -54,7 +54,7 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
             return null;
         }
 
-        IdentityProvider provider = ProviderOf(address, jaas);
+        IdentityProvider provider = ProviderOf(address, jaas, java);
         Dictionary<string, string> extensions = jaas.Own.SelectMany(static entry => entry.Options)
             .Where(static option => option.Key.StartsWith(Extension, StringComparison.Ordinal))
             .DistinctBy(static option => option.Key)
@@ -82,14 +82,8 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
         return _ => new FetchedTokenClient(endpoint, extensions);
     }
 
-    private static SaslException Needs(SaslSettings settings, ConfigKey key, string what) => new(
-        $"OAUTHBEARER on listener {settings.Listener} needs {key.Name}, because the {what} of a token is always "
-        + "checked");
-
-    private static TimeSpan Period(long milliseconds) =>
-        TimeSpan.FromMilliseconds(Math.Clamp(milliseconds, 10, int.MaxValue));
-
-    private IdentityProvider ProviderOf(Uri address, ServerJaas jaas)
+    /// <summary>With the authorities that are trusted for an address. Blocks while it reads them.</summary>
+    public static IdentityProvider ProviderOf(Uri address, ServerJaas jaas, JavaSettings java)
     {
         string source = jaas.Source;
         if (address.Scheme == Uri.UriSchemeHttps && TlsValues.FindPlugIn(name => jaas[name]) is { } option)
@@ -114,6 +108,13 @@ internal sealed class OAuthSetup(NodeSeams seams, JavaSettings java, Action<stri
             throw new SaslException($"The trust store in {source} cannot be used: {error.Message}");
         }
     }
+
+    private static SaslException Needs(SaslSettings settings, ConfigKey key, string what) => new(
+        $"OAUTHBEARER on listener {settings.Listener} needs {key.Name}, because the {what} of a token is always "
+        + "checked");
+
+    private static TimeSpan Period(long milliseconds) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(milliseconds, 10, int.MaxValue));
 
     private SigningKeys ReadKeys(KeySource source, Uri address, IdentityProvider provider)
     {
