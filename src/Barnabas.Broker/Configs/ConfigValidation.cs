@@ -6,9 +6,6 @@ namespace Barnabas.Broker;
 /// <summary>Answers the controller's questions about configurations from the key tables.</summary>
 internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidation
 {
-    /// <summary>A message quotes values, and must fit into a string of the protocol at three bytes each.</summary>
-    private const int MessageCharsMax = 10_000;
-
     public bool StoresInZooKeeper { get; } = node.ZooKeeper is not null;
 
     public string? Validate(ConfigResource resource, IReadOnlyDictionary<string, string> proposed)
@@ -22,7 +19,7 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
             _ => [$"This version keeps no configuration of resources of type {resource.Type}."],
         };
         return problems.Count > 0
-            ? Shorten(string.Join(' ', problems))
+            ? string.Join(' ', problems)
             : proposed.Select(config => ProblemInZooKeeper(resource.Type, config.Key, config.Value))
                 .FirstOrDefault(static problem => problem is not null);
     }
@@ -46,10 +43,6 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
             ConfigResourceType.Group => GroupValue(known),
             _ => null,
         };
-
-    private static string Shorten(string message) => message.Length <= MessageCharsMax
-        ? message
-        : $"{message[..(MessageCharsMax / 2)]}...{message[^(MessageCharsMax / 2)..]}";
 
     private static ConfigKey? Find(ConfigResourceType type, string key) => type switch
     {
