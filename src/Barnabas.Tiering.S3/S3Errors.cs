@@ -33,6 +33,10 @@ internal static class S3Errors
         return new StoreException(error, $"s3://{options.Bucket}: {problem}.", failure);
     }
 
+    public static string PrefixProblem(S3Options options) =>
+        $"the store does not support rsm.config.key.prefix={options.KeyPrefix}: use a prefix without a leading slash, "
+        + "a double slash, and folders named '.' or '..'";
+
     public static string OneLine(Exception failure) => failure.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
 
     private static (StoreError, string) Explain(AmazonServiceException refusal, S3Options options, string key) =>
@@ -46,6 +50,8 @@ internal static class S3Errors
                 StoreError.Refused,
                 $"{OneLine(refusal)}. Check rsm.config.{S3Options.RegionKey}, which is {options.Region}"),
             ("InvalidAccessKeyId", _) => (StoreError.Refused, "the access key id is unknown"),
+            ("SignatureDoesNotMatch", _) when options.HasIrregularPrefix =>
+                (StoreError.Refused, $"the secret access key is wrong, or {PrefixProblem(options)}"),
             ("SignatureDoesNotMatch", _) => (StoreError.Refused, "the secret access key is wrong"),
             ("AccessDenied", _) => (StoreError.Refused, $"access to '{key}' is denied: {OneLine(refusal)}"),
             ("BadDigest", _) => (StoreError.Damaged, $"{key} was damaged in transit"),

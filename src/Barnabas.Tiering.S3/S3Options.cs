@@ -63,6 +63,9 @@ internal sealed class S3Options
 
     public string? KeyPrefix { get; }
 
+    /// <summary>Amazon accepts such a prefix, but stores that treat keys as paths change it.</summary>
+    public bool HasIrregularPrefix => KeyPrefix?.Split('/').SkipLast(1).Any(static n => n is "" or "." or "..") == true;
+
     public string? StorageClass { get; }
 
     /// <summary>Null for Amazon's own.</summary>

@@ -65,17 +65,26 @@ public sealed class S3Store : IObjectStore
     public IEnumerable<string> List(string prefix)
     {
         string? token = null;
+        bool isEmpty = true;
         do
         {
             ListObjectsV2Response page = ListPage(prefix, token);
             foreach (S3Object found in page.S3Objects ?? [])
             {
-                yield return found.Key;
+                isEmpty = false;
+                yield return _options.HasIrregularPrefix && !found.Key.StartsWith(prefix, StringComparison.Ordinal)
+                    ? throw UnsupportedPrefix()
+                    : found.Key;
             }
 
             token = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
         while (token is not null);
+
+        if (isEmpty && _options.HasIrregularPrefix && HasUnlisted(prefix))
+        {
+            throw UnsupportedPrefix();
+        }
     }
 
     public void Delete(string key)
@@ -102,6 +111,27 @@ public sealed class S3Store : IObjectStore
 
     private static bool HasStatus(StoreException failure, HttpStatusCode status) =>
         failure.InnerException is AmazonS3Exception refusal && refusal.StatusCode == status;
+
+    private StoreException UnsupportedPrefix() =>
+        new(StoreError.Refused, $"{Location}: {S3Errors.PrefixProblem(_options)}.");
+
+    /// <summary>True if an object can be read with this prefix, but is listed with single slashes.</summary>
+    private bool HasUnlisted(string prefix)
+    {
+        string path = string.Join('/', prefix.Split('/').SkipLast(1).Where(static name => name is not ("" or "."))
+            .Append(prefix[(prefix.LastIndexOf('/') + 1)..]));
+        try
+        {
+            return ListPage(path, token: null).S3Objects is [{ Key: var key }, ..]
+                && key.StartsWith(path, StringComparison.Ordinal)
+                && SizeOf(prefix + key[path.Length..]) >= 0;
+        }
+        catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Refused)
+        {
+            // It is somebody else's prefix.
+            return false;
+        }
+    }
 
     private ListObjectsV2Response ListPage(string prefix, string? token) => Call(prefix, (client, idle) =>
         client.ListObjectsV2Async(

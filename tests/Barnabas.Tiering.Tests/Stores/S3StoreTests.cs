@@ -48,6 +48,45 @@ public sealed class S3StoreTests : IDisposable
         StoreRig.AssertFails(error, () => store.Read("k", 1, new byte[3]));
     }
 
+    [Theory]
+    [InlineData("/x/", true)]
+    [InlineData("a//b/", true)]
+    [InlineData("a/b/", false)]
+    public void A_wrong_signature_names_a_prefix_that_may_cause_it(string prefix, bool isNamed)
+    {
+        const string Body = "<Error><Code>SignatureDoesNotMatch</Code><Message>No</Message></Error>";
+        Answer(403, $"Content-Length: {Body.Length}\r\n\r\n{Body}");
+        using S3Store store = Open($"key.prefix={prefix}");
+        string message = StoreRig.AssertFails(StoreError.Refused, store.Probe);
+        Assert.Equal(isNamed, message.Contains($"rsm.config.key.prefix={prefix}", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("a/b/k", 200, true)]
+    [InlineData(null, 200, true)]
+    [InlineData(null, 404, false)]
+    public void A_store_that_lists_keys_without_their_double_slash_is_reported(string? listed, int read, bool fails)
+    {
+        Answer(line => !line.Contains("prefix=", StringComparison.Ordinal)
+            ? (read, Sized(read == 200 ? "x" : "<Error><Code>NoSuchKey</Code></Error>"))
+            : (200, Listing(line.Contains("a%2F%2Fb", StringComparison.Ordinal) ? listed : "a/b/k")));
+        using S3Store store = Open("key.prefix=a//b/");
+        if (fails)
+        {
+            Assert.Contains(
+                "key.prefix", StoreRig.AssertFails(StoreError.Refused, () => _ = store.List("a//b/").ToList()));
+        }
+        else
+        {
+            Assert.Empty(store.List("a//b/"));
+        }
+
+        static string Sized(string body) => $"Content-Length: {body.Length}\r\n\r\n{body}";
+
+        static string Listing(string? key) => Sized(
+            $"<ListBucketResult>{(key is null ? "" : $"<Contents><Key>{key}</Key></Contents>")}</ListBucketResult>");
+    }
+
     [Fact]
     public void An_upload_carries_its_checksum()
     {
@@ -126,13 +165,16 @@ public sealed class S3StoreTests : IDisposable
             "storage.aws.secret.access.key=testtest", .. options,
         ]));
 
-    // Until the listener is disposed.
-    private void Answer(int status, string rest) => _ = Task.Run(async () =>
+    private void Answer(int status, string rest) => Answer(_ => (status, rest));
+
+    // By the first line of each request, until the listener is disposed.
+    private void Answer(Func<string, (int Status, string Text)> respond) => _ = Task.Run(async () =>
     {
         while (true)
         {
             using TcpClient client = await _mock.AcceptTcpClientAsync();
             using StreamReader request = new(client.GetStream());
+            (int status, string rest) = respond(await request.ReadLineAsync() ?? "");
             while (await request.ReadLineAsync() is { Length: > 0 } header)
             {
                 _headers.Add(header);
