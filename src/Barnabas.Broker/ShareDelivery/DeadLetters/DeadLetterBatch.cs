@@ -37,6 +37,9 @@ internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs cod
     /// <summary>The dead letters that should have a copy of their record, which is deleted or damaged.</summary>
     public int MissingOriginals { get; private set; }
 
+    /// <summary>True if a read from remote storage has not ended yet.</summary>
+    public bool AwaitsRemoteRead { get; private set; }
+
     /// <summary>Null if the log cannot be read at the moment.</summary>
     public ReadOnlyMemory<byte>? Build()
     {
@@ -126,6 +129,7 @@ internal sealed class DeadLetterBatch(DeadLetters letters, CompressionCodecs cod
                 letters.Source, new Offset(from), PreferredBytes, letters.Config.Isolation, atLeastOneBatch: true);
             if (state != RemoteFetchState.Complete)
             {
+                AwaitsRemoteRead = true;
                 return false;
             }
         }

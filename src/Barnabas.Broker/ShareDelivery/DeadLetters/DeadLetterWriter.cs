@@ -90,7 +90,10 @@ internal sealed class DeadLetterWriter(
             time.UnixMilliseconds);
         if (batch.Build() is not { } records)
         {
-            done(Delay(letters, "the original records cannot be read"));
+            // A remote read that fails is logged by tiered storage.
+            done(batch.AwaitsRemoteRead
+                ? new([], new DeadLetterDelay(name, "the original records are being read from remote storage"))
+                : Delay(letters, "the original records cannot be read"));
             return;
         }
 
