@@ -172,7 +172,46 @@ internal static class LogLookup
             largest = Math.Max(largest, segment.Timestamps.ReadMax());
         }
 
+        TimestampOffset found =
+            largest < 0 ? TimestampOffset.None : FindByTimestamp(segments, largest, from, end, services);
+        if (largest < 0 || found.Offset != Offset.None)
+        {
+            return found;
+        }
+
+        // That record was deleted, and its segment is still there.
+        largest = segments.Max(segment =>
+            segment.BaseOffset >= from ? segment.Timestamps.ReadMax() : ReadMaxFrom(segment, from, end, services));
         return largest < 0 ? TimestampOffset.None : FindByTimestamp(segments, largest, from, end, services);
+    }
+
+    /// <summary>The largest timestamp of a segment's records from an offset on; -1 if there is none.</summary>
+    private static long ReadMaxFrom(Segment segment, Offset from, Offset end, LogServices services)
+    {
+        long largest = RecordBatch.NoTimestamp;
+        byte[] large = [];
+        using FileUse shared = segment.UseFile();
+        int position = segment.Indexes.Offsets.Lookup(from - segment.BaseOffset);
+        var scanner = new BatchScanner(shared.File, new byte[ScanBuffer], position, segment.Size);
+        while (scanner.MoveNext())
+        {
+            RecordBatch batch = scanner.Current;
+            if (batch.BaseOffset >= from && batch.BaseOffset < end)
+            {
+                largest = Math.Max(largest, batch.MaxTimestamp);
+            }
+            else if (batch.BaseOffset < from && batch.LastOffset >= from)
+            {
+                RecordReader records =
+                    new RecordScratch().Read(scanner.ReadWhole(ref large), services.Codecs, DecompressionLimit.Off);
+                while (records.MoveNext())
+                {
+                    largest = records.Offset >= from ? Math.Max(largest, records.Timestamp) : largest;
+                }
+            }
+        }
+
+        return largest;
     }
 
     private static int Count(Segment segment, in BatchPosition first, int end, int maxBytes, bool atLeastOneBatch)

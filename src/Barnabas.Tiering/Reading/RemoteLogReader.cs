@@ -8,6 +8,7 @@ namespace Barnabas.Tiering;
 public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments, PartitionLog log)
 {
     private const int SearchBytes = 64 * 1024;
+    private const int ScanBytes = 1024 * 1024;
 
     /// <summary>At least one batch, from one segment; null if there is none below the limit.</summary>
     public RemoteBatches? Read(Offset from, Offset limit, int maxBytes, bool needsAborted)
@@ -42,16 +43,22 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
         // The local log first: what it deletes meanwhile is then searched remotely.
         TimestampOffset local = log.FindOffsetByTimestamp(timestamp);
         (Offset start, Offset end) = (log.LogStartOffset, log.FirstSegmentBase);
-        if (timestamp == SearchedTimestamp.Max)
+        if (local.Error != ErrorCode.None || timestamp != SearchedTimestamp.Max)
         {
-            long remote = Visit(start, end, static piece => piece.Segment.MaxTimestamp)
-                .Select(static visited => visited.Result).DefaultIfEmpty().Max();
-            timestamp = Math.Max(local.Timestamp, remote);
+            return local.Error != ErrorCode.None ? local : Find(timestamp) ?? local;
         }
 
-        return local.Error != ErrorCode.None ? local
-            : Visit(start, end, piece => Search(piece, timestamp, codecs))
-                .FirstOrDefault(static visited => visited.Result is not null)?.Result ?? local;
+        // The record with the largest timestamp of a segment may have been deleted, or lost in an unclean election.
+        long listed = Largest(static piece => piece.Segment.MaxTimestamp);
+        return Find(listed)
+            ?? (listed > local.Timestamp ? Find(Largest(piece => ReadMax(piece, codecs))) : null)
+            ?? local;
+
+        long Largest(Func<RemotePiece, long> ofPiece) =>
+            Visit(start, end, ofPiece).Select(static visited => visited.Result).Append(local.Timestamp).Append(0).Max();
+
+        TimestampOffset? Find(long least) => Visit(start, end, piece => Search(piece, least, codecs))
+            .FirstOrDefault(static visited => visited.Result is not null)?.Result;
     }
 
     private static StoreException LocalFailure(string why) =>
@@ -90,6 +97,40 @@ public sealed class RemoteLogReader(ISegmentStore store, RemoteSegments segments
         }
 
         return null;
+    }
+
+    /// <summary>The largest timestamp of a piece. Only a part of a segment has to be read for that.</summary>
+    private long ReadMax(RemotePiece piece, CompressionCodecs codecs)
+    {
+        if ((piece.From, piece.End) == (piece.Segment.Start, piece.Segment.End))
+        {
+            return piece.Segment.MaxTimestamp;
+        }
+
+        long largest = RecordBatch.NoTimestamp;
+        using RemoteSegmentReader reader = Open(piece);
+        for (Offset from = piece.From; from < piece.End;)
+        {
+            using RemoteBatches? read = reader.ReadBatches(from, piece.End, ScanBytes);
+            foreach (RecordBatch batch in new RecordBatchIterator(read is null ? [] : read.Bytes))
+            {
+                if (batch.BaseOffset >= piece.From)
+                {
+                    largest = Math.Max(largest, batch.MaxTimestamp);
+                    continue;
+                }
+
+                RecordReader records = new RecordScratch().Read(batch, codecs, DecompressionLimit.Off);
+                while (records.MoveNext())
+                {
+                    largest = records.Offset >= piece.From ? Math.Max(largest, records.Timestamp) : largest;
+                }
+            }
+
+            from = read?.End ?? piece.End;
+        }
+
+        return largest;
     }
 
     /// <summary>A marker may be in any later segment, remote or local.</summary>

@@ -1,6 +1,7 @@
 using Barnabas.Broker;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Records;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -24,6 +25,64 @@ public sealed class RemoteReadTests
         long[] searched = [-2, -3, -4, -5, -6, 0, now - 800, now];
         Assert.Equal([0, 4, 9, 11, 12, 0, 4, -1], searched.Select(timestamp => rig.List(timestamp)));
         Assert.Equal(TieredRig.Range(0, 14), rig.ReadAll());
+    }
+
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public void The_largest_timestamp_is_not_that_of_a_deleted_record(string isTiered)
+    {
+        TieredRig rig = new("", 1, ("remote.storage.enable", isTiered));
+        long now = rig.Nodes.Time.UnixMilliseconds;
+        RecordBatchBuilder batch = new(SimulatedBroker.Codecs, 4096);
+        batch.Reset(new());
+        Array.ForEach([10, 40, 20], age => batch.TryAppend(now - age, (byte[]?)null, new byte[1], []));
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000, TopicData = [new() { Name = "t" }] };
+        request.TopicData[0].PartitionData = [new() { Records = batch.Build() }];
+        rig.Nodes.Ask<ProduceResponse>(2, request, 9);
+        Array.ForEach([50, 30, 70, 60, 80, 90], age => rig.Produce(1, timestamp: now - age));
+        rig.Pass(5);
+        Assert.Equal(isTiered == "true", rig.Log(2).SizeInBytes == 0);
+
+        foreach ((long start, long largest) in new[] { (0, 0), (1, 2), (3, 4), (5, 6), (7, 7), (9, -1) })
+        {
+            rig.Log(2).AdvanceLogStartOffset(new(start));
+            Assert.Equal(largest, rig.List(-3));
+        }
+    }
+
+    [Fact]
+    public void Dead_letters_that_wait_for_a_remote_read_are_no_problem()
+    {
+        TieredRig rig = new("share.coordinator.state.topic.num.partitions=1");
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Nodes.Create("__consumer_offsets", [1], SimulatedBroker.OffsetsPartitions);
+        rig.Nodes.Create("dlq.t", [1], 1, ("errors.deadletterqueue.group.enable", "true"));
+        IncrementalAlterConfigsRequest group = new() { Resources = [new() { ResourceType = 32, ResourceName = "g" }] };
+        group.Resources[0].Configs =
+        [
+            new() { Name = "share.auto.offset.reset", Value = "earliest" },
+            new() { Name = "errors.deadletterqueue.topic.name", Value = "dlq.t" },
+            new() { Name = "errors.deadletterqueue.copy.record.enable", Value = "true" },
+        ];
+        Assert.Equal(0, rig.Nodes.Ask<IncrementalAlterConfigsResponse>(1, group, 1).Responses[0].ErrorCode);
+        ShareGroupHeartbeatRequest join = new() { GroupId = "g", MemberId = "m", SubscribedTopicNames = ["t"] };
+        Assert.Equal(0, rig.Nodes.Ask<ShareGroupHeartbeatResponse>(1, join, 1).ErrorCode);
+        rig.Pass(3);
+        (string member, Uuid topic) = ($"{new Uuid(1, 1)}", rig.Log(2).Identity.TopicId);
+        ShareFetchRequest fetch = new() { GroupId = "g", MemberId = member, MaxWaitMs = 10_000, MinBytes = 1 };
+        (fetch.MaxRecords, fetch.BatchSize, fetch.Topics) = (9, 9, [new() { TopicId = topic, Partitions = [new()] }]);
+        Assert.NotEmpty(rig.Nodes.Ask<ShareFetchResponse>(2, fetch, 1).Responses[0].Partitions[0].AcquiredRecords);
+        rig.Pass(5);
+
+        ShareAcknowledgeRequest reject = new() { GroupId = "g", MemberId = member, ShareSessionEpoch = 1 };
+        reject.Topics.Add(new() { TopicId = topic, Partitions = [new()] });
+        reject.Topics[0].Partitions[0].AcknowledgementBatches.Add(new() { LastOffset = 2, AcknowledgeTypes = [3] });
+        Assert.Equal(0, rig.Nodes.Ask<ShareAcknowledgeResponse>(2, reject, 1).ErrorCode);
+
+        rig.Await(() => rig.Nodes[1].Gauges.Find(new("dlq.t", 0))!.Log.LogEndOffset.Value == 3);
+        Assert.False(rig.Nodes.HasSaid(2, "wait for the dead-letter topic"), rig.Nodes.ToString());
     }
 
     /// <summary>apache/kafka#20045, #20088</summary>
