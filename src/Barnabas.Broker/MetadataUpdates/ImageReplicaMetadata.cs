@@ -54,6 +54,7 @@ internal sealed class ImageReplicaMetadata(
             // Brokers need their own topics on their disks; Apache Kafka ignores the setting for them, too.
             bool staysLocal = InternalTopics.Contains(topic) || topic == RemoteLogRecords.Topic;
             LogConfig config = LogConfigs.From(staysLocal ? settings with { Tiering = null } : settings);
+            config = topic == RemoteLogRecords.Topic ? KeepingAll(config) : config;
             // One object for all topics without settings of their own.
             _lastConfig = config == _lastConfig ? _lastConfig : config;
             _lastTopic = new TopicInForce(topic, settings, _lastConfig, lacksStore);
@@ -61,4 +62,13 @@ internal sealed class ImageReplicaMetadata(
 
         return _lastTopic!;
     }
+
+    /// <summary>A remote segment cannot be found without its records, which have no keys.</summary>
+    private static LogConfig KeepingAll(LogConfig config) => config with
+    {
+        RetentionMs = -1,
+        RetentionBytes = -1,
+        IsPolicyUnknown = false,
+        Append = config.Append with { IsCompacted = false, RequiresKeys = false },
+    };
 }

@@ -1,3 +1,4 @@
+using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
@@ -31,6 +32,7 @@ internal sealed class RemoteMetadataTopic(
     private readonly RecordScratch _scratch = new();
     private Uuid _topicId;
     private bool _isCreating;
+    private bool _isLimited;
     private string? _topicProblem;
 
     /// <summary>The partitions that have remote segments, in no particular order.</summary>
@@ -47,6 +49,9 @@ internal sealed class RemoteMetadataTopic(
     public string? FindProblem() => _partitions.Select(ProblemIn).OfType<string>().FirstOrDefault();
 
     public string? ProblemOf(TopicIdPartition id) => ProblemIn(PartitionOf(id));
+
+    /// <summary>How far the metadata of a partition are read.</summary>
+    public long? PositionOf(TopicIdPartition id) => PartitionOf(id).Position;
 
     /// <summary>False if segments of a partition may be listed elsewhere, because the topic has grown.</summary>
     public bool FindsAllOf(TopicIdPartition id) =>
@@ -72,6 +77,7 @@ internal sealed class RemoteMetadataTopic(
                 + "number with which the topic was created: with another, remote segments are not found");
         }
 
+        ReportLimits(topic);
         if (id != _topicId)
         {
             (_topicId, _topicProblem) = (id, null);
@@ -306,6 +312,22 @@ internal sealed class RemoteMetadataTopic(
             {
                 OnTopicProblem($"{Name} cannot be created: {result.ErrorMessage ?? ErrorOf(result.ErrorCode)}");
             }
+        }
+    }
+
+    private void ReportLimits(TopicImage? topic)
+    {
+        bool wasLimited = _isLimited;
+        _isLimited = topic is not null
+            && context.Configs.TopicSettings(context.Cluster.Image, Name) is var settings
+            && (settings.Retention is not null || settings.RetentionBytes is not null
+                || settings.CleanupPolicies.HasFlag(CleanupPolicies.Compact));
+        if (_isLimited && !wasLimited)
+        {
+            context.Events.ClusterImpaired(
+                $"The retention or compaction that is set for {Name} is ignored, because remote records would become "
+                + "unreadable. Apache Kafka would apply it: set retention.ms=-1, retention.bytes=-1 and "
+                + "cleanup.policy=delete");
         }
     }
 

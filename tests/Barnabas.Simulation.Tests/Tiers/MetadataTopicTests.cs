@@ -32,6 +32,29 @@ public sealed class MetadataTopicTests
         }
     }
 
+    [Theory]
+    [InlineData("retention.ms", "1")]
+    [InlineData("retention.bytes", "0")]
+    [InlineData("cleanup.policy", "compact")]
+    public void Retention_and_compaction_do_not_apply_to_it(string key, string value)
+    {
+        TieredRig rig = new();
+        rig.Produce(6);
+        rig.AwaitTiered();
+        IncrementalAlterConfigsRequest limit = new() { Resources = [new() { ResourceType = 2, ResourceName = Topic }] };
+        limit.Resources[0].Configs.Add(new() { Name = key, Value = value });
+        Assert.Equal(0, rig.Nodes.Ask<IncrementalAlterConfigsResponse>(1, limit, 1).Responses[0].ErrorCode);
+        rig.Pass(5);
+        rig.Nodes.Kill(2, 3);
+        rig.Nodes.Run(2, 3);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.Produce(3);
+        rig.AwaitTiered();
+
+        Assert.Equal(TieredRig.Range(0, 9), rig.ReadAll());
+        Assert.True(rig.Nodes.HasSaid(1, $"{Topic} is ignored"));
+    }
+
     [Fact]
     public void A_finished_upload_without_objects_does_not_hide_another_copy()
     {
