@@ -16,7 +16,19 @@ internal sealed class DiscardedLogs(
     /// <summary>After this time the leader of the metadata helps the last leader, which may be down.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
+    /// <summary>A record that starts a deletion may be written and read back this late.</summary>
+    private static readonly TimeSpan RecordDelayMax = TimeSpan.FromSeconds(30);
+
     private Dictionary<TopicIdPartition, Watch> _watched = [];
+
+    /// <summary>
+    /// True while segments that are still listed may be about to be deleted. If remote storage is on again by now, they
+    /// must not count as copies. A record whose write has failed may still be committed, until a later one is read.
+    /// </summary>
+    public bool MayDelete(TopicIdPartition id) =>
+        _watched.GetValueOrDefault(id) is { Discarded: { } last } watch
+        && (context.Now - last.Time < RecordDelayMax
+            || (watch.Deleter?.Problem is not null && metadata.PositionOf(id) <= last.Position));
 
     public void Run()
     {
@@ -29,6 +41,7 @@ internal sealed class DiscardedLogs(
             log.Trim();
             if (FindDiscarded(image, log, watch) is { } discarded)
             {
+                watch.Discarded = (context.Now, metadata.PositionOf(log.Partition));
                 watch.Deleter ??= new(context, metadata, workers, new(log.Topic, log.Partition.Partition));
                 watch.Deleter.Run(log, discarded);
             }
@@ -69,6 +82,9 @@ internal sealed class DiscardedLogs(
         public BrokerId? Leader { get; set; }
 
         public MonotonicTime SeenAt { get; set; }
+
+        /// <summary>When its segments were last found to be discarded, and how far the metadata were read.</summary>
+        public (MonotonicTime Time, long? Position)? Discarded { get; set; }
 
         public SegmentDeleter? Deleter { get; set; }
     }

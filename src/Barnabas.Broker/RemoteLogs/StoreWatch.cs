@@ -30,6 +30,13 @@ internal sealed class StoreWatch
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>See <see cref="HiddenRecords"/>. From any thread.</summary>
+    public NodeReason[] Hidden
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
+
     public void Start()
     {
         // Apart, because a probe of a network file system can hang for ever.
@@ -45,7 +52,9 @@ internal sealed class StoreWatch
 
     /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
     public IEnumerable<NodeReason> Find(ReasonQuery query) =>
-        query.Group is null && Current() is { } reason ? [reason with { Count = _secondsLeft }] : [];
+        query.Group is not null ? []
+        : Current() is { } reason ? [reason with { Count = _secondsLeft }, .. Hidden]
+        : Hidden;
 
     private static string StateOf(StoreCall call) => call switch
     {

@@ -129,6 +129,7 @@ public sealed class TieredStorage
         {
             leader.Copier.Run();
             leader.Expiry.Run();
+            leader.Hidden.Run();
             if (!leader.Leadership.IsCurrent)
             {
                 _leaders.Remove(leader.Leadership.Partition);
@@ -138,6 +139,7 @@ public sealed class TieredStorage
         _discarded.Run();
         Backup?.Run();
         Watch.Doubt = FindDoubt();
+        Watch.Hidden = [.. _leaders.Values.Select(static leader => leader.Hidden.Reason).OfType<NodeReason>()];
         _figures = [.. _leaders.Values.Select(FiguresOf)];
         Counters.Keep(topic => _topics.TryFind(topic, out _));
         _context.Mailbox.Arm(_timer, new(Math.Clamp(_context.TaskInterval.Ticks, RoundMin.Ticks, RoundMax.Ticks)));
@@ -149,7 +151,11 @@ public sealed class TieredStorage
         PartitionLog log = partition.Log;
         RemoteLineage? lineage = leadership.Segments is { } segments ? RemoteLineage.Of(segments, log) : null;
         log.Local.SetCopied(lineage?.CopiedFrom(log.Local.Start));
-        if (lineage is not null)
+        if (_discarded.MayDelete(leadership.Id))
+        {
+            log.Local.SetVerified(null);
+        }
+        else if (lineage is not null)
         {
             _verifiers[partition].Run(log, lineage);
         }
@@ -170,7 +176,8 @@ public sealed class TieredStorage
             _leaders[partition] = new(
                 leadership,
                 new SegmentCopier(_context, _metadata, _copiers, leadership),
-                new RemoteExpiry(_context, new(_context, _metadata, _deleters, partition.Id), leadership));
+                new RemoteExpiry(_context, new(_context, _metadata, _deleters, partition.Id), leadership),
+                new HiddenRecords(_context, _checkers, leadership));
         }
     }
 
@@ -204,5 +211,6 @@ public sealed class TieredStorage
         static long Percent(long size, long limit) => limit > 0 ? 100 * size / limit : 0;
     }
 
-    private sealed record Leader(TieredLeadership Leadership, SegmentCopier Copier, RemoteExpiry Expiry);
+    private sealed record Leader(
+        TieredLeadership Leadership, SegmentCopier Copier, RemoteExpiry Expiry, HiddenRecords Hidden);
 }

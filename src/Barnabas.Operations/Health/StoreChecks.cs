@@ -7,11 +7,49 @@ internal static class StoreChecks
 {
     private static readonly TimeSpan Urgent = TimeSpan.FromHours(1);
 
-    public static IEnumerable<HealthFinding> Of(ClusterStatus cluster) => Describe(Reasons(cluster));
+    public static IEnumerable<HealthFinding> Of(ClusterStatus cluster) =>
+        [.. Describe(Reasons(cluster)), .. DescribeHidden([.. Hidden(cluster)])];
 
     /// <summary>Only if one of the topics that were read is tiered.</summary>
     public static IEnumerable<HealthFinding> OfTopics(ClusterStatus cluster) =>
-        cluster.Topics.Any(static topic => topic.RemoteBytes is not null) ? Of(cluster) : [];
+        cluster.Topics.Any(static topic => topic.RemoteBytes is not null)
+            ? Describe(Reasons(cluster)).Concat(DescribeHidden(
+                [.. Hidden(cluster).Where(reason => cluster.Topics.Any(topic => topic.Name == reason.OtherTopic))]))
+            : [];
+
+    private static IEnumerable<ReportedReason> Hidden(ClusterStatus cluster) => cluster.Brokers
+        .SelectMany(static broker => broker.Reasons)
+        .Where(static reason => reason.Code == ReasonCodes.RemoteRecordsHidden)
+        .OrderBy(static reason => reason.Text, StringComparer.Ordinal);
+
+    private static IEnumerable<HealthFinding> DescribeHidden(ReportedReason[] reasons)
+    {
+        if (reasons.Length == 0)
+        {
+            yield break;
+        }
+
+        string[] partitions = [.. reasons.Select(static reason => reason.Text).Distinct()];
+        int[] nodes = [.. reasons.Select(static reason => reason.Reporter).Distinct().Order()];
+        Remedy remedy = new(
+            RemedyKind.CheckRemoteStore,
+            "Copy the segments that you need from the store, before the log start passes them. Then accept the loss; "
+            + "the log of each leader names the object")
+        {
+            Nodes = nodes,
+        };
+        yield return HealthFinding.Of(
+            Severity.Warning,
+            "remote-records-hidden",
+            $"The remote store has records that consumers of {Wording.Names(partitions)} cannot read",
+            reasons[0].Detail ?? "the offsets are in the broker's log",
+            remedy) with
+        {
+            Nodes = nodes,
+            Partitions = [.. partitions.Take(HealthFinding.PartitionsMax)],
+            PartitionCount = partitions.Length,
+        };
+    }
 
     private static IEnumerable<ReportedReason> Reasons(ClusterStatus cluster) => cluster.Brokers
         .SelectMany(static broker => broker.Reasons)

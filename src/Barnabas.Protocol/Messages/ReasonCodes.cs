@@ -50,6 +50,9 @@ public static class ReasonCodes
     /// <summary>The text is a state, such as "unavailable". The count is the seconds until a disk is full.</summary>
     public const string RemoteStoreFailing = "remote-store-failing";
 
+    /// <summary>The leader's log lacks records that were uploaded. The text is the name of the partition.</summary>
+    public const string RemoteRecordsHidden = "remote-records-hidden";
+
     public const string ZooKeeperSilent = "zookeeper-silent";
 
     /// <summary>

@@ -77,6 +77,14 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
         return range;
     }
 
+    /// <summary>
+    /// The pieces from an offset on that earlier leaders have uploaded and that the log lacks. Only committed records
+    /// are uploaded, so the log has lost them.
+    /// </summary>
+    public IEnumerable<RemotePiece> FindLost(Offset offset, LeaderEpoch current) => segments.After(offset)
+        .Where(segment => segment.LastEpoch < current && SharedEnd(segment) < segment.End)
+        .Select(segment => new RemotePiece(segment, Offset.Max(offset, SharedEnd(segment)), segment.End));
+
     /// <summary>The epochs of remote records that precede those of the log, whose epoch file was rebuilt.</summary>
     public EpochEntry[] FindEarlierEpochs(Offset logStart)
     {

@@ -157,6 +157,40 @@ public sealed class RemoteRetentionTests
         Assert.Equal(TieredRig.Range(6, 12), rig.ReadAll());
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(45)]
+    public void A_late_deletion_loses_no_local_record_if_tiering_is_on_again(int seconds)
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
+        AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [2] }] });
+        move.Topics.Add(new()
+        {
+            Name = "__remote_log_metadata",
+            Partitions = [new() { Replicas = [1, 3] }, new() { PartitionIndex = 1, Replicas = [1, 3] }],
+        });
+        Assert.Equal(0, rig.Nodes.Ask<AlterPartitionReassignmentsResponse>(1, move, 0).ErrorCode);
+        rig.Pass(5);
+        IncrementalAlterConfigsRequest strict = new() { Resources = [new() { ResourceType = 2 }] };
+        strict.Resources[0].ResourceName = "__remote_log_metadata";
+        strict.Resources[0].Configs.Add(new() { Name = "min.insync.replicas", Value = "2" });
+        Assert.Equal(0, rig.Nodes.Ask<IncrementalAlterConfigsResponse>(1, strict, 1).Responses[0].ErrorCode);
+        rig.Produce(7);
+        rig.Await(() => rig.Log(2).Local.VerifiedEnd.Value == 6);
+
+        // The records that start the deletion are not committed without this follower.
+        rig.Nodes[3].Node.Pause();
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Alter("remote.storage.enable=true local.retention.ms=1");
+        rig.Pass(seconds);
+        rig.Nodes[3].Node.Resume();
+        rig.Pass(10);
+        rig.AwaitTiered();
+
+        Assert.Equal(TieredRig.Range(0, 7), rig.ReadAll());
+    }
+
     [Fact]
     public void A_copy_waits_for_its_lag()
     {
