@@ -23,12 +23,13 @@ internal sealed class DiscardedLogs(
 
     /// <summary>
     /// True while segments that are still listed may be about to be deleted. If remote storage is on again by now, they
-    /// must not count as copies. A record whose write has failed may still be committed, until a later one is read.
+    /// must not count as copies. A record whose write has failed, or that another broker may have written, can still be
+    /// committed until a later one is read.
     /// </summary>
     public bool MayDelete(TopicIdPartition id) =>
-        _watched.GetValueOrDefault(id) is { Discarded: { } last } watch
+        _watched.GetValueOrDefault(id) is { TurnedOff: { } last } watch
         && (context.Now - last.Time < RecordDelayMax
-            || (watch.Deleter?.Problem is not null && metadata.PositionOf(id) <= last.Position));
+            || ((watch.HasFollowed || watch.Deleter?.Problem is not null) && metadata.PositionOf(id) <= last.Position));
 
     public void Run()
     {
@@ -41,7 +42,6 @@ internal sealed class DiscardedLogs(
             log.Trim();
             if (FindDiscarded(image, log, watch) is { } discarded)
             {
-                watch.Discarded = (context.Now, metadata.PositionOf(log.Partition));
                 watch.Deleter ??= new(context, metadata, workers, new(log.Topic, log.Partition.Partition));
                 watch.Deleter.Run(log, discarded);
             }
@@ -55,7 +55,14 @@ internal sealed class DiscardedLogs(
         if (image.FindPartition(log.Partition) is { } state)
         {
             (watch.Leader, watch.SeenAt) = (state.Leader, context.Now);
-            return state.Leader == context.Cluster.Self && IsTurnedOff(image, log)
+            if (!IsTurnedOff(image, log))
+            {
+                return null;
+            }
+
+            watch.TurnedOff = (context.Now, metadata.PositionOf(log.Partition));
+            watch.HasFollowed |= state.Leader != context.Cluster.Self;
+            return state.Leader == context.Cluster.Self
                 ? log.Finished.Concat(log.Unfinished).Where(segment => segment.LastEpoch <= state.LeaderEpoch)
                 : null;
         }
@@ -83,8 +90,11 @@ internal sealed class DiscardedLogs(
 
         public MonotonicTime SeenAt { get; set; }
 
-        /// <summary>When its segments were last found to be discarded, and how far the metadata were read.</summary>
-        public (MonotonicTime Time, long? Position)? Discarded { get; set; }
+        /// <summary>When remote storage was last found to be off, and how far the metadata were read.</summary>
+        public (MonotonicTime Time, long? Position)? TurnedOff { get; set; }
+
+        /// <summary>True if another broker has led while remote storage was off.</summary>
+        public bool HasFollowed { get; set; }
 
         public SegmentDeleter? Deleter { get; set; }
     }

@@ -164,7 +164,7 @@ public sealed class RemoteRetentionTests
     {
         TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
         AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
-        move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [2] }] });
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [2, 1] }] });
         move.Topics.Add(new()
         {
             Name = "__remote_log_metadata",
@@ -184,6 +184,7 @@ public sealed class RemoteRetentionTests
         rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
         rig.Alter("remote.storage.enable=true local.retention.ms=1");
         rig.Pass(seconds);
+        Assert.All([1, 2], node => Assert.Equal(0, rig.Log(node).Local.Start.Value));
         rig.Nodes[3].Node.Resume();
         rig.Pass(10);
         rig.AwaitTiered();
