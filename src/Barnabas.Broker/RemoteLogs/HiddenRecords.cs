@@ -18,6 +18,9 @@ internal sealed class HiddenRecords(TieringContext context, RemoteWorkers worker
     /// <summary>Null if there are none.</summary>
     public NodeReason? Reason { get; private set; }
 
+    /// <summary>Names offsets before the local log at which consumers are stuck; null if there are none.</summary>
+    public string? Hole { get; private set; }
+
     public void Run()
     {
         if (context.Now < _due || leadership is not { IsCurrent: true, Segments: { } segments })
@@ -27,7 +30,12 @@ internal sealed class HiddenRecords(TieringContext context, RemoteWorkers worker
 
         PartitionLog log = leadership.Partition.Log;
         // The start last, because the epochs before it are removed when it rises.
-        RemotePiece[] lost = [.. RemoteLineage.Of(segments, log).FindLost(log.LogStartOffset, leadership.Epoch)];
+        (Offset local, RemoteLineage lineage) = (log.FirstSegmentBase, RemoteLineage.Of(segments, log));
+        Hole = lineage.FindHole(log.LogStartOffset, local) is var (from, end)
+            ? $"neither its leader nor a remote segment has the offsets {from} to {end.Value - 1}. First let each "
+                + "other replica lead: one that still has them uploads them"
+            : null;
+        RemotePiece[] lost = [.. lineage.FindLost(log.LogStartOffset, leadership.Epoch)];
         string? marker = lost.Length == 0 ? null : MarkerOf(lost);
         if (marker is null || marker == _accepted)
         {

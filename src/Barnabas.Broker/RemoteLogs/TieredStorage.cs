@@ -185,6 +185,8 @@ public sealed class TieredStorage
         _guard.Problem is { } problem ? new("unconfirmed", problem, Topic: null, TimeSpan.Zero)
         : _verifiers.FirstOrDefault(static pair => pair.Value.Problem is not null) is ({ } partition, var verifier)
             ? new("missing segments", $"{partition.Id}: {verifier.Problem}", partition.Id.Topic, StoreWatch.Interval)
+        : _leaders.FirstOrDefault(static pair => pair.Value.Hidden.Hole is not null) is ({ } led, var leader)
+            ? new("missing segments", $"{led.Id}: {leader.Hidden.Hole}", led.Id.Topic, StoreWatch.Interval)
         : null;
 
     private RemoteLogFigures FiguresOf(Leader leader)

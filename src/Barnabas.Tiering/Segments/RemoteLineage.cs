@@ -85,6 +85,29 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
         .Where(segment => segment.LastEpoch < current && SharedEnd(segment) < segment.End)
         .Select(segment => new RemotePiece(segment, Offset.Max(offset, SharedEnd(segment)), segment.End));
 
+    /// <summary>The first offsets of a range that no segment has, although one has earlier offsets of it.</summary>
+    public (Offset From, Offset End)? FindHole(Offset offset, Offset end)
+    {
+        if (Find(offset)?.End is not { } covered)
+        {
+            return null;
+        }
+
+        // One pass settles the usual case, without a search for each piece.
+        foreach (RemoteSegment segment in segments.After(covered))
+        {
+            covered = segment.Start <= covered ? Offset.Max(covered, SharedEnd(segment)) : covered;
+        }
+
+        RemotePiece? next = Find(covered);
+        for (; next?.From == covered; next = Find(covered))
+        {
+            covered = next.End;
+        }
+
+        return covered < end ? (covered, Offset.Min(next?.From ?? end, end)) : null;
+    }
+
     /// <summary>The epochs of remote records that precede those of the log, whose epoch file was rebuilt.</summary>
     public EpochEntry[] FindEarlierEpochs(Offset logStart)
     {

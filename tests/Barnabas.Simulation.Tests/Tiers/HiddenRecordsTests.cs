@@ -67,7 +67,45 @@ public sealed class HiddenRecordsTests
         Assert.False(rig.Nodes.HasSaid(2, "lost uploaded") || rig.Nodes.HasSaid(3, "lost uploaded"));
     }
 
-    private static IEnumerable<string?> Reports(TieredRig rig) => rig.Nodes
-        .Ask<DescribeClusterResponse>(rig.Leader, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
-        .Where(static reason => reason.Code == ReasonCodes.RemoteRecordsHidden).Select(static reason => reason.Detail);
+    [Fact]
+    public void Offsets_in_neither_tier_of_the_leader_are_reported_until_another_replica_uploads_them()
+    {
+        TieredRig rig = new("follower.fetch.last.tiered.offset.enable=true", 1, ("local.retention.ms", "-2"));
+        rig.Nodes.Kill(3);
+        rig.Produce(13);
+        rig.Await(() => rig.RemoteSegments == 4);
+        rig.Pass(2);
+        rig.Log(2).AdvanceLogStartOffset(new(1));
+        rig.Nodes.Run(3);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.Pass(2);
+        rig.Nodes.Kill(3);
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Await(() => rig.RemoteSegments == 0);
+        rig.Alter("remote.storage.enable=true remote.copy.lag.ms=-1 remote.copy.lag.bytes=700");
+        rig.Nodes.Run(3);
+        rig.Await(() => rig.State.Isr.Length == 2 && rig.RemoteSegments == 1);
+        rig.Pass(15);
+        Assert.Empty(Reports(rig, ReasonCodes.RemoteStoreFailing));
+
+        rig.FailOver();
+        rig.Alter("remote.copy.lag.ms=0");
+        rig.Pass(15);
+        Assert.Contains("the offsets 3 to 11", Assert.Single(Reports(rig, ReasonCodes.RemoteStoreFailing)));
+
+        rig.Nodes.Run(2);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.FailOver();
+        rig.Await(() => rig.RemoteSegments == 4);
+        rig.Nodes.Run(3);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.FailOver();
+        rig.Pass(15);
+        Assert.Empty(Reports(rig, ReasonCodes.RemoteStoreFailing));
+        Assert.Equal(TieredRig.Range(1, 13), rig.ReadAll());
+    }
+
+    private static IEnumerable<string?> Reports(TieredRig rig, string code = ReasonCodes.RemoteRecordsHidden) =>
+        rig.Nodes.Ask<DescribeClusterResponse>(rig.Leader, new DescribeClusterRequest { IncludeReasons = true }, 2)
+            .Reasons.Where(reason => reason.Code == code).Select(static reason => reason.Detail);
 }
