@@ -148,6 +148,11 @@ internal sealed class FollowerBootstrap(
             {
                 next(new Offset(found.Offset));
             }
+            else if (result.Response?.Topics is
+                [{ Partitions: [{ ErrorCode: (short)ErrorCode.TopicAuthorizationFailed }] }])
+            {
+                Fail("its leader refuses this broker, which needs Describe on the topic");
+            }
             else
             {
                 done(ErrorCode.NotLeaderOrFollower);

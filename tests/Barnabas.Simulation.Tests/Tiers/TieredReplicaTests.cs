@@ -213,6 +213,37 @@ public sealed class TieredReplicaTests
     }
 
     [Fact]
+    public void A_follower_that_may_not_describe_the_topic_says_so()
+    {
+        TieredRig rig = new("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
+            + "allow.everyone.if.no.acl.found=true");
+        rig.Nodes.Kill(3);
+        rig.Produce(6);
+        rig.AwaitTiered();
+        AllowDescribe("User:application");
+        rig.Nodes.Run(3);
+        rig.Await(() => rig.Nodes.HasSaid(3, "needs Describe on the topic"));
+
+        AllowDescribe("User:*");
+        rig.Await(() => rig.State.Isr.Length == 2);
+
+        void AllowDescribe(string principal)
+        {
+            CreateAclsRequest request = new();
+            request.Creations.Add(new()
+            {
+                ResourceType = 2,
+                ResourceName = "t",
+                Principal = principal,
+                Host = "*",
+                Operation = 8,
+                PermissionType = 3,
+            });
+            Assert.Equal(0, rig.Nodes.Ask<CreateAclsResponse>(1, request, 3).Results[0].ErrorCode);
+        }
+    }
+
+    [Fact]
     public void A_damaged_segment_does_not_replace_the_copy_of_the_follower()
     {
         TieredRig rig = new();
