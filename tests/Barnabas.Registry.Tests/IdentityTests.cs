@@ -61,6 +61,30 @@ public class IdentityTests
         Assert.Equal(guid, Post("j", $"{Json}'id':1,'version':1,").Field("guid"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_import_with_another_GUID_for_a_version_is_refused(bool isDeleted)
+    {
+        string guid = Post("a").Field("guid");
+        if (isDeleted)
+        {
+            _registry.Ok("DELETE /subjects/a");
+        }
+
+        _registry.Ok("PUT /mode?force=true", "{'mode':'IMPORT'}");
+        string other = Body(Both, $"'id':1,'version':1,'guid':'{Guid.AllBitsSet}',");
+        Assert.Contains(guid, _registry.Refuses(42205, "POST /subjects/a/versions", other));
+        Assert.Equal(guid, Post("a", $"'id':1,'version':1,'guid':'{guid}',").Field("guid"));
+    }
+
+    [Fact]
+    public void An_import_with_a_malformed_GUID_is_refused()
+    {
+        _registry.Ok("PUT /mode", "{'mode':'IMPORT'}");
+        Assert.Contains("UUID", _registry.Refuses(400, "POST /subjects/a/versions", Body(Both, "'id':1,'guid':'x',")));
+    }
+
     [Fact]
     public void A_duplicate_id_keeps_its_meaning_in_each_subject()
     {

@@ -33,6 +33,15 @@ public class MalformedRecordTests
         Assert.Equal(("8", "2"), (response.Field("id"), response.Field("version")));
     }
 
+    [Theory]
+    [InlineData("order-1", "{'id':2147483647}")]
+    [InlineData("{'id':1}", "{'id':7,'subject':'a'}")]
+    public void A_stray_record_of_an_application_reserves_nothing(string key, string value)
+    {
+        _registry.Append(key, value);
+        Assert.Equal("1", _registry.Register("a", "'int'"));
+    }
+
     [Fact]
     public void Its_id_is_reserved_in_its_own_context()
     {

@@ -18,6 +18,11 @@ internal sealed class Registration(ApiCall call, Subject subject)
         if (_candidate.FindIn(live.FindAll(stored =>
             (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version)) is { } existing)
         {
+            if (imports && _id.HasValue)
+            {
+                KeptGuid(existing);
+            }
+
             return Decision.Respond(InSentForm(call.Describe(existing)));
         }
 
@@ -113,12 +118,25 @@ internal sealed class Registration(ApiCall call, Subject subject)
             throw NotPermitted($"The id or the version is that of {SkippedRecord.Advice}");
         }
 
-        // Records may name a soft-deleted version by its GUID, so that stays.
-        return Store(key.Version, id, content, taken?.ReadGuid() ?? ImportedGuid(content));
+        return Store(key.Version, id, content, taken is null ? ImportedGuid(content) : KeptGuid(taken));
+    }
+
+    private Guid? SentGuid() =>
+        call.Body.Text("guid") is not { Length: > 0 } text ? null
+        : Guid.TryParse(text, out Guid guid) ? guid
+        : throw new RegistryException(RegistryError.BadRequest, "\"guid\" must be a UUID.");
+
+    /// <summary>Records may name the version by its GUID or by the sent one, but it can have only one.</summary>
+    private Guid KeptGuid(SchemaVersion version)
+    {
+        Guid own = version.ReadGuid();
+        return SentGuid() is { } sent && sent != own
+            ? throw NotPermitted($"There is a {version.Key} already, with the GUID {own} instead of {sent}.")
+            : own;
     }
 
     private Guid ImportedGuid(SchemaContent content) =>
-        !Guid.TryParse(call.Body.Text("guid"), out Guid guid) ? FirstFree(content.ComputeGuid(), content)
+        SentGuid() is not { } guid ? FirstFree(content.ComputeGuid(), content)
         : IsFreeOrSame(guid, content) ? guid
         : throw NotPermitted($"The GUID {guid} belongs to another schema.");
 

@@ -15,7 +15,10 @@ internal sealed record SkippedRecord(VersionKey? Key, int Id)
     public static SkippedRecord Guess(byte[] key, byte[] value)
     {
         (ILookup<string, string> inKey, ILookup<string, string> inValue) = (MembersOf(key), MembersOf(value));
-        if (inKey["keytype"].Any(static type => type is RegistryRecord.ConfigType or RegistryRecord.ModeType
+        // The id in a stray record of an application could use up all ids.
+        bool isStray = !(inKey.Contains("keytype") || inKey.Contains("subject") || inValue.Contains("schema")
+            || (inValue.Contains("subject") && inValue.Contains("version")));
+        if (isStray || inKey["keytype"].Any(static type => type is RegistryRecord.ConfigType or RegistryRecord.ModeType
             or RegistryRecord.DeleteSubjectType or RegistryRecord.NoopType))
         {
             return new(Key: null, Id: 0);

@@ -228,7 +228,8 @@ internal sealed class RegistryImport(RegistryConnection source, RegistryConnecti
         // A repeated import must not bring it back for a while.
         if (entry.IsDeleted && await target.FindAsync(path) is null
             && await target.FindAsync($"{path}?deleted=true") is { } copy
-            && (copy.Field("id"), copy.Field("schema")) == (entry.Json.Field("id"), entry.Json.Field("schema")))
+            && (copy.Field("id"), copy.Field("schema")) == (entry.Json.Field("id"), entry.Json.Field("schema"))
+            && (copy["guid"] is not { } own || entry.Json["guid"] is not { } sent || JsonNode.DeepEquals(own, sent)))
         {
             return;
         }
