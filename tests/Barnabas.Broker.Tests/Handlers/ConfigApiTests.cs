@@ -36,6 +36,7 @@ public sealed class ConfigApiTests : OneNodeTests
         Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "1", "log.retention.ms", "x"));
         Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "1", "node.id", "2"));
         Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "2", "log.retention.ms", "5"));
+        Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "", "log.cleaner.threads", "0"));
         // The values are fine, but not together with others.
         Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "1", "log.cleaner.threads", "128"));
         Assert.Equal(ErrorCode.InvalidRequest, Set(Connection, Broker, "", "log.cleaner.threads", "128"));

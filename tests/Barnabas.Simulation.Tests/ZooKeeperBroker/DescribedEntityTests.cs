@@ -148,6 +148,26 @@ public sealed class DescribedEntityTests
         Assert.Equal(expected, Alter(4, "1", ("leader.replication.throttled.rate", rate)));
 
     [Theory]
+    [InlineData("num.replica.fetchers", "2", "3")]
+    [InlineData("num.io.threads", "4", "3")]
+    [InlineData("num.network.threads", "6", "7")]
+    [InlineData("background.threads", "20", "21")]
+    [InlineData("num.recovery.threads.per.data.dir", "2", "4")]
+    [InlineData("log.cleaner.threads", "1", "0")]
+    [InlineData("log.local.retention.ms", "604800000", "604800001")]
+    [InlineData("log.local.retention.ms", "-2", "-1")]
+    [InlineData("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", "com.example.Reporter")]
+    public void A_default_for_which_Kafka_3_would_ignore_all_others_is_refused(string key, string valid, string invalid)
+    {
+        Assert.Equal(ErrorCode.InvalidRequest, Alter(4, "", (key, invalid)));
+        Assert.Equal(ErrorCode.None, Alter(4, "", (key, valid)));
+    }
+
+    [Fact]
+    public void The_own_threads_of_a_broker_concern_no_other() =>
+        Assert.Equal(ErrorCode.None, Alter(4, "1", ("num.replica.fetchers", "8")));
+
+    [Theory]
     [InlineData("[::1]", "%5B::1%5D")]
     [InlineData("[::1]:9092", "%5B::1%5D:9092")]
     [InlineData("::1%1", "::1%251")]

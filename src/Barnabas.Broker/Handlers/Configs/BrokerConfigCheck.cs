@@ -46,6 +46,12 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
         return refused;
     }
 
+    /// <summary>As in Apache Kafka, a mistake cannot take many threads at once, nor all of them away.</summary>
+    public static string? ProblemOfStep(string name, int threads, int next) =>
+        next > 2L * threads ? $"{name} can at most be doubled at run time, from {threads} to {2L * threads}"
+        : next < threads / 2 ? $"{name} can at most be halved at run time, from {threads} to {threads / 2}"
+        : null;
+
     private string? Problem(
         string name, Func<IReadOnlyDictionary<string, string>, IReadOnlyDictionary<string, string>?> preview)
     {
@@ -74,8 +80,8 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
             return $"{key.Name} cannot be changed at run time yet, only in the configuration file";
         }
 
-        int threads = Math.Max(1, CleanerKeys.Threads.In(now.Values));
-        return ProblemOfStep(threads, Math.Max(1, CleanerKeys.Threads.In(next.Values)))
+        return ProblemOfCleaners(CleanerKeys.Threads.In(now.Values), CleanerKeys.Threads.In(next.Values))
+            ?? (configs.Node.ZooKeeper is null ? null : Kafka3Changes.ProblemOf(now.Values, next.Values, ofAll))
             ?? IneffectiveValues.Of(proposed.Except(current), configs.Node).FirstOrDefault()
             ?? configs.Follower?.ProblemOf(next)
             ?? ProblemOfFixedTls(proposed.Except(current).Select(static entry => entry.Key))
@@ -96,12 +102,9 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
         .Select(static key => $"{key} cannot be updated dynamically: set it in the configuration file")
         .FirstOrDefault();
 
-    /// <summary>As in Apache Kafka, a mistake cannot take many threads at once, nor all of them away.</summary>
-    private static string? ProblemOfStep(int threads, int next)
-    {
-        string name = CleanerKeys.Threads.Name;
-        return next > 2L * threads ? $"{name} can at most be doubled at run time, from {threads} to {2L * threads}"
-            : next < threads / 2 ? $"{name} can at most be halved at run time, from {threads} to {threads / 2}"
-            : null;
-    }
+    /// <summary>With a stored 0, which means 1 here, Apache Kafka ignores all dynamic values.</summary>
+    private static string? ProblemOfCleaners(int threads, int next) =>
+        next == 0 && threads > 0
+            ? $"{CleanerKeys.Threads.Name} must be at least 1"
+            : ProblemOfStep(CleanerKeys.Threads.Name, Math.Max(1, threads), Math.Max(1, next));
 }

@@ -1,0 +1,70 @@
+using Barnabas.Configuration;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// Changes of broker configurations that Kafka 3.9 refuses. Once such a value is stored, its running brokers ignore
+/// the whole layer, also a longer retention that is set later. This broker's values stand in for theirs.
+/// </summary>
+internal static class Kafka3Changes
+{
+    private const string Reporters = "metric.reporters";
+    private const string JmxReporter = "org.apache.kafka.common.metrics.JmxReporter";
+
+    /// <summary>With their defaults in Kafka 3.9.</summary>
+    private static readonly (string Name, int Default)[] ThreadCounts =
+    [
+        ("background.threads", 10),
+        ("num.io.threads", 8),
+        ("num.network.threads", 3),
+        ("num.recovery.threads.per.data.dir", 1),
+        ("num.replica.fetchers", 1),
+    ];
+
+    /// <summary>Null if the change can be stored in ZooKeeper.</summary>
+    /// <param name="ofAll">False if it concerns only this broker, whose directories Kafka may take over later.</param>
+    public static string? ProblemOf(ConfigValues now, ConfigValues next, bool ofAll) =>
+        (ProblemOfReporters(now, next) ?? (ofAll ? ProblemOfDefaults(now, next) : null)) is { } problem
+            ? $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values."
+            : null;
+
+    private static string? ProblemOfDefaults(ConfigValues now, ConfigValues next)
+    {
+        foreach ((string name, int unset) in ThreadCounts)
+        {
+            ConfigKey key = ConfigTables.Broker.Find(name)!;
+            if (BrokerConfigCheck.ProblemOfStep(name, CountIn(now), CountIn(next)) is { } problem)
+            {
+                return problem;
+            }
+
+            int CountIn(ConfigValues values) => values.IsSet(key) ? (int)values[key]! : unset;
+        }
+
+        return ProblemsOfLocalRetention(next).Except(ProblemsOfLocalRetention(now)).FirstOrDefault();
+    }
+
+    private static IEnumerable<string> ProblemsOfLocalRetention(ConfigValues values)
+    {
+        (ConfigKey<long> Local, ConfigKey Total)[] limits =
+        [
+            (TieringKeys.LocalRetentionMs, TopicKeys.RetentionMs),
+            (TieringKeys.LocalRetentionBytes, TopicKeys.RetentionBytes),
+        ];
+        return
+            from limit in limits
+            let local = limit.Local.In(values)
+            let total = (long)TopicSynonyms.DefaultOf(limit.Total, values)!
+            where total >= 0 && (local == -1 || local > total)
+            select $"{limit.Local.Name} must not exceed log.{limit.Total.Name}";
+    }
+
+    /// <summary>Only Apache Kafka can tell whether it finds a class, and it does not start without one.</summary>
+    private static string? ProblemOfReporters(ConfigValues now, ConfigValues next) =>
+        ReportersIn(next).Except(ReportersIn(now)).FirstOrDefault(static name => name != JmxReporter) is { } added
+            ? $"Barnabas cannot load {added}, so add it to {Reporters} through a broker that can"
+            : null;
+
+    private static IEnumerable<string> ReportersIn(ConfigValues values) =>
+        (IEnumerable<string>?)values[ConfigTables.Broker.Find(Reporters)!] ?? [];
+}
