@@ -62,19 +62,20 @@ internal sealed class TreeRounds
 
     private void OnScanned(Round round) => round.Continue(round.Changes.Failure, ReadConfigs);
 
-    /// <summary>The scanner does not follow the configurations that the round will write or delete.</summary>
+    /// <summary>The scanner does not follow the configurations that the round will write.</summary>
     private void ReadConfigs(Round round)
     {
-        string[] paths = [.. NewTopicsOf(round.Commands).Concat(round.Removable).Select(ZnodePaths.TopicConfig)];
+        string[] paths = [.. NewTopicsOf(round.Commands).Select(ZnodePaths.TopicConfig)];
         if (paths.Length == 0)
         {
-            Decide(round);
+            ReadRemovable(round);
             return;
         }
 
         TreeReader.ReadNodes(_client, paths, _scanner.Tree, problem => round.Continue(problem, ReadRemovable));
     }
 
+    /// <summary>With all descendants, because tools may have added some.</summary>
     private void ReadRemovable(Round round)
     {
         if (round.Removable.Length == 0)
@@ -83,8 +84,9 @@ internal sealed class TreeRounds
             return;
         }
 
-        IEnumerable<string> paths =
-            round.Removable.Select(ZnodePaths.Topic).Concat(round.Removable.Select(ZnodePaths.DeleteTopic));
+        IEnumerable<string> paths = round.Removable.Select(ZnodePaths.Topic)
+            .Concat(round.Removable.Select(ZnodePaths.TopicConfig))
+            .Concat(round.Removable.Select(ZnodePaths.DeleteTopic));
         TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, problem => round.Continue(problem, Decide));
     }
 

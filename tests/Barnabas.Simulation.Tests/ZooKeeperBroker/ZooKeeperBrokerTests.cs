@@ -149,6 +149,19 @@ public sealed class ZooKeeperBrokerTests
     }
 
     [Fact]
+    public void A_topic_is_deleted_although_a_tool_has_added_a_child_to_its_configuration()
+    {
+        BrokerRig rig = new BrokerRig(1).Start();
+        rig.CreateTopic(1, [1]);
+        rig.Tree.Put("/config/topics/t/owner", "x");
+
+        rig.Tree.Put("/admin/delete_topics/t", null);
+
+        rig.Await(() => rig.Tree.Get("/brokers/topics/t") is null);
+        Assert.Null(rig.Tree.Get("/config/topics/t"));
+    }
+
+    [Fact]
     public void A_broker_offers_no_more_than_Kafka_3()
     {
         BrokerRig rig = new BrokerRig(1).Start();
