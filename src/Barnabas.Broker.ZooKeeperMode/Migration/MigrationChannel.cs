@@ -5,8 +5,8 @@ using Barnabas.Protocol;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, and remembers why
-/// brokers were refused, so that the status can report it.
+/// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, remembers why brokers
+/// were refused, so that the status can report it, and delays the response to the creation of a topic.
 /// </summary>
 /// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
 internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel
@@ -42,6 +42,14 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
                 whenDone.Run();
             });
             quorum.Submit(command, remember, mailbox, client);
+        }
+        else if (command is CreateTopicsCommand
+            && Driver is { } announcer
+            && MigrationRules.ZooKeeperBrokers(quorum.CommittedImage).Count > 0)
+        {
+            // Until it is told, such a broker would append to the log of a deleted topic of the same name.
+            WorkItem announce = new ActionItem(() => announcer.WhenAnnounced(() => mailbox.Post(whenDone)));
+            quorum.Submit(command, announce, mailbox, client);
         }
         else
         {

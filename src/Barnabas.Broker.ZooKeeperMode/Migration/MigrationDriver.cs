@@ -66,6 +66,20 @@ internal sealed class MigrationDriver : IMetadataSubscriber
             }
         })));
 
+    /// <inheritdoc cref="MigrationTerm.WhenAnnounced"/>
+    /// <remarks>From any thread.</remarks>
+    public void WhenAnnounced(Action then) => Look(_ =>
+    {
+        if (_term is null)
+        {
+            then();
+        }
+        else
+        {
+            _term.WhenAnnounced(then);
+        }
+    });
+
     private void Wake() => _context.Mailbox.Post(_look);
 
     /// <summary>Asks the quorum for the leadership and the image, which only its mailbox sees together.</summary>

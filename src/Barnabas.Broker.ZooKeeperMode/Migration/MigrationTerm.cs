@@ -29,6 +29,10 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     /// <summary>While waiting, a large tree is read for at most one part in this many of the time.</summary>
     private const int PausePerRead = 10;
 
+    /// <summary>The longest that a response waits for a write to ZooKeeper.</summary>
+    private static readonly TimeSpan AnnouncementWaitMax = TimeSpan.FromSeconds(2);
+
+    private readonly Queue<(long Offset, MonotonicTime Deadline, Action Then)> _unannounced = [];
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
     private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -58,6 +62,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     public void Advance(MetadataImage image)
     {
         _image = image;
+        ReleaseAnnounced();
         if (_isBusy)
         {
             return;
@@ -113,12 +118,41 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         wake();
     }
 
+    /// <summary>
+    /// Calls back when the brokers in ZooKeeper mode have the latest image, or after a few seconds without that.
+    /// </summary>
+    public void WhenAnnounced(Action then)
+    {
+        _unannounced.Enqueue((_image.Offset, context.Mailbox.Now + AnnouncementWaitMax, then));
+        ReleaseAnnounced();
+    }
+
     public void Dispose()
     {
         _isOver = true;
         _zooKeeper.Dispose();
         DropClaim();
+        ReleaseAnnounced();
         RespondToComparisons(null, "This node is not the active controller any more.");
+    }
+
+    private void ReleaseAnnounced()
+    {
+        while (_unannounced.TryPeek(out (long Offset, MonotonicTime Deadline, Action Then) next))
+        {
+            if (_writer is { } writer && WrittenOffset >= next.Offset)
+            {
+                writer.WhenAcknowledged(_unannounced.Dequeue().Then);
+            }
+            else if (_isOver || !IsCopied || context.Mailbox.Now >= next.Deadline)
+            {
+                _unannounced.Dequeue().Then();
+            }
+            else
+            {
+                return;
+            }
+        }
     }
 
     private void OnStateChanged()
