@@ -80,7 +80,7 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
         return _peer.HasSameKey
             ? null
             : $"broker {next.Id} has {(sample.Length == 0 ? "no" : "another")} {BackupKeys.SecretKey.Name}, so a "
-                + $"restore may lack the secrets. Give it the same as broker {self}";
+                + $"restore may lack the secrets. Correct it there or on broker {self}, so that all have the same";
     }
 
     private static bool IsSecret(MessageAndVersion record) =>

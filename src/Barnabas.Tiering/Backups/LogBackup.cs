@@ -85,6 +85,30 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     private static bool IsCompactedFrom(PartitionLog log, Offset from) =>
         log.Config.Append.IsCompacted || log.CompactedTo > from;
 
+    /// <summary>
+    /// A replica that was copied after a compaction knows an epoch only from the first of its batches that are left. It
+    /// then has an earlier epoch at the last saved offset, but no batch of it from there on.
+    /// </summary>
+    private static bool HasSameHistory(PartitionLog log, SavedLog saved)
+    {
+        Offset last = saved.End + -1;
+        LeaderEpoch found = log.LeaderEpochs.EpochAt(last);
+        if (found >= saved.LastEpoch || !IsCompactedFrom(log, last))
+        {
+            return found == saved.LastEpoch;
+        }
+
+        Offset resumed = log.LeaderEpochs.Entries.ToArray().Where(entry => entry.Epoch >= saved.LastEpoch)
+            .Select(static entry => entry.StartOffset).FirstOrDefault(log.LogEndOffset);
+        LogRead earlier = log.Read(last, 1, resumed, atLeastOneBatch: true);
+        if (earlier.HasRegion)
+        {
+            earlier.Region.File.Release();
+        }
+
+        return !earlier.HasRegion && earlier.Error == ErrorCode.None;
+    }
+
     /// <param name="manifest">The end of its name.</param>
     private static string? FindMissing(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest) =>
         names.Exists(name => name.EndsWith(manifest, StringComparison.Ordinal))
@@ -158,7 +182,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     private void RequireSavedRecords(PartitionLog log, SavedLog saved)
     {
         if (saved.End > Offset.Max(saved.Start, log.LogStartOffset)
-            && (saved.End > log.LogEndOffset || log.LeaderEpochs.EpochAt(saved.End + -1) != saved.LastEpoch))
+            && (saved.End > log.LogEndOffset || !HasSameHistory(log, saved)))
         {
             throw KeepBackup($"records below offset {saved.End} that its log has lost");
         }

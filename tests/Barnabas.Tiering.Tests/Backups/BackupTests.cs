@@ -114,6 +114,26 @@ public sealed class BackupTests
         _rig.AssertRestores(other);
     }
 
+    /// <summary>A new replica knows an epoch only from the first of its batches that compaction has left.</summary>
+    [Theory]
+    [InlineData(1, 2, true)]
+    [InlineData(2, 2, true)]
+    [InlineData(0, 2, false)]
+    [InlineData(0, 0, false)]
+    [InlineData(2, 0, false)]
+    public void A_new_replica_continues_the_backup_only_if_compaction_explains_its_epochs(
+        int epoch, int gap, bool continues)
+    {
+        _rig.Append(_log, epoch: 1);
+        _rig.Leader(1).Save(_log, null, 1);
+        (PartitionLog copy, LogBackup leader) = (_rig.NewLog(), _rig.Leader(3));
+        _rig.Append(copy);
+        _rig.Append(copy, epoch, gap: gap);
+        _rig.Append(copy, epoch: 3);
+        Assert.Equal(continues, Record.Exception(() => leader.Save(copy, null, 2)) is not StoreException);
+        Assert.Equal((continues ? copy : _log).HighWatermark, _rig.Restore().LogEndOffset);
+    }
+
     [Theory]
     [InlineData(10, 100_000_000)]
     [InlineData(400_000, 2)]
