@@ -47,7 +47,8 @@ internal sealed class SegmentCopier(
             Abandon(segments);
             _retry.End(null);
         }
-        else if (context.StoreStatus == StoreStatus.Confirmed && !context.CopyQuota.IsExceeded(context.Now))
+        else if (context is { StoreStatus: StoreStatus.Confirmed, IsStoreStatusStale: false }
+            && !context.CopyQuota.IsExceeded(context.Now))
         {
             SealedSegment? next = null;
             _retry.Begin();

@@ -47,7 +47,11 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
         _due = MonotonicTime.Never;
         workers.Run(
             () => result = _confirmation.Check(topic.Id, sample, brokers),
-            failure => OnChecked(result.Status, failure ?? result.Problem));
+            failure =>
+            {
+                context.IsStoreStatusStale = failure is not null;
+                OnChecked(result.Status, failure ?? result.Problem);
+            });
     }
 
     private void OnChecked(StoreStatus status, string? problem)

@@ -25,6 +25,12 @@ internal sealed record TieringContext(
     /// <summary>Set by <see cref="StoreGuard"/>. On the tiering mailbox.</summary>
     public StoreStatus StoreStatus { get; set; }
 
+    /// <summary>
+    /// True if the last confirmation has not reached the store. Another may come back in its place, and uploads into
+    /// that one would then confirm it.
+    /// </summary>
+    public bool IsStoreStatusStale { get; set; }
+
     public RemoteCounters Counters { get; } = new();
 
     public RemoteQuota CopyQuota { get; } = new();

@@ -33,6 +33,25 @@ public sealed class WrongStoreTests : IDisposable
         Assert.Equal(TieredRig.Range(0, tiered + 6), _rig.ReadAll());
     }
 
+    [Theory]
+    [InlineData(11)]
+    [InlineData(13)]
+    [InlineData(15)]
+    public void A_store_that_is_empty_after_an_outage_gets_no_uploads(int seconds)
+    {
+        _rig.Produce(6);
+        _rig.AwaitTiered();
+        _rig.Bucket.IsDown = true;
+        _rig.Pass(seconds);
+        _rig.Produce(12);
+        _rig.Bucket.Contents.Clear();
+        _rig.Bucket.IsDown = false;
+        _rig.Pass(30);
+
+        Assert.Empty(_rig.Objects);
+        Assert.Equal((6, 6), LocalStarts());
+    }
+
     [Fact]
     public void A_follower_with_a_store_of_its_own_keeps_its_segments_and_stops_no_upload()
     {
