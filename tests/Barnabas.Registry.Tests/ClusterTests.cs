@@ -8,6 +8,8 @@ public class ClusterTests
 {
     private const string Listener = "barnabas.schema.registry.listener=localhost:8081";
 
+    private const string FirstSegment = "/data/_schemas-0/00000000000000000000.log";
+
     private readonly SimulatedWorld _world = new(1);
 
     [Fact]
@@ -215,24 +217,47 @@ public class ClusterTests
     [InlineData(7, 2)]
     public void A_damaged_batch_is_logged_once_and_stops_registrations(int position, int bit)
     {
-        const string Path = "/data/_schemas-0/00000000000000000000.log";
         SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3, "log.roll.ms=600000");
         CreateOn(nodes[0], 1);
         AlterPolicy(nodes[0], 2, "_schemas", operation: 0, "compact");
         nodes[0].Register("a", 1);
-        long second;
-        using (IDiskFile file = nodes[0].Machine.Disk.Open(Path, FileOpening.Read))
-        {
-            second = file.Length;
-        }
-
+        long second = LengthOfFirstSegment(nodes[0]);
         Assert.Equal(("2", "3"), (nodes[0].Register("a", 2).Field("id"), nodes[0].Register("a", 3).Field("id")));
-        nodes[0].Machine.Disk.FlipBit(Path, second + position, bit);
+        nodes[0].Machine.Disk.FlipBit(FirstSegment, second + position, bit);
         SimulatedRegistry late = new(_world, 4, "");
         SimulatedRegistry.Revive(late);
         _world.RunFor(TimeSpan.FromSeconds(5));
 
         Assert.Matches("_schemas is damaged.*fsck", late.Register("b", 4).Field("message"));
+        Assert.Matches("_schemas is damaged.*fsck", Assert.Single(late.Warnings));
+    }
+
+    /// <summary>The offset is raised into the next segment, into a later one, and beyond the end.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(6)]
+    public void A_raised_offset_at_the_end_of_a_segment_hides_no_version(int bit)
+    {
+        SimulatedRegistry[] nodes =
+            SimulatedRegistry.StartCluster(_world, 3, "log.roll.ms=1000\nlog.cleaner.min.compaction.lag.ms=600000");
+        CreateOn(nodes[0], 1);
+        AlterPolicy(nodes[0], 2, "_schemas", operation: 0, "compact");
+        nodes[0].Register("s1", 1);
+        long second = LengthOfFirstSegment(nodes[0]);
+        for (int i = 2; i <= 8; i++)
+        {
+            Assert.Equal($"{i}", nodes[0].Register($"s{i}", i).Field("id"));
+            _world.RunFor(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.True(nodes[0].Machine.Disk.FileExists("/data/_schemas-0/00000000000000000004.log"));
+        nodes[0].Machine.Disk.FlipBit(FirstSegment, second + 7, bit);
+        SimulatedRegistry late = new(_world, 4, "");
+        SimulatedRegistry.Revive(late);
+        _world.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Matches("_schemas is damaged.*fsck", late.Register("s3", 9).Field("message"));
         Assert.Matches("_schemas is damaged.*fsck", Assert.Single(late.Warnings));
     }
 
@@ -264,6 +289,12 @@ public class ClusterTests
 
         Assert.Equal(200, nodes[0].Call("PUT /mode?maxId=1", "{'mode':'READWRITE'}").Status);
         Assert.Equal("2", nodes[2].Register("a", 2).Field("id"));
+    }
+
+    private static long LengthOfFirstSegment(SimulatedRegistry node)
+    {
+        using IDiskFile file = node.Machine.Disk.Open(FirstSegment, FileOpening.Read);
+        return file.Length;
     }
 
     private static List<DeleteTopicsResponse.DeletableTopicResult> Delete(SimulatedRegistry node, params string[] names)

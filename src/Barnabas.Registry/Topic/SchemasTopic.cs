@@ -88,18 +88,24 @@ internal sealed class SchemasTopic(ClusterGateway cluster)
             broker, request, response => done(response?.Topics is [{ Partitions: [var result] }] ? result : null));
     }
 
-    public void Fetch(TopicCopy copy, PartitionImage partition, Action<FetchResponse.PartitionData?> done)
+    /// <param name="lastEpoch">That of the batch before the offset, so that a truncation is noticed; or none.</param>
+    public void Fetch(
+        Uuid topicId,
+        PartitionImage partition,
+        long offset,
+        LeaderEpoch lastEpoch,
+        Action<FetchResponse.PartitionData?> done)
     {
         FetchRequest.FetchPartition position = new()
         {
-            FetchOffset = copy.NextOffset,
-            LastFetchedEpoch = copy.LastEpoch.Value,
+            FetchOffset = offset,
+            LastFetchedEpoch = lastEpoch.Value,
             CurrentLeaderEpoch = partition.LeaderEpoch.Value,
             PartitionMaxBytes = FetchBytes,
         };
         cluster.Send<FetchResponse>(
             partition.Leader,
-            new FetchRequest { Topics = [new() { Topic = Name, TopicId = copy.TopicId, Partitions = [position] }] },
+            new FetchRequest { Topics = [new() { Topic = Name, TopicId = topicId, Partitions = [position] }] },
             response => done(response?.Responses is [{ Partitions: [var result] }] ? result : null));
     }
 

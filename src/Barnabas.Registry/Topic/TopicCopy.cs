@@ -68,7 +68,7 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     }
 
     /// <summary>No checksum covers a batch's offset, length and magic. A wrong offset would hide batches.</summary>
-    private static bool AreInOrder(ReadOnlySpan<byte> bytes, out bool endsMalformed)
+    public static bool AreInOrder(ReadOnlySpan<byte> bytes, out bool endsMalformed)
     {
         RecordBatchIterator batches = new(bytes);
         bool areInOrder = true;

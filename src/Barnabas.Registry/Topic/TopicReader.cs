@@ -54,8 +54,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         }
 
         (_round, _roundBeganAt) = ([_ => done()], _currentAsOf);
-        topic.Fetch(copy, partition, result => EndRound(Apply(copy, result, end: copy.NextOffset)));
+        ReadOnce(copy, partition, end: copy.NextOffset, EndRound);
     }
+
+    private static ReadOnlySpan<byte> BatchesOf(FetchResponse.PartitionData? result) =>
+        result?.Records is { } records ? records.Span : [];
 
     private void BeginRound()
     {
@@ -119,9 +122,9 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             return;
         }
 
-        topic.Fetch(copy, partition, result =>
+        ReadOnce(copy, partition, end, problem =>
         {
-            if (Apply(copy, result, end) is { } problem)
+            if (problem is not null)
             {
                 EndRound(problem);
                 return;
@@ -130,6 +133,45 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             copy.ConfirmedEpoch = partition.LeaderEpoch;
             ReadTo(copy, partition, end);
         });
+    }
+
+    /// <param name="refuted">It was not found at its offset. It is damaged, unless compaction has changed it.</param>
+    private void ReadOnce(
+        TopicCopy copy, PartitionImage partition, long end, Action<TopicProblem?> done, DoubtfulBatch? refuted = null)
+    {
+        topic.Fetch(copy.TopicId, partition, copy.NextOffset, copy.LastEpoch, result =>
+        {
+            if (DoubtfulBatch.Find(BatchesOf(result), copy.NextOffset) is not { } doubtful)
+            {
+                done(Apply(copy, result, end));
+            }
+            else if (doubtful == refuted)
+            {
+                done(ReportDamage(copy));
+            }
+            else
+            {
+                Check(doubtful, result);
+            }
+        });
+
+        void Check(DoubtfulBatch doubtful, FetchResponse.PartitionData? result) =>
+            topic.Fetch(copy.TopicId, partition, doubtful.LastOffset, LeaderEpoch.None, again =>
+            {
+                if (doubtful.IsConfirmedBy(BatchesOf(again)))
+                {
+                    done(Apply(copy, result, end));
+                }
+                else if ((ErrorCode?)again?.ErrorCode
+                    is ErrorCode.None or ErrorCode.OffsetOutOfRange or ErrorCode.CorruptMessage)
+                {
+                    ReadOnce(copy, partition, end, done, doubtful);
+                }
+                else
+                {
+                    done(TopicProblem.Of($"reading {topic.Name}", again?.ErrorCode));
+                }
+            });
     }
 
     /// <summary>Records and clients still have the ids that the topic has lost, so these stay used.</summary>
@@ -169,9 +211,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         }
 
         return TopicProblem.Of($"reading {topic.Name}", result?.ErrorCode)
-            ?? (copy.TryReplay(result!.Records.GetValueOrDefault().Span, cluster.Codecs, warn)
-                ? null
-                : ReportDamage(copy))
+            ?? (copy.TryReplay(BatchesOf(result), cluster.Codecs, warn) ? null : ReportDamage(copy))
             ?? (copy.NextOffset == before && before < end ? new($"{topic.Name} has nothing at offset {before}") : null);
     }
 
