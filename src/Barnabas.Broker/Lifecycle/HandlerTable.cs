@@ -95,7 +95,8 @@ internal static class HandlerTable
         table.Add(new DescribeTopicPartitionsHandler(cluster, node.Configuration.Fetch.DescribedPartitionsMax));
         table.Add(new ListConfigResourcesHandler(cluster));
         table.Add(new DescribeClientQuotasHandler(cluster));
-        AddAdministration(table, node, shared, source.Controller, new BrokerConfigCheck(node.Self, shared.Configs));
+        BrokerConfigCheck brokers = new(node.Self, shared.Configs, () => cluster.Image);
+        AddAdministration(table, node, shared, source.Controller, brokers);
         AddSecurity(table, node, cluster, source.Controller);
         table.Add(new ApiVersionsHandler(cluster, table, () => source.KRaftVersion));
     }

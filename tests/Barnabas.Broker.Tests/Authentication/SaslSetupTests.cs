@@ -126,7 +126,7 @@ public sealed class SaslSetupTests : IDisposable
         NodeConfiguration node = Parse(Plain).Configuration!;
         Dictionary<string, string> values = new() { [key] = "1" };
         ConfigResource self = new(ConfigResourceType.Broker, "1");
-        string? problem = new BrokerConfigCheck(new BrokerId(1), new LiveConfigs(node))
+        string? problem = new BrokerConfigCheck(new BrokerId(1), new LiveConfigs(node), () => MetadataImage.Empty)
             .TakeRefused<string>([key], _ => self, (_, _) => values)
             .SingleOrDefault().Problem;
         Assert.True(expected is null ? problem is null : problem?.Contains(expected) == true, problem);

@@ -9,12 +9,14 @@ namespace Barnabas.Broker;
 /// Validates changes to broker configurations before they are forwarded to the controller. A broker accepts changes to
 /// its own configuration and to the defaults of all brokers, if they are consistent with its configuration file.
 /// </summary>
-internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
+internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func<MetadataImage> image)
 {
     /// <summary>
     /// Apache Kafka opens and closes listeners at run time; here they are those of the configuration file.
     /// </summary>
     private static readonly ConfigKey[] KeysOfListeners = [NodeKeys.Listeners, NodeKeys.ListenerSecurityProtocolMap];
+
+    private bool IsStoredInZooKeeper => configs.Node.ZooKeeper is not null || image().Migration.IsUnfinished;
 
     /// <summary>
     /// Removes changes that are refused from a request, and returns them with the reason. For a change of a broker it
@@ -81,7 +83,7 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs)
         }
 
         return ProblemOfCleaners(CleanerKeys.Threads.In(now.Values), CleanerKeys.Threads.In(next.Values))
-            ?? (configs.Node.ZooKeeper is null ? null : Kafka3Changes.ProblemOf(now.Values, next.Values, ofAll))
+            ?? (IsStoredInZooKeeper ? Kafka3Changes.ProblemOf(now.Values, next.Values, ofAll) : null)
             ?? IneffectiveValues.Of(proposed.Except(current), configs.Node).FirstOrDefault()
             ?? configs.Follower?.ProblemOf(next)
             ?? ProblemOfFixedTls(proposed.Except(current).Select(static entry => entry.Key))
