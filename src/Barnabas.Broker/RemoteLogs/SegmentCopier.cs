@@ -6,11 +6,15 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// Uploads the segments of a partition during one leadership, one at a time: checks it, records the start, copies,
-/// records the finish. Each copy has its own id, so that a late write cannot replace a verified object. On the tiering
-/// mailbox.
+/// confirms the store, records the finish. Each copy has its own id, so that a late write cannot replace a verified
+/// object. On the tiering mailbox.
 /// </summary>
 internal sealed class SegmentCopier(
-    TieringContext context, RemoteMetadataTopic metadata, RemoteWorkers workers, TieredLeadership leadership)
+    TieringContext context,
+    RemoteMetadataTopic metadata,
+    StoreGuard guard,
+    RemoteWorkers workers,
+    TieredLeadership leadership)
 {
     /// <summary>A write that has timed out may still arrive, and would then be left behind.</summary>
     private static readonly TimeSpan RemovalDelay = TimeSpan.FromSeconds(30);
@@ -108,7 +112,8 @@ internal sealed class SegmentCopier(
                 break;
             case Stage.Started:
                 context.Counters.Add(segments.Topic, RemoteCount.RemoteCopyRequests);
-                workers.Run(() => Upload(segments.Locate(segment), segment, local), next);
+                workers.Run(
+                    () => Upload(segments.Locate(segment), segment, local), _retry.Then(() => guard.Confirm(next)));
                 break;
             default:
                 metadata.Publish(segments, [segment], RemoteSegmentState.CopyFinished, _retry.Then(() =>

@@ -18,16 +18,28 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
     private readonly StoreConfirmation _confirmation =
         new(context.Store, new(context.Settings.StoreClass, context.Settings.StoreOptions), context.Cluster.Self);
 
+    private List<Action<string?>> _waiting = [];
     private MonotonicTime _due;
     private MonotonicTime? _doubtedSince;
 
     /// <summary>Why the store has been unconfirmed for a while; otherwise null.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>
+    /// Calls back with null if a check that begins after this call confirms the store. An upload must not count before
+    /// that: the store may have been exchanged since the last check, and the upload would then confirm the wrong one.
+    /// </summary>
+    public void Confirm(Action<string?> done)
+    {
+        _waiting.Add(done);
+        Run();
+    }
+
     public void Run()
     {
         MetadataImage image = context.Cluster.Image;
-        if (context.Now < _due || !image.Brokers.ContainsKey(context.Cluster.Self)
+        bool isDue = _waiting is [] ? context.Now >= _due : _due != MonotonicTime.Never;
+        if (!isDue || !image.Brokers.ContainsKey(context.Cluster.Self)
             || !image.Topics.TryGet(RemoteLogRecords.Topic, out TopicImage? topic))
         {
             return;
@@ -44,13 +56,19 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
             [.. image.Brokers.Values.Select(
                 static broker => new StoreUser(broker.Id, broker.IncarnationId, !broker.Fenced))];
         (StoreStatus Status, string? Problem) result = (context.StoreStatus, null);
-        _due = MonotonicTime.Never;
+        List<Action<string?>> waiting = _waiting;
+        (_waiting, _due) = ([], MonotonicTime.Never);
         workers.Run(
             () => result = _confirmation.Check(topic.Id, sample, brokers),
             failure =>
             {
                 context.IsStoreStatusStale = failure is not null;
                 OnChecked(result.Status, failure ?? result.Problem);
+                waiting.ForEach(done => done(failure ?? result.Problem));
+                if (_waiting is not [])
+                {
+                    Run();
+                }
             });
     }
 

@@ -175,7 +175,7 @@ public sealed class TieredStorage
         {
             _leaders[partition] = new(
                 leadership,
-                new SegmentCopier(_context, _metadata, _copiers, leadership),
+                new SegmentCopier(_context, _metadata, _guard, _copiers, leadership),
                 new RemoteExpiry(_context, new(_context, _metadata, _deleters, partition.Id), leadership),
                 new HiddenRecords(_context, _checkers, leadership));
         }

@@ -52,6 +52,26 @@ public sealed class WrongStoreTests : IDisposable
         Assert.Equal((6, 6), LocalStarts());
     }
 
+    [Theory]
+    [InlineData(6, 0)]
+    [InlineData(6, 2)]
+    public void Uploads_into_a_store_that_was_exchanged_between_two_checks_do_not_count(int tiered, int seconds)
+    {
+        _rig.Produce(tiered);
+        _rig.AwaitTiered();
+        _rig.Pass(seconds);
+        var real = _rig.Bucket.Contents.ToList();
+        _rig.Bucket.Contents.Clear();
+        _rig.Produce(12);
+        _rig.Pass(30);
+
+        Assert.Equal((tiered, tiered), LocalStarts());
+        _rig.Bucket.Contents.Clear();
+        real.ForEach(entry => _rig.Bucket.Contents[entry.Key] = entry.Value);
+        _rig.AwaitTiered();
+        Assert.Equal(TieredRig.Range(0, tiered + 12), _rig.ReadAll());
+    }
+
     [Fact]
     public void A_follower_with_a_store_of_its_own_keeps_its_segments_and_stops_no_upload()
     {

@@ -12,7 +12,7 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
 {
     private const int SampleSize = 5;
 
-    /// <summary>The brokers at the last confirmation. While they are the same, their markers are not read.</summary>
+    /// <summary>The brokers at the last confirmation. While they are the same, only the own marker is read.</summary>
     private BrokerId[] _confirmedAmong = [];
     private Uuid _marked;
 
@@ -36,6 +36,12 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
         string folder = $"{settings.Text("key.prefix")}clusters/{cluster}/";
         BrokerId[] ids = [.. brokers.Select(static broker => broker.Id)];
         StoredSegment? missing = FindMissing(sample);
+        if (sample.Length == 0 && _marked != Uuid.Zero && !HasMarker(folder, brokers.Single(IsSelf)))
+        {
+            // The store was exchanged or emptied.
+            (_confirmedAmong, _marked) = ([], Uuid.Zero);
+        }
+
         if (sample.Length == 0 || missing is not null)
         {
             Mark(folder, brokers);
@@ -94,7 +100,7 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
 
     private (StoreStatus, string)? FindDoubt(string folder, StoredSegment? missing, StoreUser[] brokers)
     {
-        StoreUser[] seen = Array.FindAll(brokers, broker => broker.Id == self || HasMarker(folder, broker));
+        StoreUser[] seen = Array.FindAll(brokers, broker => IsSelf(broker) || HasMarker(folder, broker));
         StoreUser[] unseen = [.. brokers.Except(seen)];
         bool isShared = unseen.Length == 0 || seen.Length > Math.Max(1, unseen.Count(static user => user.IsAlive));
         if (missing is not null)
@@ -109,12 +115,14 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
         return isShared ? null : (StoreStatus.Unshared, $"shows no sign that these brokers use it too: {others}");
     }
 
+    private bool IsSelf(StoreUser broker) => broker.Id == self;
+
     private bool HasMarker(string folder, StoreUser broker) =>
         Finds(() => store.Objects.ReadAll(KeyOf(folder, broker)).SequenceEqual(MarkerOf(broker)));
 
     private void Mark(string folder, StoreUser[] brokers)
     {
-        StoreUser own = brokers.Single(broker => broker.Id == self);
+        StoreUser own = brokers.Single(IsSelf);
         if (brokers.Length > 1 && _marked != own.Incarnation)
         {
             if (!HasMarker(folder, own))
