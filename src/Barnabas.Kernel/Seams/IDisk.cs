@@ -51,8 +51,8 @@ public interface IDisk
     void DeleteFile(string path);
 
     /// <summary>
-    /// Before a file or a folder of files is deleted: frees their cached pages in small steps, which the deletion would
-    /// do in one long call. Changes no contents and never fails. Blocks.
+    /// Frees the cached pages of a file or a folder of files in small steps; a deletion would do that in one long call.
+    /// Changes no contents and never fails. Blocks.
     /// </summary>
     void EvictFromCache(string path)
     {

@@ -262,7 +262,9 @@ public sealed class DirectoryStore(IDisk disk, IEntropy entropy, string root, st
             file.Write(part, position);
             if ((position + BufferBytes) % DirtyBytesMax == 0)
             {
+                // The local segment serves the next reads. Its copy would only push other records out of the cache.
                 file.WriteOut();
+                disk.EvictFromCache(file.Path);
             }
         }
 
