@@ -85,6 +85,7 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData(Scram, Tokens + "old", "delegation.token.secret.key")]
     [InlineData(Tokens + "new", Tokens + "old", "delegation.token.secret.key, whose password differs")]
     [InlineData("", "barnabas.console.enable=true", "the console without")]
+    [InlineData("", "barnabas.metrics.listener=127.0.0.1:3", "the console on loopback without")]
     [InlineData("", "barnabas.schema.registry.listener=127.0.0.1:3", "the schema registry without")]
     public void Other_logins_are_refused(string old, string now, string cause) =>
         AssertRefused(old, now, cause, new("first", AllowWiderAccess: true));
@@ -100,6 +101,7 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData(Tokens + "new", Tokens + "new")]
     [InlineData(Tokens + "new", Scram)]
     [InlineData(Scram, Scram + "barnabas.console.enable=true")]
+    [InlineData("barnabas.console.enable=true", "barnabas.metrics.listener=127.0.0.1:3")]
     public void The_same_or_safer_settings_are_accepted(string old, string now)
     {
         Save(old);

@@ -20,7 +20,7 @@ internal static class RestorePrinter
         {
             SavedLog saved = log.Saved;
             output.WriteLine(
-                $"{log.Partition}: start {saved.Start}, end {saved.End}, {saved.ChunkBytes} bytes to download, "
+                $"{log.Partition}: start {saved.Start}, end {saved.End}, {log.DownloadBytes} bytes to download, "
                 + (saved.Remote.Count > 0 ? $"{saved.Remote.Count} remote segments, " : "")
                 + (log.ExpiredSegments > 0 ? $"{log.ExpiredSegments} remote segments DELETED since, " : "")
                 + (log.MissingSegments.Count > 0 ? $"{log.MissingSegments.Count} remote segments MISSING, " : "")

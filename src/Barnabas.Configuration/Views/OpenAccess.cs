@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Barnabas.Configuration;
 
 /// <summary>What a configuration permits without an ACL or a login. Backups contain these texts.</summary>
@@ -27,9 +29,15 @@ public static class OpenAccess
     /// <summary>They have ports of their own, so they bypass a firewall that protects their listener.</summary>
     private static IEnumerable<string> OpenServices(NodeConfiguration node)
     {
-        if (ConsoleKeys.Enable.In(node.Values) == "true" && UsesOpenListener(ConsoleKeys.ListenerName))
+        string console = UsesOpenListener(ConsoleKeys.ListenerName) ? ConsoleKeys.Enable.In(node.Values) : "false";
+        if (console == "true")
         {
             yield return "the console";
+        }
+
+        if (console == "true" || (console == "auto" && node.MetricsListener is { } http && IsLoopback(http.Host)))
+        {
+            yield return "the console on loopback";
         }
 
         if (SchemaRegistryKeys.Listener.In(node.Values) != "" && UsesOpenListener(SchemaRegistryKeys.ListenerName))
@@ -43,6 +51,10 @@ public static class OpenAccess
                     && (named == "" || name.Equals(named, StringComparison.OrdinalIgnoreCase)))
                 .All(name => IsOpen(node, name));
     }
+
+    private static bool IsLoopback(string host) => IPAddress.TryParse(host, out IPAddress? address)
+        ? IPAddress.IsLoopback(address)
+        : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsOpen(NodeConfiguration node, string listener) =>
         node.ProtocolOf(listener) == SecurityProtocol.Plaintext

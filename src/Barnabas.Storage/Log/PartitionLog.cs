@@ -32,6 +32,7 @@ public sealed partial class PartitionLog
         LogHost host)
     {
         Recovery = opened.Report;
+        StartAtOpen = opened.LogStartOffset;
         IsNew = opened.IsNew;
         _services = services;
         Offset firstLocal = opened.Contents.Segments.All[0].BaseOffset;
@@ -182,6 +183,9 @@ public sealed partial class PartitionLog
 
     /// <summary>The result of recovery.</summary>
     public RecoveryReport Recovery { get; }
+
+    /// <summary>The start offset after recovery.</summary>
+    public Offset StartAtOpen { get; }
 
     /// <summary>Records were found to be lost or unreadable since the log was opened.</summary>
     public bool HasLostRecords => _state.Health.HasLostRecords;

@@ -186,6 +186,21 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         {
             throw KeepBackup($"records below offset {saved.End} that its log has lost");
         }
+
+        // The only replica of a partition starts with the first file that is left.
+        if (log.Recovery.MissingSegments is not null && saved.Start < Offset.Min(saved.End, log.StartAtOpen))
+        {
+            throw KeepBackup($"records below offset {log.StartAtOpen} that its log has lost");
+        }
+
+        // Otherwise the backup would keep the gap even after a complete replica has taken over.
+        if (log.HasGap && saved.CompleteAtMs > 0 && saved.End < log.GapEnd)
+        {
+            _published = null;
+            throw Failure(
+                $"its log has lost records below offset {log.GapEnd}, which its backup has not reached. Make a "
+                + $"complete replica the leader. To give them up, delete {folder.Location}");
+        }
     }
 
     /// <summary>
@@ -238,7 +253,13 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             && _draft.End < log.ActiveSegmentBase && nowMs - _caughtUpAtMs >= log.Config.DeleteRetentionMs;
         bool hasShrunk =
             log.Config.Append.IsCompacted && !log.HasGap && kept.ChunkBytes > (2 * log.SizeInBytes) + SmallChunkBytes;
-        return kept.ChunksFrom < _draft.ChunksFrom || mayLackTombstones || hasShrunk ? fresh : kept;
+        bool startsAgain = kept.ChunksFrom < _draft.ChunksFrom || mayLackTombstones || hasShrunk;
+        if (startsAgain && log.HasGap && _published!.Chunks.Count > 0)
+        {
+            throw KeepBackup($"records below offset {log.GapEnd} that its log has lost");
+        }
+
+        return startsAgain ? fresh : kept;
     }
 
     /// <summary>Returns false if there was nothing to upload.</summary>
@@ -259,10 +280,10 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         {
             (Offset from, Offset until) = (end, limit);
             end = ReadBatches(log, from, until, bytes);
-            if (IsCompactedFrom(log, from))
+            if (IsCompactedFrom(log, from) && from < log.ActiveSegmentBase)
             {
-                // After the read: no compaction that it has seen knew a record beyond this.
-                limit = Offset.Max(limit, Offset.Min(log.ActiveSegmentBase, log.HighWatermark));
+                // After the read: no compaction that it has seen knew a record or a commit marker beyond this.
+                limit = Offset.Max(limit, log.HighWatermark);
             }
 
             if (end == from && limit == until)

@@ -8,6 +8,9 @@ namespace Barnabas.Tiering;
 /// <summary>Fills an empty log. All replicas get the same bytes. Blocks.</summary>
 internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, PartitionLog log, CompressionCodecs codecs)
 {
+    private const int ReadBytes = 8 << 20;
+    private const int EmptyOffsetsMax = 1 << 30;
+
     private readonly RecordBatchBuilder _builder = new(codecs, Array.MaxLength);
     private readonly RecordScratch _scratch = new();
     private readonly SavedLog _saved = restored.Saved;
@@ -16,6 +19,13 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
     public void Run(OffsetClamp clamp)
     {
         MoveToStart();
+        foreach (RemoteSegment segment in restored.Downloads)
+        {
+            SkipTo(segment.Start);
+            Download(restored.Locate(segment));
+        }
+
+        SkipTo(_saved.ChunksFrom);
         CoordinatorRecordCodec? codec = OffsetClamp.CodecOf(restored.Topic);
         foreach (SavedChunk chunk in _saved.Chunks)
         {
@@ -33,13 +43,7 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
             throw Failure($"it ends at offset {log.LogEndOffset} instead of {_saved.End}");
         }
 
-        foreach (ActiveProducer open in
-            log.ListProducers().Where(static producer => producer.TransactionStart is not null))
-        {
-            AppendNew(EndTransactionBatch.Write(
-                _builder, open.Producer, ControlRecordType.Abort, Math.Max(0, open.CoordinatorEpoch), _timeMs));
-        }
-
+        AbortOpenTransactions(restored.Epoch);
         if (restored.Topic == RemoteLogRecords.Topic)
         {
             RecordRemoteSegments();
@@ -63,6 +67,69 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
         else if (_saved.Start > Offset.Zero)
         {
             Require(log.TruncateFullyAndStartAt(_saved.Start, _timeMs), log.OfflineReason);
+        }
+    }
+
+    private void Download(StoredSegment segment)
+    {
+        byte[] buffer = new byte[Math.Min(segment.Size, ReadBytes)];
+        for (int position = 0; position < segment.Size;)
+        {
+            ReadOnlySpan<byte> bytes = buffer.AsSpan(0, plan.Store.Read(segment, position, buffer));
+            ReplicatedRecords found = ReplicatedRecords.Inspect(bytes, restored.Epoch);
+            if (found.BatchCount == 0)
+            {
+                buffer = found.Error == ErrorCode.None && buffer.Length < segment.Size - position
+                    ? new byte[Math.Min(2L * buffer.Length, segment.Size - position)]
+                    : throw new StoreException(StoreError.Damaged, $"remote segment {segment.Id} is damaged");
+            }
+
+            foreach (RecordBatch batch in new RecordBatchIterator(bytes[..found.ValidBytes]))
+            {
+                if (batch.NextOffset > log.LogEndOffset)
+                {
+                    Append(batch.Bytes);
+                }
+            }
+
+            position += found.ValidBytes;
+        }
+    }
+
+    /// <summary>
+    /// Fills the offsets of lost records. They may have included abort markers, so no later marker may commit a
+    /// transaction that is open here.
+    /// </summary>
+    private void SkipTo(Offset end)
+    {
+        if (log.LogEndOffset >= end)
+        {
+            return;
+        }
+
+        LeaderEpoch epoch = new(Math.Max(0, log.LeaderEpochs.Latest.Value));
+        AbortOpenTransactions(epoch);
+        if (log.LogEndOffset > end)
+        {
+            throw new StoreException(
+                StoreError.NotFound, $"the lost offsets below {end} are too few to abort its open transactions");
+        }
+
+        while (log.LogEndOffset < end)
+        {
+            _builder.Reset(new RecordBatchTemplate());
+            AppendNew(_builder.Build((int)Math.Min(end - log.LogEndOffset, EmptyOffsetsMax) - 1), epoch);
+        }
+    }
+
+    private void AbortOpenTransactions(LeaderEpoch epoch)
+    {
+        foreach (ActiveProducer open in
+            log.ListProducers().Where(static producer => producer.TransactionStart is not null))
+        {
+            Memory<byte> marker = EndTransactionBatch.Write(
+                _builder, open.Producer, ControlRecordType.Abort, Math.Max(0, open.CoordinatorEpoch), _timeMs);
+            AppendNew(marker, epoch);
         }
     }
 
@@ -107,7 +174,7 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
                     State = RemoteSegmentState.CopyFinished,
                     CustomMetadata = InheritedSegments.Mark(segment.CustomMetadata),
                 });
-                AppendNew(_builder.Build());
+                AppendNew(_builder.Build(), restored.Epoch);
             }
         }
     }
@@ -118,11 +185,11 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
         _builder.TryAppend(_timeMs, OptionalBytes.Null, RemoteLogRecords.Encode(change, new(plan.Source.Id)), []);
     }
 
-    private void AppendNew(Memory<byte> bytes)
+    private void AppendNew(Memory<byte> bytes, LeaderEpoch epoch)
     {
         MutableRecordBatch batch = new(bytes.Span);
         batch.SetBaseOffset(log.LogEndOffset);
-        batch.SetPartitionLeaderEpoch(restored.Epoch);
+        batch.SetPartitionLeaderEpoch(epoch);
         Append(bytes.Span);
     }
 

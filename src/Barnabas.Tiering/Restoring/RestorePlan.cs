@@ -157,6 +157,24 @@ public sealed class RestorePlan
         LastKnownElr = hasElr ? [log.Replicas[0]] : null,
     };
 
+    /// <summary>False if the next segment may have replaced the end of this one, after an unclean election.</summary>
+    private static bool IsWhole(RemoteSegment[] segments, int index) =>
+        segments.AsSpan(index) is not [var own, var next, ..] || own.End <= next.Start
+        || (own.End <= next.End && next.EpochAt(own.End + -1) == own.LastEpoch);
+
+    private static bool IsFound(Action read)
+    {
+        try
+        {
+            read();
+            return true;
+        }
+        catch (StoreException failure) when (failure.Error == StoreError.NotFound)
+        {
+            return false;
+        }
+    }
+
     private SavedBroker ReadNewestBroker()
     {
         SavedBroker? newest = null;
@@ -181,15 +199,24 @@ public sealed class RestorePlan
 
         // The source may have deleted its oldest segments after it wrote the manifest.
         RemoteSegment[] remote = [.. saved.Remote.SkipWhile(segment => !Exists(log.Locate(segment)))];
+        RemoteSegment[] missing = FindIncomplete(log, remote);
+        int kept = remote.Length;
+        while (kept > 0 && missing.Length > 0 && !(IsWhole(remote, kept - 1) && HasState(log.Locate(remote[kept - 1]))))
+        {
+            kept--;
+        }
+
         return log with
         {
             ExpiredSegments = saved.Remote.Count - remote.Length,
             ExpiredUpToMs = saved.Remote.SkipLast(remote.Length).Max(static segment => (long?)segment.MaxTimestamp),
-            MissingSegments = FindIncomplete(log, remote),
+            MissingSegments = missing,
+            Downloads =
+                [.. remote.Where((segment, i) => i >= kept && IsWhole(remote, i) && HasRecords(log.Locate(segment)))],
             Saved = saved with
             {
                 Start = Offset.Max(saved.Start, remote is [var first, ..] ? first.Start : saved.ChunksFrom),
-                Remote = remote,
+                Remote = remote[..kept],
                 CompleteAtMs =
                     saved.CompleteAtMs == 0 ? 0 : Math.Max(saved.CompleteAtMs, _completeAtMs.GetValueOrDefault(id)),
             },
@@ -207,17 +234,12 @@ public sealed class RestorePlan
         return Array.FindAll(segments, segment => !stored.IsSupersetOf(Store.KeysOf(log.Locate(segment))));
     }
 
-    private bool Exists(StoredSegment segment)
-    {
-        try
-        {
-            Store.Read(segment, 0, stackalloc byte[1]);
-            Store.ReadIndex(segment, SegmentIndexKind.LeaderEpoch);
-            return true;
-        }
-        catch (StoreException failure) when (failure.Error == StoreError.NotFound)
-        {
-            return false;
-        }
-    }
+    private bool Exists(StoredSegment segment) => HasRecords(segment) && Has(segment, SegmentIndexKind.LeaderEpoch);
+
+    private bool HasState(StoredSegment segment) =>
+        Has(segment, SegmentIndexKind.LeaderEpoch) && Has(segment, SegmentIndexKind.ProducerSnapshot);
+
+    private bool HasRecords(StoredSegment segment) => IsFound(() => Store.Read(segment, 0, stackalloc byte[1]));
+
+    private bool Has(StoredSegment segment, SegmentIndexKind kind) => IsFound(() => Store.ReadIndex(segment, kind));
 }

@@ -13,8 +13,13 @@ public sealed record RestoredLog(
     /// <summary>The latest timestamp in those segments; null if there are none.</summary>
     public long? ExpiredUpToMs { get; init; }
 
-    /// <summary>Later remote segments that lack an object. They are restored, so that it can be put back.</summary>
+    /// <summary>Later remote segments that lack an object.</summary>
     public IReadOnlyList<RemoteSegment> MissingSegments { get; init; } = [];
+
+    /// <summary>The readable segments after the last one that a log can continue. They become local records.</summary>
+    public IReadOnlyList<RemoteSegment> Downloads { get; init; } = [];
+
+    public long DownloadBytes => Saved.ChunkBytes + Downloads.Sum(static segment => (long)segment.Size);
 
     public TopicPartition Partition => new(Topic, Id.Partition);
 

@@ -1,6 +1,8 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.Records;
 using Barnabas.Storage;
+using Record = Xunit.Record;
 
 namespace Barnabas.Tiering.Tests;
 
@@ -176,9 +178,9 @@ public sealed class BackupTests
         _rig.AssertRestores(compacted);
     }
 
-    /// <summary>They may replace records that the backup has yet to read. Those of the active segment cannot.</summary>
+    /// <summary>They may replace records that the backup has yet to read.</summary>
     [Theory]
-    [InlineData(true, 8)]
+    [InlineData(true, 10)]
     [InlineData(false, 6)]
     public void Records_that_become_compactable_during_a_round_are_saved_in_it(bool isCompacted, long end)
     {
@@ -196,6 +198,99 @@ public sealed class BackupTests
         });
         Assert.True(leader.Save(_log, null, 1));
         Assert.Equal(new Offset(end), _rig.Restore().LogEndOffset);
+    }
+
+    /// <summary>Even in the active segment, it lets compaction remove what its transaction replaces.</summary>
+    [Fact]
+    public void A_commit_during_a_round_is_saved_in_it()
+    {
+        _rig.Append(_log, size: 4_200_000);
+        _log.Roll(1);
+        _rig.Append(_log, producer: 1);
+        _log.Roll(1);
+        LogBackup leader = _rig.Leader(0, () =>
+        {
+            if (_log.LogEndOffset == new Offset(6))
+            {
+                _rig.EndTransaction(_log, 1, ControlRecordType.Commit);
+            }
+        });
+        Assert.True(leader.Save(_log, null, 1));
+        Assert.Equal(BackupRig.Committed(_log, new(6)), BackupRig.Committed(_rig.Restore(), new(6)));
+    }
+
+    [Theory]
+    [InlineData("directory", ".snapshot", 2, false)]
+    [InlineData("directory", ".leader_epoch_checkpoint", 2, true)]
+    [InlineData("directory", "", 0, false)]
+    [InlineData("s3", ".indexes", 0, true)]
+    public void A_partition_is_restored_without_the_state_of_its_last_remote_segment(
+        string kind, string lost, int records, bool hasTail)
+    {
+        _rig.StoreKind = kind;
+        RemoteSegments remote = new("orders", BackupRig.Id);
+        _rig.Append(_log, producer: 1);
+        _rig.Upload(_log, remote);
+        _rig.EndTransaction(_log, 1, ControlRecordType.Abort);
+        _rig.Append(_log, size: 9_000_000);
+        _rig.Upload(_log, remote, lost);
+        if (hasTail)
+        {
+            _rig.Append(_log, producer: 1);
+            _rig.EndTransaction(_log, 1, ControlRecordType.Commit);
+        }
+
+        _rig.Leader(0).Save(_log, remote, 1);
+
+        PartitionLog restored = _rig.Restore(new(-1, -1));
+        Assert.Equal((Offset.Zero, _log.LogEndOffset), (restored.LogStartOffset, restored.LogEndOffset));
+        Assert.Equal(new Offset(4), Assert.Single(_rig.Plan().Logs[0].Saved.Remote).End);
+        restored.FindAborted(new(4), restored.LogEndOffset, out List<AbortedTransaction>? aborted);
+        Assert.Equal([(2L, 4L)], aborted!.Select(static range => (range.FirstOffset.Value, range.LastOffset.Value)));
+        Assert.Equal(records, new RecordBatch(BackupRig.Committed(restored, new(5))).RecordCount);
+        Assert.True(!hasTail || BackupRig.Committed(_log, new(7)).SequenceEqual(BackupRig.Committed(restored, new(7))));
+    }
+
+    [Theory]
+    [InlineData(true, true, 2)]
+    [InlineData(false, false, 2)]
+    [InlineData(false, true, 100_000_000)]
+    public void A_backup_is_kept_if_the_log_is_known_to_have_lost_a_file(bool isOnlyReplica, bool wasSaved, long nowMs)
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        byte[] saved = BackupRig.Committed(_log);
+        if (!wasSaved)
+        {
+            _rig.Append(_log);
+        }
+
+        _log.Roll(1);
+        _rig.Append(_log);
+        _log.Roll(1);
+        _rig.Append(_log);
+        (PartitionLog damaged, LogBackup leader) = (_rig.LoseFirstFile(_log, isOnlyReplica), _rig.Leader(1));
+        Assert.Contains(
+            "has lost",
+            Assert.Throws<StoreException>(() => leader.Save(damaged, null, nowMs)).Message,
+            StringComparison.Ordinal);
+        Assert.Equal(saved, BackupRig.Committed(_rig.Restore()));
+
+        _rig.Folder.Of(BackupRig.Id).DeleteAll();
+        Assert.True(leader.Save(damaged, null, nowMs + 1));
+        Assert.True(leader.Save(damaged, null, nowMs + 2));
+        Assert.Equal(damaged.HighWatermark, _rig.Restore().LogEndOffset);
+    }
+
+    [Fact]
+    public void A_backup_that_has_the_records_of_a_gap_keeps_them_and_goes_on()
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        byte[] saved = BackupRig.Committed(_log);
+        _log.Roll(1);
+        _rig.Append(_log);
+        PartitionLog damaged = _rig.LoseFirstFile(_log, isOnlyReplica: false);
+        Assert.True(_rig.Leader(1).Save(damaged, null, 2));
+        Assert.Equal([.. saved, .. BackupRig.Committed(damaged, new(2))], BackupRig.Committed(_rig.Restore()));
     }
 
     [Theory]
