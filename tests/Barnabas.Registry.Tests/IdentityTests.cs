@@ -78,6 +78,19 @@ public class IdentityTests
         Assert.Equal(guid, Post("a", $"'id':1,'version':1,'guid':'{guid}',").Field("guid"));
     }
 
+    [Theory]
+    [InlineData("READONLY")]
+    [InlineData("READWRITE")]
+    public void An_import_with_another_GUID_is_refused_if_the_subject_has_its_own_mode(string mode)
+    {
+        string guid = Post("a").Field("guid");
+        _registry.Ok("PUT /mode/a", $"{{'mode':'{mode}'}}");
+        _registry.Ok("PUT /mode?force=true", "{'mode':'IMPORT'}");
+        string other = Body(Both, $"'id':1,'version':1,'guid':'{Guid.AllBitsSet}',");
+        Assert.Contains(guid, _registry.Refuses(42205, "POST /subjects/a/versions", other));
+        Assert.Equal(guid, Post("a", $"'id':1,'version':1,'guid':'{guid}',").Field("guid"));
+    }
+
     [Fact]
     public void An_import_with_a_malformed_GUID_is_refused()
     {

@@ -12,13 +12,12 @@ internal sealed class Registration(ApiCall call, Subject subject)
 
     public Decision Decide()
     {
-        bool imports = call.ModeOf(subject) == ApiCall.Import;
         List<SchemaVersion> live = _state.VersionsOf(subject, withDeleted: false);
         // In every mode, so that producers which register their schema at each start keep working.
         if (_candidate.FindIn(live.FindAll(stored =>
             (_id ?? stored.Id) == stored.Id && (_version ?? stored.Version) == stored.Version)) is { } existing)
         {
-            if (imports && _id.HasValue)
+            if (_id.HasValue)
             {
                 KeptGuid(existing);
             }
@@ -33,6 +32,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
         }
 
         call.RequireWritable(subject);
+        bool imports = call.ModeOf(subject) == ApiCall.Import;
         if (imports != _id.HasValue)
         {
             throw NotPermitted(imports
