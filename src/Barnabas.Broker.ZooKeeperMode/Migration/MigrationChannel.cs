@@ -6,7 +6,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, remembers why brokers
-/// were refused, so that the status can report it, and delays the response to the creation of a topic.
+/// were refused, so that the status can report it, and delays the response when a topic is created again.
 /// </summary>
 /// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
 internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel
@@ -43,12 +43,13 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
             });
             quorum.Submit(command, remember, mailbox, client);
         }
-        else if (command is CreateTopicsCommand
+        else if (command is CreateTopicsCommand creation
             && Driver is { } announcer
             && MigrationRules.ZooKeeperBrokers(quorum.CommittedImage).Count > 0)
         {
             // Until it is told, such a broker would append to the log of a deleted topic of the same name.
-            WorkItem announce = new ActionItem(() => announcer.WhenAnnounced(() => mailbox.Post(whenDone)));
+            WorkItem announce = new ActionItem(() => announcer.WhenAnnounced(
+                [.. creation.Response.Topics.Select(static topic => topic.Name)], () => mailbox.Post(whenDone)));
             quorum.Submit(command, announce, mailbox, client);
         }
         else

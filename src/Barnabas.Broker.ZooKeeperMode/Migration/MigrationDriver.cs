@@ -68,7 +68,7 @@ internal sealed class MigrationDriver : IMetadataSubscriber
 
     /// <inheritdoc cref="MigrationTerm.WhenAnnounced"/>
     /// <remarks>From any thread.</remarks>
-    public void WhenAnnounced(Action then) => Look(_ =>
+    public void WhenAnnounced(List<string> topics, Action then) => Look(_ =>
     {
         if (_term is null)
         {
@@ -76,7 +76,7 @@ internal sealed class MigrationDriver : IMetadataSubscriber
         }
         else
         {
-            _term.WhenAnnounced(then);
+            _term.WhenAnnounced(topics, then);
         }
     });
 

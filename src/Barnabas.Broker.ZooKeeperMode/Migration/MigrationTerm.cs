@@ -33,6 +33,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private static readonly TimeSpan AnnouncementWaitMax = TimeSpan.FromSeconds(2);
 
     private readonly Queue<(long Offset, MonotonicTime Deadline, Action Then)> _unannounced = [];
+    private readonly AnnouncedTopics _announced = new();
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
     private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -62,6 +63,11 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     public void Advance(MetadataImage image)
     {
         _image = image;
+        if (WrittenOffset >= image.Offset && !Behind.Any())
+        {
+            _announced.OnAcknowledged(image.Topics);
+        }
+
         ReleaseAnnounced();
         if (_isBusy)
         {
@@ -119,10 +125,23 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     }
 
     /// <summary>
-    /// Calls back when the brokers in ZooKeeper mode have the latest image, or after a few seconds without that.
+    /// Calls back when no broker in ZooKeeper mode serves a predecessor of these new topics, or after a few seconds
+    /// without that. Other creations must not wait, because they hold up the requests behind them.
     /// </summary>
-    public void WhenAnnounced(Action then)
+    public void WhenAnnounced(List<string> topics, Action then)
     {
+        bool isRecreated = false;
+        foreach (string name in topics)
+        {
+            isRecreated |= _image.Topics.TryGet(name, out TopicImage? topic) && _announced.OnCreated(topic);
+        }
+
+        if (!isRecreated)
+        {
+            then();
+            return;
+        }
+
         _unannounced.Enqueue((_image.Offset, context.Mailbox.Now + AnnouncementWaitMax, then));
         ReleaseAnnounced();
     }

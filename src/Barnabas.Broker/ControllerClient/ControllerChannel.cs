@@ -51,8 +51,8 @@ internal sealed class ControllerChannel(
 
     /// <summary>The channel to the active controller; null if it is unknown, or if it is this node.</summary>
     /// <param name="isForwarded">
-    /// Requests of clients have a connection of their own: the controller handles one request of a connection at a
-    /// time, and a slow one must not delay a change of in-sync replicas.
+    /// Requests of clients and automatic creations have a connection of their own: the controller handles one request
+    /// of a connection at a time, and a slow one must not delay a change of in-sync replicas.
     /// </param>
     internal PeerChannel? ToLeader(bool isForwarded, out BrokerId id)
     {

@@ -48,7 +48,8 @@ internal sealed class SubmittedCommand(
             return;
         }
 
-        PeerChannel? leader = channel.ToLeader(isForwarded: client is not null, out BrokerId id);
+        bool isForClient = client is not null || command is CreateTopicsCommand;
+        PeerChannel? leader = channel.ToLeader(isForClient, out BrokerId id);
         if (_target is not null && (leader is null || leader == _target))
         {
             RunAfter(LeaderCheckInterval);

@@ -10,20 +10,6 @@ public class MigrationTests
 {
     private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(6);
 
-    [Theory]
-    [InlineData(1, true)]
-    [InlineData(60, false)]
-    public void The_response_to_a_creation_waits_a_while_for_a_slow_ensemble(int seconds, bool isWritten)
-    {
-        MigrationRig rig = new MigrationRig().InDualWrite();
-        rig.World.Links.Clog(rig.Controllers[0].Node, rig.Ensemble.Machines[0], TimeSpan.FromSeconds(seconds));
-
-        CreateTopicsResponse response = rig.AskOnce<CreateTopicsResponse>(MigrationRig.NewTopic("orders"), 7)!;
-
-        Assert.Equal(0, response.Topics[0].ErrorCode);
-        Assert.Equal(isWritten, rig.Store.Get("/brokers/topics/orders") is not null);
-    }
-
     [Fact]
     public void The_status_says_who_is_waited_for_and_why()
     {
