@@ -164,6 +164,20 @@ public sealed class DescribedEntityTests
     }
 
     [Fact]
+    public void A_value_that_hides_the_reporters_of_the_file_can_be_deleted()
+    {
+        BrokerRig rig = new BrokerRig(1, "metric.reporters=com.example.Reporter").Start();
+        rig.Tree.Put("/config/brokers/<default>", """{"version":1,"config":{"metric.reporters":""}}""");
+        rig.Announce("/config/brokers/<default>");
+        rig.World.RunFor(TimeSpan.FromSeconds(1));
+        IncrementalAlterConfigsRequest request = new();
+        request.Resources.Add(new() { ResourceType = 4, ResourceName = "" });
+        request.Resources[0].Configs.Add(new() { Name = "metric.reporters", ConfigOperation = 1 });
+
+        Assert.Equal(0, rig.Ask<IncrementalAlterConfigsResponse>(1, request, 1).Responses[0].ErrorCode);
+    }
+
+    [Fact]
     public void The_own_threads_of_a_broker_concern_no_other() =>
         Assert.Equal(ErrorCode.None, Alter(4, "1", ("num.replica.fetchers", "8")));
 

@@ -22,11 +22,15 @@ internal static class Kafka3Changes
     ];
 
     /// <summary>Null if the change can be stored in ZooKeeper.</summary>
+    /// <param name="layer">What would be stored. Reporters of the layers below it apply without a check.</param>
     /// <param name="ofAll">False if it concerns only this broker, whose directories Kafka may take over later.</param>
-    public static string? ProblemOf(ConfigValues now, ConfigValues next, bool ofAll) =>
-        (ProblemOfReporters(now, next) ?? (ofAll ? ProblemOfDefaults(now, next) : null)) is { } problem
-            ? $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values."
-            : null;
+    public static string? ProblemOf(
+        ConfigValues now, ConfigValues next, IReadOnlyDictionary<string, string> layer, bool ofAll)
+    {
+        string? problem = (layer.ContainsKey(Reporters) ? ProblemOfReporters(now, next) : null)
+            ?? (ofAll ? ProblemOfDefaults(now, next) : null);
+        return problem is null ? null : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values.";
+    }
 
     private static string? ProblemOfDefaults(ConfigValues now, ConfigValues next)
     {
