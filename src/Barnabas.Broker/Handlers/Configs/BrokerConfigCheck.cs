@@ -83,7 +83,7 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
         }
 
         return ProblemOfCleaners(CleanerKeys.Threads.In(now.Values), CleanerKeys.Threads.In(next.Values))
-            ?? (IsStoredInZooKeeper ? Kafka3Changes.ProblemOf(now.Values, next.Values, proposed, ofAll) : null)
+            ?? (IsStoredInZooKeeper ? Kafka3Changes.ProblemOf(now, next, ofAll) : null)
             ?? IneffectiveValues.Of(proposed.Except(current), configs.Node).FirstOrDefault()
             ?? configs.Follower?.ProblemOf(next)
             ?? ProblemOfFixedTls(proposed.Except(current).Select(static entry => entry.Key))

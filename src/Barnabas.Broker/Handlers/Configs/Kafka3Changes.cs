@@ -1,3 +1,4 @@
+using System.Globalization;
 using Barnabas.Configuration;
 
 namespace Barnabas.Broker;
@@ -10,25 +11,27 @@ internal static class Kafka3Changes
 {
     private const string Reporters = "metric.reporters";
     private const string JmxReporter = "org.apache.kafka.common.metrics.JmxReporter";
+    private const string NetworkThreads = "num.network.threads";
+    private const int NetworkThreadsDefault = 3;
 
     /// <summary>With their defaults in Kafka 3.9.</summary>
     private static readonly (string Name, int Default)[] ThreadCounts =
     [
         ("background.threads", 10),
         ("num.io.threads", 8),
-        ("num.network.threads", 3),
+        (NetworkThreads, NetworkThreadsDefault),
         ("num.recovery.threads.per.data.dir", 1),
         ("num.replica.fetchers", 1),
     ];
 
     /// <summary>Null if the change can be stored in ZooKeeper.</summary>
-    /// <param name="layer">What would be stored. Reporters of the layers below it apply without a check.</param>
     /// <param name="ofAll">False if it concerns only this broker, whose directories Kafka may take over later.</param>
-    public static string? ProblemOf(
-        ConfigValues now, ConfigValues next, IReadOnlyDictionary<string, string> layer, bool ofAll)
+    public static string? ProblemOf(BrokerConfigs now, BrokerConfigs next, bool ofAll)
     {
-        string? problem = (layer.ContainsKey(Reporters) ? ProblemOfReporters(now, next) : null)
-            ?? (ofAll ? ProblemOfDefaults(now, next) : null);
+        // The reporters of lower layers may apply again.
+        bool setsReporters = (ofAll ? next.DynamicDefaults : next.DynamicOwn).ContainsKey(Reporters);
+        string? problem = (setsReporters ? ProblemOfReporters(now.Values, next.Values) : null)
+            ?? (ofAll ? ProblemOfDefaults(now.Values, next.Values) ?? ProblemOfListeners(now, next) : null);
         return problem is null ? null : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values.";
     }
 
@@ -46,6 +49,43 @@ internal static class Kafka3Changes
         }
 
         return ProblemsOfLocalRetention(next).Except(ProblemsOfLocalRetention(now)).FirstOrDefault();
+    }
+
+    /// <summary>The keys that may have the prefix of a listener.</summary>
+    private static string? ProblemOfListeners(BrokerConfigs now, BrokerConfigs next)
+    {
+        foreach (string name in now.DynamicDefaults.Keys.Union(next.DynamicDefaults.Keys).Order(StringComparer.Ordinal))
+        {
+            (int? before, int? after) = (NumberIn(now, name), NumberIn(next, name));
+            if (before == after)
+            {
+                continue;
+            }
+
+            if (after <= 0 && (Sets(name, "max.connections") || Sets(name, "max.connection.creation.rate")))
+            {
+                return $"{name} must be at least 1";
+            }
+
+            (int threads, int wanted) = (before ?? ThreadsIn(now), after ?? ThreadsIn(next));
+            if (Sets(name, NetworkThreads) && BrokerConfigCheck.ProblemOfStep(name, threads, wanted) is { } step)
+            {
+                return step;
+            }
+        }
+
+        return null;
+
+        static bool Sets(string name, string key) => name == key || name.EndsWith($".{key}", StringComparison.Ordinal);
+
+        static int ThreadsIn(BrokerConfigs configs) => NumberIn(configs, NetworkThreads) ?? NetworkThreadsDefault;
+    }
+
+    /// <summary>As a broker without values of its own has it; null if it is not set.</summary>
+    private static int? NumberIn(BrokerConfigs configs, string name)
+    {
+        string? text = configs.DynamicDefaults.GetValueOrDefault(name) ?? configs.Written.GetValueOrDefault(name);
+        return int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
     }
 
     private static IEnumerable<string> ProblemsOfLocalRetention(ConfigValues values)
