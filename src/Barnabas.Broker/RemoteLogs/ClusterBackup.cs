@@ -45,6 +45,8 @@ internal sealed class ClusterBackup
         _peerJob = new("the backups of other brokers", _metadataJob.Interval, context.Now);
     }
 
+    private bool MayWrite => _context is { StoreStatus: StoreStatus.Confirmed, IsStoreStatusStale: false };
+
     /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
     public IEnumerable<NodeReason> Find(ReasonQuery query) => query.Group is null && _delay is { } delay ? [delay] : [];
 
@@ -56,9 +58,16 @@ internal sealed class ClusterBackup
 
     public void Run()
     {
-        if (_context.StoreStatus == StoreStatus.Confirmed)
+        if (MayWrite)
         {
             StartJobs();
+        }
+        else if (_context.StoreStatus != StoreStatus.Confirmed)
+        {
+            foreach (Led led in _led.Values)
+            {
+                led.MayHaveUsedOtherStore = true;
+            }
         }
 
         FindDelay();
@@ -87,9 +96,10 @@ internal sealed class ClusterBackup
         Job oldest = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job)
             .Prepend(_peerJob).Prepend(_metadataJob).MaxBy(job => now - job.CompleteAt)!;
         TimeSpan lag = now - oldest.CompleteAt;
+        string otherwise = MayWrite ? "the backup is behind" : "the store is unavailable or not confirmed";
         _delay = lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
         {
-            Detail = $"{oldest.Subject}: {oldest.Problem ?? _remote.FindProblem() ?? "the backup is behind"}",
+            Detail = $"{oldest.Subject}: {oldest.Problem ?? _remote.FindProblem() ?? otherwise}",
             OtherTopic = oldest.Topic,
             AgeMs = (long)lag.TotalMilliseconds,
         };
@@ -157,7 +167,7 @@ internal sealed class ClusterBackup
                 _led.Remove(led.Id);
             }
         }
-        else if (_saved is not null && (led.Job.Due <= _context.Now || led.HasLeftRemoteStorage))
+        else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.HasLeftRemoteStorage))
         {
             if (state is not null)
             {
@@ -181,6 +191,12 @@ internal sealed class ClusterBackup
         }
         else if (!isTiered || segments is not null)
         {
+            if (led.MayHaveUsedOtherStore)
+            {
+                // A new one reads the manifest again, and so names no chunk that is only in the other store.
+                (led.Backup, led.MayHaveUsedOtherStore) = (NewBackup(led.Id, led.Partition, led.Epoch), false);
+            }
+
             led.WasTiered = isTiered;
             Start(led.Job, _logWorkers, now => led.Backup.Save(led.Partition.Log, segments, now), () => Advance(led));
         }
@@ -229,6 +245,11 @@ internal sealed class ClusterBackup
         TopicIdPartition Id, Partition Partition, LeaderEpoch Epoch, long KnownAt, Job Job, LogBackup Backup)
     {
         public bool IsCurrent => Leads(Partition, Epoch);
+
+        public LogBackup Backup { get; set; } = Backup;
+
+        /// <summary>The store was found unconfirmed after the last save had begun.</summary>
+        public bool MayHaveUsedOtherStore { get; set; }
 
         /// <summary>When it was last saved.</summary>
         public bool WasTiered { get; set; }

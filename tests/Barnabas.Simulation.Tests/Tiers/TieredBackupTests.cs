@@ -105,6 +105,52 @@ public sealed class TieredBackupTests
             static record => record.Message is ConfigRecord { Name: Key });
     }
 
+    [Theory]
+    [InlineData(11)]
+    [InlineData(13)]
+    public void A_store_that_is_empty_after_an_outage_gets_no_backup(int seconds)
+    {
+        TieredRig rig = WithBothTiers();
+        rig.Bucket.IsDown = true;
+        rig.Pass(seconds);
+        rig.Produce(3);
+        rig.Bucket.Contents.Clear();
+        rig.Bucket.IsDown = false;
+        rig.Pass(30);
+
+        Assert.Empty(rig.Objects);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void What_was_saved_in_the_wrong_store_is_saved_again_in_the_right_one(int seconds)
+    {
+        TieredRig rig = WithBothTiers();
+        rig.Pass(seconds);
+        var real = rig.Bucket.Contents.ToList();
+        rig.Bucket.Contents.Clear();
+        rig.Produce(3);
+        rig.Pass(30);
+        rig.Bucket.Contents.Clear();
+        real.ForEach(entry => rig.Bucket.Contents[entry.Key] = entry.Value);
+        rig.Pass(7);
+
+        Assert.Equal(12, Manifest(rig)!.End.Value);
+    }
+
+    /// <summary>Its backup has six records in remote segments, and three in a chunk.</summary>
+    private static TieredRig WithBothTiers()
+    {
+        TieredRig rig = new(Backup + "2000");
+        rig.Produce(6);
+        rig.AwaitTiered();
+        rig.Alter("remote.log.copy.disable=true local.retention.ms=-2");
+        rig.Produce(3);
+        rig.Await(() => Manifest(rig) is { End.Value: 9 });
+        return rig;
+    }
+
     private static BackupFolder Folder(TieredRig rig) =>
         new(rig.Bucket, new("s3", new Dictionary<string, string>()), "first");
 
