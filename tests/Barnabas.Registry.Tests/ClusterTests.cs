@@ -262,6 +262,34 @@ public class ClusterTests
     }
 
     [Fact]
+    public void A_compacted_topic_is_read_under_a_fetch_quota()
+    {
+        SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3);
+        for (int i = 1; i <= 100; i++)
+        {
+            Assert.Equal($"{i}", nodes[0].Register($"s{i}", i).Field("id"));
+            // Compaction leaves a gap in its place.
+            string level = i % 2 == 0 ? "NONE" : "FORWARD";
+            Assert.Equal(200, nodes[0].Call("PUT /config", $"{{'compatibility':'{level}'}}").Status);
+        }
+
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(200, nodes[0].Call("PUT /config", "{'compatibility':'FULL'}").Status);
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        AlterClientQuotasRequest quota = new() { Entries = [new() { Entity = [new() { EntityType = "user" }] }] };
+        quota.Entries[0].Entity[0].EntityName = null;
+        quota.Entries[0].Ops.Add(new() { Key = "consumer_byte_rate", Value = 500 });
+        Assert.Equal(0, nodes[0].Send<AlterClientQuotasResponse>(quota).Entries[0].ErrorCode);
+        // With a short retention of tombstones, a reader begins again after each timeout.
+        SimulatedRegistry late = new(_world, 4, "log.cleaner.delete.retention.ms=86400000");
+        SimulatedRegistry.Revive(late);
+        _world.RunFor(TimeSpan.FromSeconds(120));
+
+        Assert.Equal("[1]", late.Call("GET /subjects/s100/versions").Text());
+        Assert.Empty(late.Warnings);
+    }
+
+    [Fact]
     public void A_running_broker_reports_a_deleted_topic_and_does_not_repeat_its_ids()
     {
         SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3);

@@ -6,16 +6,18 @@ namespace Barnabas.Registry;
 /// The last batch of a fetch, if it follows a gap. Compaction leaves gaps, but so does damage that raises the offset of
 /// a batch, and the next fetch would then skip the batches in between. A fetch at its last offset tells them apart.
 /// </summary>
-internal sealed record DoubtfulBatch(long BaseOffset, long LastOffset, uint Crc)
+/// <param name="Position">The size of the batches before it in the fetch.</param>
+internal sealed record DoubtfulBatch(int Position, long BaseOffset, long LastOffset, uint Crc)
 {
     /// <param name="from">The offset at which these batches were fetched.</param>
     public static DoubtfulBatch? Find(ReadOnlySpan<byte> batches, long from)
     {
         DoubtfulBatch? last = null;
-        foreach (RecordBatch batch in new RecordBatchIterator(batches))
+        RecordBatchIterator fetched = new(batches);
+        while (fetched.MoveNext())
         {
-            last = batch.BaseOffset.Value > from ? Of(batch) : null;
-            from = batch.NextOffset.Value;
+            last = fetched.Current.BaseOffset.Value > from ? Of(fetched) : null;
+            from = fetched.Current.NextOffset.Value;
         }
 
         return last;
@@ -25,9 +27,9 @@ internal sealed record DoubtfulBatch(long BaseOffset, long LastOffset, uint Crc)
     public bool IsConfirmedBy(ReadOnlySpan<byte> batches)
     {
         RecordBatchIterator fetched = new(batches);
-        return fetched.MoveNext() && Of(fetched.Current) == this && TopicCopy.AreInOrder(batches, out _);
+        return fetched.MoveNext() && Of(fetched) == this && TopicCopy.AreInOrder(batches, out _);
     }
 
-    private static DoubtfulBatch Of(RecordBatch batch) =>
-        new(batch.BaseOffset.Value, batch.LastOffset.Value, batch.Crc);
+    private static DoubtfulBatch Of(RecordBatchIterator fetched) =>
+        new(fetched.Position, fetched.Current.BaseOffset.Value, fetched.Current.LastOffset.Value, fetched.Current.Crc);
 }

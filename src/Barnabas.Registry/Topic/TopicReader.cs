@@ -145,6 +145,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             {
                 done(Apply(copy, result, end));
             }
+            else if (doubtful.Position > 0)
+            {
+                // The next fetch begins with it. A check that fails, as under a quota, must not cost the others.
+                done(Apply(copy, result, end, doubtful.Position));
+            }
             else if (doubtful == refuted)
             {
                 done(ReportDamage(copy));
@@ -195,7 +200,8 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         _published = copy;
     }
 
-    private TopicProblem? Apply(TopicCopy copy, FetchResponse.PartitionData? result, long end)
+    /// <param name="size">How much of the result is replayed; by default all.</param>
+    private TopicProblem? Apply(TopicCopy copy, FetchResponse.PartitionData? result, long end, int? size = null)
     {
         long before = copy.NextOffset;
         if (result is { ErrorCode: (short)ErrorCode.OffsetOutOfRange } or { DivergingEpoch.EndOffset: >= 0 })
@@ -210,8 +216,9 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             return ReportDamage(copy);
         }
 
+        ReadOnlySpan<byte> batches = BatchesOf(result);
         return TopicProblem.Of($"reading {topic.Name}", result?.ErrorCode)
-            ?? (copy.TryReplay(BatchesOf(result), cluster.Codecs, warn) ? null : ReportDamage(copy))
+            ?? (copy.TryReplay(batches[..(size ?? batches.Length)], cluster.Codecs, warn) ? null : ReportDamage(copy))
             ?? (copy.NextOffset == before && before < end ? new($"{topic.Name} has nothing at offset {before}") : null);
     }
 
