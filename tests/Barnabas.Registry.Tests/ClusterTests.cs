@@ -289,6 +289,51 @@ public class ClusterTests
         Assert.Empty(late.Warnings);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_broker_that_misses_versions_refuses_changes_until_they_are_back_or_given_up(bool areBack)
+    {
+        const string Lost = "/data/_schemas-0/00000000000000000002.log";
+        SimulatedRegistry[] nodes =
+            SimulatedRegistry.StartCluster(_world, 4, "log.roll.ms=1000\nlog.cleaner.min.compaction.lag.ms=600000");
+        CreateOn(nodes[0], 4);
+        AlterPolicy(nodes[0], 2, "_schemas", operation: 0, "compact");
+        for (int i = 1; i <= 4; i++)
+        {
+            Assert.Equal($"{i}", nodes[0].Register($"s{i}", i).Field("id"));
+            _world.RunFor(TimeSpan.FromSeconds(2));
+        }
+
+        Restart(() => nodes[3].Machine.Disk.Rename(Lost, "/kept"));
+        Assert.Matches("1 versions.*missing from _schemas", nodes[3].Register("s2", 9).Field("message"));
+        Assert.Matches("refuses changes", Assert.Single(nodes[3].Warnings));
+        Assert.Equal(200, nodes[3].Call("GET /subjects/s3/versions/1").Status);
+
+        SimulatedRegistry late = new(_world, 5, "");
+        SimulatedRegistry.Revive(late);
+        Assert.Equal(404, late.Call("GET /subjects/s2/versions/1").Status);
+        if (areBack)
+        {
+            Restart(() => nodes[3].Machine.Disk.Rename("/kept", Lost));
+        }
+        else
+        {
+            ProduceTombstone(nodes[3], """{"keytype":"NOOP"}"""u8.ToArray());
+        }
+
+        Assert.Equal(areBack ? "2" : "5", late.Register("s2", 2).Field("id"));
+        Assert.Equal(200, late.Register("s5", 5).Status);
+
+        void Restart(Action meanwhile)
+        {
+            nodes[3].Machine.Stop(SimulatedEnd.Kill);
+            meanwhile();
+            SimulatedRegistry.Revive(nodes);
+            _world.RunFor(TimeSpan.FromSeconds(5));
+        }
+    }
+
     [Fact]
     public void A_running_broker_reports_a_deleted_topic_and_does_not_repeat_its_ids()
     {
@@ -317,6 +362,23 @@ public class ClusterTests
 
         Assert.Equal(200, nodes[0].Call("PUT /mode?maxId=1", "{'mode':'READWRITE'}").Status);
         Assert.Equal("2", nodes[2].Register("a", 2).Field("id"));
+    }
+
+    private void ProduceTombstone(SimulatedRegistry leader, byte[] key)
+    {
+        Records.RecordBatchBuilder batch = new(SimulatedRegistry.Codecs, 4096);
+        batch.Reset(new());
+        batch.TryAppend(1, key, (byte[]?)null);
+        MetadataRequest lookup = new() { Topics = [new() { Name = "_schemas" }] };
+        ProduceRequest request = new() { Acks = -1, TimeoutMs = 3000 };
+        request.TopicData.Add(new()
+        {
+            Name = "_schemas",
+            TopicId = leader.Send<MetadataResponse>(lookup).Topics.First().TopicId,
+            PartitionData = [new() { Records = batch.Build() }],
+        });
+        Assert.Equal(0, leader.Send<ProduceResponse>(request).Responses.First().PartitionResponses[0].ErrorCode);
+        _world.RunFor(TimeSpan.FromSeconds(1));
     }
 
     private static long LengthOfFirstSegment(SimulatedRegistry node)

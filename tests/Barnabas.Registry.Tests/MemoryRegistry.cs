@@ -27,6 +27,9 @@ internal sealed class MemoryRegistry
         Decision decision = RestApi.Decide(state, request, Clock);
         Assert.Equal(decision.Response.Body, (IdLookup.TryFromMemory(state, request) ?? decision.Response).Body);
         Records.AddRange(decision.Change?.Records ?? []);
+        int expected = state.VersionCount + (decision.Change?.AddedVersions ?? 0);
+        decision.Change?.Records.ToList().ForEach(Replay);
+        Assert.Equal(expected, state.VersionCount);
         return decision.Response;
 
         void Replay(RegistryRecord record)

@@ -5,6 +5,8 @@ internal sealed record Decision(RegistryResponse Response, RegistryChange? Chang
 {
     public static Decision Respond(JsonNode body) => new(RegistryResponse.Ok(body));
 
-    public static Decision Write(JsonNode body, Subject subject, string action, RegistryRecord[] records) =>
-        new(RegistryResponse.Ok(body), records is [] ? null : new RegistryChange(subject.Context, action, records));
+    public static Decision Write(
+        JsonNode body, Subject subject, string action, RegistryRecord[] records, int addedVersions = 0) => new(
+        RegistryResponse.Ok(body),
+        records is [] ? null : new RegistryChange(subject.Context, action, records) { AddedVersions = addedVersions });
 }

@@ -29,7 +29,8 @@ internal static class Deletion
                 RegistryRecord.OfSubject(RegistryRecord.DeleteSubjectType, subject, value),
                 .. call.State.Configs.Tombstones(subject),
                 .. call.State.Modes.Tombstones(subject),
-            ]);
+            ],
+            addedVersions: isPermanent ? -all.Count : 0);
     }
 
     public static Decision OfVersion(ApiCall call, Subject subject, string number)
@@ -53,7 +54,8 @@ internal static class Deletion
             $"{Verb(isPermanent)} {version.Key}",
             isPermanent
                 ? [.. RegistryRecord.Tombstones(version.RecordKeys)]
-                : [Rewrite(version, isDeleted: true), .. KeepPrecedence(call, version)]);
+                : [Rewrite(version, isDeleted: true), .. KeepPrecedence(call, version)],
+            addedVersions: isPermanent ? -1 : 0);
     }
 
     private static RegistryRecord Rewrite(SchemaVersion version, bool isDeleted)

@@ -189,6 +189,7 @@ internal sealed class Registration(ApiCall call, Subject subject)
             InSentForm(ApiCall.Describe(key, id, guid, content)),
             subject,
             $"registered {key} with id {id}",
-            opensContext ? [RegistryRecord.Context(subject.Context), record] : [record]);
+            opensContext ? [RegistryRecord.Context(subject.Context), record] : [record],
+            addedVersions: _state.Find(key) is null ? 1 : 0);
     }
 }

@@ -4,4 +4,8 @@ namespace Barnabas.Registry;
 /// <param name="Description">For the log.</param>
 /// <param name="ReservedId">No new schema of the context gets this id or a lower one.</param>
 internal sealed record RegistryChange(
-    string Context, string Description, IReadOnlyList<RegistryRecord> Records, int ReservedId = 0);
+    string Context, string Description, IReadOnlyList<RegistryRecord> Records, int ReservedId = 0)
+{
+    /// <summary>Negative for a permanent deletion.</summary>
+    public int AddedVersions { get; init; }
+}

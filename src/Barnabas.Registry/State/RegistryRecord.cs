@@ -46,9 +46,12 @@ internal sealed record RegistryRecord(byte[] Key, byte[]? Value)
         new JsonObject { ["tenant"] = "default", ["context"] = context }.ToBytes());
 
     /// <summary>Ends each batch. It keeps the ids of deleted schemas from being used again.</summary>
+    /// <param name="versions">How many all contexts have after the batch, so that a reader notices lost ones.</param>
     /// <param name="write">Unique, so that a writer recognizes its batch.</param>
-    public static RegistryRecord Marker(string context, int maxId, string write) =>
-        OfSubject(NoopType, new Subject(context, MarkerSubject), new() { ["maxId"] = maxId, ["write"] = write });
+    public static RegistryRecord Marker(string context, int maxId, int versions, string write) => OfSubject(
+        NoopType,
+        new Subject(context, MarkerSubject),
+        new() { ["maxId"] = maxId, ["versions"] = versions, ["write"] = write });
 
     public static IEnumerable<RegistryRecord> Tombstones(byte[][]? keys) =>
         keys?.Select(static key => new RegistryRecord(key, null)) ?? [];

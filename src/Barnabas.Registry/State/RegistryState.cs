@@ -18,6 +18,9 @@ internal sealed class RegistryState
     private readonly Dictionary<string, SkippedRecord> _skipped = [];
     private int _revocations;
 
+    /// <summary>What the last record says, if it is a marker; otherwise 0.</summary>
+    private int _markedVersions;
+
     public RegistryState() => Index = new SchemaIndex(Find);
 
     public SchemaIndex Index { get; }
@@ -34,6 +37,15 @@ internal sealed class RegistryState
 
     /// <summary>Those that have ever had a schema or reserved ids.</summary>
     public IEnumerable<string> Contexts => _maxIds.Keys;
+
+    /// <summary>Deleted or not.</summary>
+    public int VersionCount { get; private set; }
+
+    /// <summary>
+    /// How many versions fewer there are than the last writer had. At the end of the topic, compaction cannot explain
+    /// that. A malformed record may have replaced one.
+    /// </summary>
+    public int MissingVersions => Math.Max(0, _markedVersions - VersionCount - _skipped.Count);
 
     public IEnumerable<SkippedRecord> Skipped => _skipped.Values;
 
@@ -69,6 +81,7 @@ internal sealed class RegistryState
     /// <exception cref="RegistryException">The record is malformed, and is now in <see cref="Skipped"/>.</exception>
     public void Replay(RegistryRecord record)
     {
+        _markedVersions = 0;
         bool replaces = _skipped.Count > 0 && _skipped.Remove(Convert.ToBase64String(record.Key));
         try
         {
@@ -134,7 +147,9 @@ internal sealed class RegistryState
                 VersionsOf(subject, withDeleted: false).ForEach(version => version.IsDeleted = version.Version <= last);
                 break;
             case RegistryRecord.NoopType when record.Value is not null && subject.Name == RegistryRecord.MarkerSubject:
-                Reserve(subject.Context, Required(JsonFields.Parse(record.Value), "maxId"));
+                JsonObject marker = JsonFields.Parse(record.Value);
+                Reserve(subject.Context, Required(marker, "maxId"));
+                _markedVersions = marker.Integer("versions") ?? 0;
                 break;
         }
     }
@@ -188,6 +203,7 @@ internal sealed class RegistryState
         }
 
         versions[version.Version] = version;
+        VersionCount++;
         string context = version.Subject.Context;
         _usedContexts.Add(context);
         ImmutableList<SchemaVersion> earlier = WithId(context, version.Id);
@@ -232,6 +248,7 @@ internal sealed class RegistryState
     private void Remove(SchemaVersion version)
     {
         Interlocked.Increment(ref _revocations);
+        VersionCount--;
         SortedList<int, SchemaVersion> versions = _subjects[version.Subject];
         if (versions.Remove(version.Version) && versions.Count == 0)
         {

@@ -30,6 +30,9 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     /// <summary>The epoch of the latest leader that is known to have this prefix.</summary>
     public LeaderEpoch ConfirmedEpoch { get; set; } = LeaderEpoch.None;
 
+    /// <summary>The epoch of the leader from which it was first read.</summary>
+    public LeaderEpoch FirstEpoch { get; init; } = LeaderEpoch.None;
+
     public int NextSequence { get; private set; }
 
     /// <summary>Gets the first sequence number and the marker of each batch that still has its marker.</summary>

@@ -20,6 +20,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     private TopicCopy? _reading;
     private MonotonicTime _readAt;
     private TopicProblem? _reportedDamage;
+    private bool _isLossReported;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
@@ -32,6 +33,15 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     /// </summary>
     public bool LagsLessThan(TimeSpan lag) =>
         Volatile.Read(ref _currentAsOf) is not Never and var time && cluster.Seams.Time.GetElapsedTime(time) < lag;
+
+    /// <summary>Null unless <see cref="Copy"/> lacks versions that were written.</summary>
+    public TopicProblem? FindLoss() => _published.State.MissingVersions is > 0 and int missing
+        ? new(
+            $"{missing} versions of schemas are missing from {topic.Name} as this broker has read it. Make a complete "
+            + "replica the leader; 'barnabas cluster health' and 'barnabas fsck' help to find one. To give them up, "
+            + "restart all brokers, and produce a tombstone with the key {\"keytype\":\"NOOP\"} to the topic",
+            RegistryError.Store)
+        : null;
 
     /// <summary>On success, <see cref="Copy"/> has every write that was acknowledged before this call.</summary>
     public void CatchUp(Action<TopicProblem?> done)
@@ -89,11 +99,13 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         TimeSpan absence = cluster.Mailbox.Now - _readAt;
         bool mayMissTombstones = absence > AbsenceMin && absence > topic.Settings.DeleteRetention / 2;
+        bool mayFindMissing =
+            _reading == _published && _published.FirstEpoch != partition.LeaderEpoch && FindLoss() is not null;
         if (problem is not null)
         {
             EndRound(problem);
         }
-        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones)
+        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones && !mayFindMissing)
         {
             ReadTo(copy, partition, end);
         }
@@ -107,7 +119,8 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
                     return;
                 }
 
-                ReadTo(_reading = new TopicCopy(topicId, start!.Offset), partition, end);
+                _reading = new TopicCopy(topicId, start!.Offset) { FirstEpoch = partition.LeaderEpoch };
+                ReadTo(_reading, partition, end);
             });
         }
     }
@@ -118,6 +131,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         if (copy.NextOffset >= end && copy.ConfirmedEpoch == partition.LeaderEpoch)
         {
             Publish(copy);
+            ReportLoss();
             EndRound(null);
             return;
         }
@@ -197,7 +211,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         }
 
         copy.State.ReserveIdsOf(former.State);
-        _published = copy;
+        (_published, _isLossReported) = (copy, false);
     }
 
     /// <param name="size">How much of the result is replayed; by default all.</param>
@@ -220,6 +234,15 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         return TopicProblem.Of($"reading {topic.Name}", result?.ErrorCode)
             ?? (copy.TryReplay(batches[..(size ?? batches.Length)], cluster.Codecs, warn) ? null : ReportDamage(copy))
             ?? (copy.NextOffset == before && before < end ? new($"{topic.Name} has nothing at offset {before}") : null);
+    }
+
+    private void ReportLoss()
+    {
+        if (!_isLossReported && FindLoss() is { } loss)
+        {
+            warn($"The schema registry refuses changes: {loss.Reason}.");
+            _isLossReported = true;
+        }
     }
 
     private TopicProblem ReportDamage(TopicCopy copy)

@@ -65,6 +65,11 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
             request.Fail(
                 new($"{topic.Name} could lose schemas; set cleanup.policy=compact on the topic", RegistryError.Store));
         }
+        else if (reader.FindLoss() is { } loss)
+        {
+            // A registration could get the version of a missing schema, and would replace it on intact replicas too.
+            request.Fail(loss);
+        }
         else if (request.Decide(copy, cluster.Seams.Time) is { } decision)
         {
             Send(request, Prepare(copy, decision));
@@ -79,6 +84,7 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
         RegistryRecord marker = RegistryRecord.Marker(
             change.Context,
             Math.Max(copy.State.MaxId(change.Context), change.ReservedId),
+            copy.State.VersionCount + change.AddedVersions,
             Uuid.Random(cluster.Seams.Entropy).ToString());
         RecordBatchBuilder builder = new(cluster.Codecs, Array.MaxLength);
         builder.Reset(new RecordBatchTemplate { Producer = TopicCopy.Producer, BaseSequence = copy.NextSequence });
