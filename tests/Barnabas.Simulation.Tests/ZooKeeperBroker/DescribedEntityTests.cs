@@ -159,6 +159,8 @@ public sealed class DescribedEntityTests
     [InlineData("background.threads", "20", "21")]
     [InlineData("num.recovery.threads.per.data.dir", "2", "4")]
     [InlineData("log.cleaner.threads", "1", "0")]
+    [InlineData("metrics.jmx.include", "kafka.*", "*")]
+    [InlineData("metrics.jmx.blacklist", "(a|b)", "(a")]
     [InlineData("log.local.retention.ms", "604800000", "604800001")]
     [InlineData("log.local.retention.ms", "-2", "-1")]
     [InlineData("metric.reporters", "org.apache.kafka.common.metrics.JmxReporter", "com.example.Reporter")]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Barnabas.Configuration;
+using Barnabas.Kernel;
 
 namespace Barnabas.Broker;
 
@@ -31,6 +32,8 @@ internal static class Kafka3Changes
         // The reporters of lower layers may apply again.
         bool setsReporters = (ofAll ? next.DynamicDefaults : next.DynamicOwn).ContainsKey(Reporters);
         string? problem = (setsReporters ? ProblemOfReporters(now.Values, next.Values) : null)
+            ?? next.DynamicDefaults.Except(now.DynamicDefaults).Concat(next.DynamicOwn.Except(now.DynamicOwn))
+                .Select(ProblemOfFilter).OfType<string>().FirstOrDefault()
             ?? (ofAll ? ProblemOfDefaults(now.Values, next.Values) ?? ProblemOfListeners(now, next) : null);
         return problem is null ? null : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values.";
     }
@@ -108,6 +111,19 @@ internal static class Kafka3Changes
         ReportersIn(next).Except(ReportersIn(now)).FirstOrDefault(static name => name != JmxReporter) is { } added
             ? $"Barnabas cannot load {added}, so add it to {Reporters} through a broker that can"
             : null;
+
+    private static string? ProblemOfFilter(KeyValuePair<string, string> config)
+    {
+        try
+        {
+            _ = config.Key.StartsWith("metrics.jmx.", StringComparison.Ordinal) ? new JavaPattern(config.Value) : null;
+            return null;
+        }
+        catch (FormatException failure)
+        {
+            return $"{config.Key}: {failure.Message}";
+        }
+    }
 
     private static IEnumerable<string> ReportersIn(ConfigValues values) =>
         (IEnumerable<string>?)values[ConfigTables.Broker.Find(Reporters)!] ?? [];
