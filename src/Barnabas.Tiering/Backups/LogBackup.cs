@@ -322,6 +322,12 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         string manifest = NextName(LogFolder.Manifest);
         folder.Write(manifest, BackupFormat.Encode(next.Write));
         List<string> names = ListAsLeader();
+        if (FindMissing(names, next, manifest) is not null)
+        {
+            // It would hide the last manifest, which may be whole: the chunk may have gone to another store.
+            folder.Delete(manifest);
+        }
+
         RequireObjects(names, next, manifest);
         _published = next;
         names.Except([manifest, .. next.Chunks.Select(static chunk => chunk.Name)]).ToList().ForEach(folder.Delete);

@@ -45,6 +45,26 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public void A_chunk_that_went_to_another_store_does_not_spoil_the_last_backup()
+    {
+        LogBackup leader = _rig.Leader(0);
+        _rig.Append(_log, size: 300_000);
+        Assert.True(leader.Save(_log, null, 1));
+        var real = _rig.Bucket.Contents.ToList();
+        _rig.Append(_log, size: 300_000);
+        Assert.True(leader.Save(_log, null, 2));
+        _rig.Bucket.Contents.Clear();
+        real.ForEach(entry => _rig.Bucket.Contents[entry.Key] = entry.Value);
+        _rig.Append(_log);
+
+        Assert.Throws<StoreException>(() => leader.Save(_log, null, 3));
+
+        Assert.Equal(new Offset(4), _rig.Restore().LogEndOffset);
+        Assert.True(leader.Save(_log, null, 4));
+        _rig.AssertRestores(_log);
+    }
+
+    [Fact]
     public void Deleted_and_uncommitted_records_are_not_restored()
     {
         LogBackup leader = _rig.Leader(0);
