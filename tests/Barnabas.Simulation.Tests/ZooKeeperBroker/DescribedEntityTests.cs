@@ -159,6 +159,9 @@ public sealed class DescribedEntityTests
     [InlineData("background.threads", "20", "21")]
     [InlineData("num.recovery.threads.per.data.dir", "2", "4")]
     [InlineData("log.cleaner.threads", "1", "0")]
+    [InlineData("max.connections.per.ip.overrides", "127.0.0.8:5, 127.0.0.9:5,", "127.0.0.8:5,,127.0.0.9:5")]
+    [InlineData("max.connections.per.ip.overrides", "", ",127.0.0.9:5")]
+    [InlineData("max.connections.per.ip.overrides", "127.0.0.9:5", "127.0.0.8:5,\u00A0127.0.0.9:5")]
     [InlineData("metrics.jmx.include", "kafka.*", "*")]
     [InlineData("metrics.jmx.blacklist", "(a|b)", "(a")]
     [InlineData("log.local.retention.ms", "604800000", "604800001")]
@@ -182,6 +185,22 @@ public sealed class DescribedEntityTests
         request.Resources[0].Configs.Add(new() { Name = "metric.reporters", ConfigOperation = 1 });
 
         Assert.Equal(0, rig.Ask<IncrementalAlterConfigsResponse>(1, request, 1).Responses[0].ErrorCode);
+    }
+
+    [Fact]
+    public void The_own_local_retention_of_a_broker_must_not_exceed_the_total()
+    {
+        Assert.Equal(ErrorCode.InvalidRequest, Alter(4, "1", ("log.local.retention.ms", "604800001")));
+        Assert.Equal(ErrorCode.None, Alter(4, "1", ("log.local.retention.ms", "604800000")));
+    }
+
+    [Theory]
+    [InlineData("01")]
+    [InlineData("+1")]
+    public void Another_spelling_of_the_id_of_a_broker_is_refused(string name)
+    {
+        Assert.Equal(ErrorCode.InvalidRequest, Alter(4, name, ("log.retention.ms", "-1")));
+        Assert.Null(_rig.Tree.Get($"/config/brokers/{name}"));
     }
 
     [Fact]

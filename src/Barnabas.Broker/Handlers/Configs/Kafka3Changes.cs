@@ -33,7 +33,9 @@ internal static class Kafka3Changes
         bool setsReporters = (ofAll ? next.DynamicDefaults : next.DynamicOwn).ContainsKey(Reporters);
         string? problem = (setsReporters ? ProblemOfReporters(now.Values, next.Values) : null)
             ?? next.DynamicDefaults.Except(now.DynamicDefaults).Concat(next.DynamicOwn.Except(now.DynamicOwn))
-                .Select(ProblemOfFilter).OfType<string>().FirstOrDefault()
+                .Select(static config => ProblemOfFilter(config) ?? ProblemOfOverrides(config))
+                .OfType<string>().FirstOrDefault()
+            ?? ProblemsOfLocalRetention(next.Values).Except(ProblemsOfLocalRetention(now.Values)).FirstOrDefault()
             ?? (ofAll ? ProblemOfDefaults(now.Values, next.Values) ?? ProblemOfListeners(now, next) : null);
         return problem is null ? null : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values.";
     }
@@ -51,7 +53,7 @@ internal static class Kafka3Changes
             int CountIn(ConfigValues values) => values.IsSet(key) ? (int)values[key]! : unset;
         }
 
-        return ProblemsOfLocalRetention(next).Except(ProblemsOfLocalRetention(now)).FirstOrDefault();
+        return null;
     }
 
     /// <summary>The keys that may have the prefix of a listener.</summary>
@@ -124,6 +126,15 @@ internal static class Kafka3Changes
             return $"{config.Key}: {failure.Message}";
         }
     }
+
+    /// <summary>Apache Kafka skips only the empty entries at the end, and trims only the spaces of ASCII.</summary>
+    private static string? ProblemOfOverrides(KeyValuePair<string, string> config) =>
+        config.Key == NetworkKeys.MaxConnectionsPerIpOverrides.Name
+        && (!config.Value.All(char.IsAscii)
+            || config.Value.Split(',').SkipWhile(static entry => entry.Trim().Length > 0)
+                .Any(static entry => entry.Trim().Length > 0))
+            ? $"{config.Key} must have no empty entries, and only characters of ASCII"
+            : null;
 
     private static IEnumerable<string> ReportersIn(ConfigValues values) =>
         (IEnumerable<string>?)values[ConfigTables.Broker.Find(Reporters)!] ?? [];

@@ -298,6 +298,15 @@ internal static class ConfigChanges
             return;
         }
 
+        // No broker reads the values under another spelling of its id. Those that are stored can still be deleted.
+        if (int.TryParse(resource.Name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id)
+            && resource.Name != id.ToString(CultureInfo.InvariantCulture)
+            && changes.Values.Any(static value => value is not null))
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidRequest, $"The name of the broker must be {id}, not {resource.Name}.");
+        }
+
         if (step.Image.HasEligibleLeaderReplicas
             && changes.TryGetValue(MinInSyncReplicas, out string? minIsr)
             && (resource.Name.Length > 0 || minIsr is null))
