@@ -47,11 +47,13 @@ internal sealed record RegistryRecord(byte[] Key, byte[]? Value)
 
     /// <summary>Ends each batch. It keeps the ids of deleted schemas from being used again.</summary>
     /// <param name="versions">How many all contexts have after the batch, so that a reader notices lost ones.</param>
+    /// <param name="offset">Its own, unless another program writes first.</param>
     /// <param name="write">Unique, so that a writer recognizes its batch.</param>
-    public static RegistryRecord Marker(string context, int maxId, int versions, string write) => OfSubject(
-        NoopType,
-        new Subject(context, MarkerSubject),
-        new() { ["maxId"] = maxId, ["versions"] = versions, ["write"] = write });
+    public static RegistryRecord Marker(string context, int maxId, int versions, long offset, string write) =>
+        OfSubject(
+            NoopType,
+            new Subject(context, MarkerSubject),
+            new() { ["maxId"] = maxId, ["versions"] = versions, ["offset"] = offset, ["write"] = write });
 
     public static IEnumerable<RegistryRecord> Tombstones(byte[][]? keys) =>
         keys?.Select(static key => new RegistryRecord(key, null)) ?? [];

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace Barnabas.Registry;
 
@@ -16,9 +17,13 @@ internal sealed class RegistryState
 
     /// <summary>By the record's key in base64, until another record with that key follows.</summary>
     private readonly Dictionary<string, SkippedRecord> _skipped = [];
-    private int _revocations;
 
-    /// <summary>What the last record says, if it is a marker; otherwise 0.</summary>
+    /// <summary>The versions that the keys of skipped records name.</summary>
+    private readonly Dictionary<string, VersionKey> _skippedVersions = [];
+    private int _revocations;
+    private int _versionCount;
+
+    /// <summary>What the last record says, if it is a marker whose count applies; otherwise 0.</summary>
     private int _markedVersions;
 
     public RegistryState() => Index = new SchemaIndex(Find);
@@ -38,14 +43,14 @@ internal sealed class RegistryState
     /// <summary>Those that have ever had a schema or reserved ids.</summary>
     public IEnumerable<string> Contexts => _maxIds.Keys;
 
-    /// <summary>Deleted or not.</summary>
-    public int VersionCount { get; private set; }
+    /// <summary>Deleted or not, and malformed ones too, since compaction may leave only these of a version.</summary>
+    public int VersionCount => _versionCount + _skippedVersions.Values.Distinct().Count(key => Find(key) is null);
 
     /// <summary>
     /// How many versions fewer there are than the last writer had. At the end of the topic, compaction cannot explain
-    /// that. A malformed record may have replaced one.
+    /// that.
     /// </summary>
-    public int MissingVersions => Math.Max(0, _markedVersions - VersionCount - _skipped.Count);
+    public int MissingVersions => Math.Max(0, _markedVersions - VersionCount);
 
     public IEnumerable<SkippedRecord> Skipped => _skipped.Values;
 
@@ -79,19 +84,29 @@ internal sealed class RegistryState
 
     /// <summary>Records of unknown types have no effect.</summary>
     /// <exception cref="RegistryException">The record is malformed, and is now in <see cref="Skipped"/>.</exception>
-    public void Replay(RegistryRecord record)
+    public void Replay(RegistryRecord record, long offset = -1)
     {
         _markedVersions = 0;
         bool replaces = _skipped.Count > 0 && _skipped.Remove(Convert.ToBase64String(record.Key));
+        if (replaces)
+        {
+            _skippedVersions.Remove(Convert.ToBase64String(record.Key));
+        }
+
         try
         {
-            Apply(record);
+            Apply(record, offset);
         }
         catch (RegistryException) when (record.Value is not null)
         {
             SkippedRecord skipped = SkippedRecord.Guess(record.Key, record.Value);
             _skipped[Convert.ToBase64String(record.Key)] = skipped;
             Reserve(skipped.Key?.Subject.Context ?? Subject.DefaultContext, skipped.Id);
+            if (SkippedRecord.Guess(record.Key, []).Key is { Version: > 0 } named)
+            {
+                _skippedVersions[Convert.ToBase64String(record.Key)] = named;
+            }
+
             throw;
         }
         catch (RegistryException) when (replaces)
@@ -118,7 +133,7 @@ internal sealed class RegistryState
             JsonFields.Parse(record.Value), WithKey(settings.Stored.GetValueOrDefault(scope)?.RecordKeys, record.Key));
     }
 
-    private void Apply(RegistryRecord record)
+    private void Apply(RegistryRecord record, long offset)
     {
         if (PlainSchemaRecord.TryRead(record) is { } plain)
         {
@@ -149,7 +164,9 @@ internal sealed class RegistryState
             case RegistryRecord.NoopType when record.Value is not null && subject.Name == RegistryRecord.MarkerSubject:
                 JsonObject marker = JsonFields.Parse(record.Value);
                 Reserve(subject.Context, Required(marker, "maxId"));
-                _markedVersions = marker.Integer("versions") ?? 0;
+                // At another offset it follows records that its writer had not read, such as a tombstone.
+                bool isInPlace = marker["offset"]?.ToString() == offset.ToString(CultureInfo.InvariantCulture);
+                _markedVersions = isInPlace ? marker.Integer("versions") ?? 0 : 0;
                 break;
         }
     }
@@ -203,7 +220,7 @@ internal sealed class RegistryState
         }
 
         versions[version.Version] = version;
-        VersionCount++;
+        _versionCount++;
         string context = version.Subject.Context;
         _usedContexts.Add(context);
         ImmutableList<SchemaVersion> earlier = WithId(context, version.Id);
@@ -248,7 +265,7 @@ internal sealed class RegistryState
     private void Remove(SchemaVersion version)
     {
         Interlocked.Increment(ref _revocations);
-        VersionCount--;
+        _versionCount--;
         SortedList<int, SchemaVersion> versions = _subjects[version.Subject];
         if (versions.Remove(version.Version) && versions.Count == 0)
         {

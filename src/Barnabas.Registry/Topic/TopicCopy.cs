@@ -91,7 +91,7 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
             byte[]? value = records.Current.Value.ToArray();
             try
             {
-                State.Replay(new RegistryRecord(records.Current.Key.ToArray() ?? [], value));
+                State.Replay(new RegistryRecord(records.Current.Key.ToArray() ?? [], value), records.Offset.Value);
             }
             catch (RegistryException failure)
             {

@@ -85,6 +85,7 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
             change.Context,
             Math.Max(copy.State.MaxId(change.Context), change.ReservedId),
             copy.State.VersionCount + change.AddedVersions,
+            copy.NextOffset + change.Records.Count,
             Uuid.Random(cluster.Seams.Entropy).ToString());
         RecordBatchBuilder builder = new(cluster.Codecs, Array.MaxLength);
         builder.Reset(new RecordBatchTemplate { Producer = TopicCopy.Producer, BaseSequence = copy.NextSequence });
