@@ -193,8 +193,8 @@ internal sealed class ClusterBackup
         {
             if (led.MayHaveUsedOtherStore)
             {
-                // A new one reads the manifest again, and so names no chunk that is only in the other store.
-                (led.Backup, led.MayHaveUsedOtherStore) = (NewBackup(led.Id, led.Partition, led.Epoch), false);
+                led.Backup.ForgetManifest();
+                led.MayHaveUsedOtherStore = false;
             }
 
             led.WasTiered = isTiered;
@@ -245,8 +245,6 @@ internal sealed class ClusterBackup
         TopicIdPartition Id, Partition Partition, LeaderEpoch Epoch, long KnownAt, Job Job, LogBackup Backup)
     {
         public bool IsCurrent => Leads(Partition, Epoch);
-
-        public LogBackup Backup { get; set; } = Backup;
 
         /// <summary>The store was found unconfirmed after the last save had begun.</summary>
         public bool MayHaveUsedOtherStore { get; set; }

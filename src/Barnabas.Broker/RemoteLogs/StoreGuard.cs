@@ -82,5 +82,9 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
         {
             context.Report("confirm", "its store, so it neither uploads nor deletes local segments", Problem);
         }
+        else if (status == StoreStatus.Confirmed && problem is not null)
+        {
+            context.Report("check", "its store, so it neither uploads nor backs up", problem);
+        }
     }
 }

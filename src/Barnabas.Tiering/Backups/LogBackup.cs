@@ -24,12 +24,20 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     private SavedLog? _published;
     private int _callsUnlisted;
 
+    /// <summary>The name of the published manifest. An older one shows that it has gone to another store.</summary>
+    private string _manifest = LogFolder.Manifest;
+
     /// <summary>What is uploaded. It replaces the manifest when it reaches at least as far.</summary>
     private SavedLog _draft = SavedLog.Empty;
 
     /// <summary>When the draft last reached the high watermark; null until it first does.</summary>
     private long? _caughtUpAtMs;
+
+    /// <summary>Never falls: a name may be taken in another store, or by a write that has timed out.</summary>
     private long _sequence;
+
+    /// <summary>The next call reads it again, and so names no chunk that is only in another store.</summary>
+    public void ForgetManifest() => _published = null;
 
     /// <summary>Returns false if there is more to upload.</summary>
     /// <param name="remote">Null unless the log is tiered.</param>
@@ -73,7 +81,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
         else if (++_callsUnlisted >= CallsPerListing)
         {
-            RequireObjects(ListAsLeader(), published);
+            RequireObjects(ListAsLeader(), published, _manifest);
         }
 
         return isComplete;
@@ -110,7 +118,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     }
 
     /// <param name="manifest">The end of its name.</param>
-    private static string? FindMissing(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest) =>
+    private static string? FindMissing(List<string> names, SavedLog saved, string manifest) =>
         names.Exists(name => name.EndsWith(manifest, StringComparison.Ordinal))
             ? saved.Chunks.Select(static chunk => chunk.Name).Except(names).FirstOrDefault()
             : manifest;
@@ -167,7 +175,9 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         _sequence = Math.Max(_sequence, names.Max(static name => LogFolder.Parse(name)?.Sequence) ?? 0);
         _draft = folder.ReadNewest(names) ?? SavedLog.Empty;
         _caughtUpAtMs = _draft.CompleteAtMs;
-        _callsUnlisted = FindMissing(names, _draft) is null ? 0 : CallsPerListing;
+        _manifest = names.FindLast(static name => name.EndsWith(LogFolder.Manifest, StringComparison.Ordinal))
+            ?? LogFolder.Manifest;
+        _callsUnlisted = FindMissing(names, _draft, _manifest) is null ? 0 : CallsPerListing;
         return _draft;
     }
 
@@ -329,12 +339,12 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
 
         RequireObjects(names, next, manifest);
-        _published = next;
+        (_published, _manifest) = (next, manifest);
         names.Except([manifest, .. next.Chunks.Select(static chunk => chunk.Name)]).ToList().ForEach(folder.Delete);
     }
 
     /// <summary>If somebody has deleted one, the next call saves everything again.</summary>
-    private void RequireObjects(List<string> names, SavedLog saved, string manifest = LogFolder.Manifest)
+    private void RequireObjects(List<string> names, SavedLog saved, string manifest)
     {
         _callsUnlisted = 0;
         if (FindMissing(names, saved, manifest) is { } missing)

@@ -12,6 +12,19 @@ public sealed class WrongStoreTests : IDisposable
 
     public void Dispose() => _other.Dispose();
 
+    [Fact]
+    public void One_unreadable_segment_does_not_stop_the_uploads()
+    {
+        _rig.Produce(12);
+        _rig.AwaitTiered();
+        _rig.Bucket.Unreadable = _rig.Objects.Last(static key => key.EndsWith(".log", StringComparison.Ordinal));
+        _rig.Pass(10);
+        _rig.Produce(6);
+        _rig.Pass(30);
+
+        Assert.Equal(6, _rig.RemoteSegments);
+    }
+
     [Theory]
     [InlineData(0, "shows no sign that these brokers use it too: 1, 2")]
     [InlineData(6, "lacks most of the latest remote segments")]

@@ -65,6 +65,45 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public void A_name_of_the_right_store_is_not_used_again_in_another()
+    {
+        LogBackup leader = _rig.Leader(0);
+        _rig.Append(_log, size: 300_000);
+        leader.Save(_log, null, 1);
+        var real = _rig.Bucket.Contents.ToList();
+        _rig.Bucket.Contents.Clear();
+        leader.ForgetManifest();
+        _rig.Append(_log);
+        leader.Save(_log, null, 2);
+        _rig.Bucket.Contents.Clear();
+        real.ForEach(entry => _rig.Bucket.Contents[entry.Key] = entry.Value);
+        _rig.Append(_log);
+
+        Assert.Throws<StoreException>(() => leader.Save(_log, null, 3));
+
+        Assert.True(leader.Save(_log, null, 4));
+        _rig.AssertRestores(_log);
+    }
+
+    [Fact]
+    public void A_manifest_without_new_chunks_that_went_to_another_store_is_saved_again()
+    {
+        LogBackup leader = _rig.Leader(0);
+        _rig.Append(_log);
+        leader.Save(_log, null, 1);
+        var real = _rig.Bucket.Contents.ToList();
+        _log.AdvanceLogStartOffset(new(2));
+        leader.Save(_log, null, 2);
+        _rig.Bucket.Contents.Clear();
+        real.ForEach(entry => _rig.Bucket.Contents[entry.Key] = entry.Value);
+
+        Assert.Throws<StoreException>(() => Enumerable.Range(3, 12).ToList().ForEach(i => leader.Save(_log, null, i)));
+
+        Assert.True(leader.Save(_log, null, 20));
+        _rig.AssertRestores(_log);
+    }
+
+    [Fact]
     public void Deleted_and_uncommitted_records_are_not_restored()
     {
         LogBackup leader = _rig.Leader(0);

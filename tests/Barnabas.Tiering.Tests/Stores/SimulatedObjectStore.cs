@@ -16,6 +16,9 @@ internal sealed class SimulatedObjectStore(SimulatedWorld world) : IObjectStore
 
     public bool IsDown { get; set; }
 
+    /// <summary>The key of an object that exists, but whose reads fail.</summary>
+    public string? Unreadable { get; set; }
+
     public int ThrottlesOneIn { get; set; }
 
     /// <summary>A write takes effect, but its caller gets an error.</summary>
@@ -99,6 +102,11 @@ internal sealed class SimulatedObjectStore(SimulatedWorld world) : IObjectStore
     private byte[] Find(string key)
     {
         Probe();
+        if (key == Unreadable)
+        {
+            throw new StoreException(StoreError.Unavailable, $"An internal error at {key}.");
+        }
+
         return Contents.GetValueOrDefault(key) ?? throw new StoreException(StoreError.NotFound, $"No object {key}.");
     }
 

@@ -81,18 +81,25 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     /// <summary>Null if the store has at least half of the segments.</summary>
     private StoredSegment? FindMissing(StoredSegment[] sample)
     {
-        (StoredSegment? missing, int found) = (null, 0);
+        (StoredSegment? missing, int found, int failed) = (null, 0, 0);
         for (int i = 0; i < sample.Length && 2 * found < sample.Length; i++)
         {
             StoredSegment segment = sample[i];
-            if (Finds(() => store.SizeOf(segment) >= 0))
+            try
             {
-                found++;
+                if (Finds(() => store.SizeOf(segment) >= 0))
+                {
+                    found++;
+                    continue;
+                }
             }
-            else
+            catch (StoreException) when (failed == 0 && sample.Length > 1)
             {
-                missing ??= segment;
+                // One unreadable object must not stop all uploads: only they would remove it from the sample.
+                failed++;
             }
+
+            missing ??= segment;
         }
 
         return 2 * found < sample.Length ? missing : null;
