@@ -72,7 +72,7 @@ public class IndexingTests
         }
 
         RegistryState state = new();
-        _registry.Records.ForEach(state.Replay);
+        _registry.Records.ForEach(record => state.Replay(record));
         return state;
     }
 
