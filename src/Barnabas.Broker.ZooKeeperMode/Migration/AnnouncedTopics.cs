@@ -15,7 +15,7 @@ internal sealed class AnnouncedTopics
     /// <summary>Null while it is unknown what the brokers have.</summary>
     private TopicsImage? _acknowledged;
 
-    /// <summary>All live brokers have the latest image.</summary>
+    /// <summary>All brokers in ZooKeeper mode have the latest image.</summary>
     public void OnAcknowledged(TopicsImage topics)
     {
         _acknowledged = topics;

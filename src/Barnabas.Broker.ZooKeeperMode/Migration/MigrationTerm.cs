@@ -63,7 +63,11 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     public void Advance(MetadataImage image)
     {
         _image = image;
-        if (WrittenOffset >= image.Offset && !Behind.Any())
+
+        // A fenced broker is told nothing, and may return with its old topics.
+        if (WrittenOffset >= image.Offset
+            && !Behind.Any()
+            && !image.Brokers.Values.Any(static broker => broker is { IsMigratingZkBroker: true, Fenced: true }))
         {
             _announced.OnAcknowledged(image.Topics);
         }

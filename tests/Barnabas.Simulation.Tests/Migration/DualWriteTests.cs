@@ -55,6 +55,25 @@ public sealed class DualWriteTests
     }
 
     [Fact]
+    public void So_does_that_of_a_topic_whose_deletion_a_fenced_broker_has_missed()
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        rig.AwaitInSync(2);
+        rig.Stop(2);
+        rig.Cluster.Await(() => rig.Quorum.Image.Brokers[new BrokerId(2)].Fenced);
+        rig.Quorum.AskOnce<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
+        rig.Pause();
+        Assert.Null(rig.Cluster.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic)));
+        ClogEnsemble(rig, 1);
+
+        CreateTopicsResponse response =
+            rig.Quorum.AskOnce<CreateTopicsResponse>(MigrationRig.NewTopic(BrokerRig.Topic), 7)!;
+
+        Assert.Equal(0, response.Topics[0].ErrorCode);
+        Assert.NotNull(rig.Cluster.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic)));
+    }
+
+    [Fact]
     public void Automatic_creations_that_wait_do_not_delay_the_own_requests_of_a_broker()
     {
         DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
