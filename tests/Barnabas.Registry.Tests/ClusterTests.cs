@@ -261,13 +261,17 @@ public class ClusterTests
         Assert.Matches("_schemas is damaged.*fsck", Assert.Single(late.Warnings));
     }
 
-    [Fact]
-    public void A_compacted_topic_is_read_under_a_fetch_quota()
+    [Theory]
+    [InlineData(100, 0)]
+    [InlineData(1, 20_000)]
+    public void A_compacted_topic_is_read_under_a_fetch_quota(int count, int padding)
     {
         SimulatedRegistry[] nodes = SimulatedRegistry.StartCluster(_world, 3);
-        for (int i = 1; i <= 100; i++)
+        Assert.Equal(200, nodes[0].Call("PUT /config", "{'compatibility':'FULL'}").Status);
+        for (int i = 1; i <= count; i++)
         {
-            Assert.Equal($"{i}", nodes[0].Register($"s{i}", i).Field("id"));
+            string schema = $"{{'type':'int','n':{i},'doc':'{new string('x', padding)}'}}";
+            Assert.Equal($"{i}", nodes[0].Call($"POST /subjects/s{i}/versions", Body(schema)).Field("id"));
             // Compaction leaves a gap in its place.
             string level = i % 2 == 0 ? "NONE" : "FORWARD";
             Assert.Equal(200, nodes[0].Call("PUT /config", $"{{'compatibility':'{level}'}}").Status);
@@ -285,7 +289,7 @@ public class ClusterTests
         SimulatedRegistry.Revive(late);
         _world.RunFor(TimeSpan.FromSeconds(120));
 
-        Assert.Equal("[1]", late.Call("GET /subjects/s100/versions").Text());
+        Assert.Equal("[1]", late.Call($"GET /subjects/s{count}/versions").Text());
         Assert.Empty(late.Warnings);
     }
 

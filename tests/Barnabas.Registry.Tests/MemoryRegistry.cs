@@ -28,8 +28,9 @@ internal sealed class MemoryRegistry
         Assert.Equal(decision.Response.Body, (IdLookup.TryFromMemory(state, request) ?? decision.Response).Body);
         Records.AddRange(decision.Change?.Records ?? []);
         int expected = state.VersionCount + (decision.Change?.AddedVersions ?? 0);
+        string digest = state.Digest.After(decision.Change?.Records ?? []);
         decision.Change?.Records.ToList().ForEach(Replay);
-        Assert.Equal(expected, state.VersionCount);
+        Assert.Equal((expected, digest), (state.VersionCount, state.Digest.After([])));
         return decision.Response;
 
         void Replay(RegistryRecord record)

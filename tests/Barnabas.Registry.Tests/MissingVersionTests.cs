@@ -37,9 +37,21 @@ public class MissingVersionTests
         Assert.Equal(0, _state.MissingVersions);
     }
 
+    [Theory]
+    [InlineData(1, 2, false)]
+    [InlineData(2, 2, true)]
+    [InlineData(2, 3, false)]
+    public void Without_a_digest_the_count_decides_if_the_marker_ends_the_topic(int versions, long end, bool differs)
+    {
+        _state.Replay(new(Bytes(Key), Bytes(Value)), 0);
+        byte[] marker = Bytes($"{{'maxId':1,'versions':{versions},'offset':1,'write':'w'}}");
+        _state.Replay(RegistryRecord.MarkerTombstone(Subject.DefaultContext) with { Value = marker }, 1);
+        Assert.Equal(differs, _state.Digest.Differs(end));
+    }
+
     private static void Skip(RegistryState state, string key) =>
         Assert.Throws<RegistryException>(() => state.Replay(new(Bytes(key), Bytes("{"))));
 
     private void Mark(int versions, long expected, long offset) =>
-        _state.Replay(RegistryRecord.Marker(Subject.DefaultContext, 1, versions, expected, "w"), offset);
+        _state.Replay(RegistryRecord.Marker(Subject.DefaultContext, 1, versions, null, expected, "w"), offset);
 }

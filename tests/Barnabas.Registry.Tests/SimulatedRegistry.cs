@@ -27,6 +27,9 @@ internal sealed class SimulatedRegistry(SimulatedWorld world, int id, string pro
         ? SchemasTopic.PartitionOf(topic)?.Leader.Value ?? -1
         : -1;
 
+    /// <summary>In milliseconds since 1970.</summary>
+    public long Now => _gateway!.Seams.Time.UnixMilliseconds;
+
     /// <summary>Without one, the registry starts when a topic needs it.</summary>
     public bool HasListener { get; set; } = true;
 

@@ -46,14 +46,20 @@ internal sealed record RegistryRecord(byte[] Key, byte[]? Value)
         new JsonObject { ["tenant"] = "default", ["context"] = context }.ToBytes());
 
     /// <summary>Ends each batch. It keeps the ids of deleted schemas from being used again.</summary>
-    /// <param name="versions">How many all contexts have after the batch, so that a reader notices lost ones.</param>
+    /// <param name="versions">How many all contexts have after the batch.</param>
+    /// <param name="digest">That of all other keys after the batch, so that a reader notices lost records.</param>
     /// <param name="offset">Its own, unless another program writes first.</param>
     /// <param name="write">Unique, so that a writer recognizes its batch.</param>
-    public static RegistryRecord Marker(string context, int maxId, int versions, long offset, string write) =>
-        OfSubject(
-            NoopType,
-            new Subject(context, MarkerSubject),
-            new() { ["maxId"] = maxId, ["versions"] = versions, ["offset"] = offset, ["write"] = write });
+    public static RegistryRecord Marker(
+        string context, int maxId, int versions, string? digest, long offset, string write)
+    {
+        JsonObject value = new() { ["maxId"] = maxId, ["versions"] = versions, ["digest"] = digest };
+        (value["offset"], value["write"]) = (offset, write);
+        return MarkerTombstone(context) with { Value = value.ToBytes() };
+    }
+
+    public static RegistryRecord MarkerTombstone(string context) =>
+        OfSubject(NoopType, new Subject(context, MarkerSubject), value: null);
 
     public static IEnumerable<RegistryRecord> Tombstones(byte[][]? keys) =>
         keys?.Select(static key => new RegistryRecord(key, null)) ?? [];

@@ -30,6 +30,8 @@ internal sealed class RegistryState
 
     public SchemaIndex Index { get; }
 
+    public TopicDigest Digest { get; } = new();
+
     /// <summary>Grows whenever an id may have stopped being valid under a subject, or changed its meaning.</summary>
     public int Revocations => Volatile.Read(ref _revocations);
 
@@ -46,10 +48,7 @@ internal sealed class RegistryState
     /// <summary>Deleted or not, and malformed ones too, since compaction may leave only these of a version.</summary>
     public int VersionCount => _versionCount + _skippedVersions.Values.Distinct().Count(key => Find(key) is null);
 
-    /// <summary>
-    /// How many versions fewer there are than the last writer had. At the end of the topic, compaction cannot explain
-    /// that.
-    /// </summary>
+    /// <summary>How many versions fewer there are than the last writer had.</summary>
     public int MissingVersions => Math.Max(0, _markedVersions - VersionCount);
 
     public IEnumerable<SkippedRecord> Skipped => _skipped.Values;
@@ -87,6 +86,7 @@ internal sealed class RegistryState
     public void Replay(RegistryRecord record, long offset = -1)
     {
         _markedVersions = 0;
+        Digest.Add(record, offset);
         bool replaces = _skipped.Count > 0 && _skipped.Remove(Convert.ToBase64String(record.Key));
         if (replaces)
         {
@@ -162,12 +162,27 @@ internal sealed class RegistryState
                 VersionsOf(subject, withDeleted: false).ForEach(version => version.IsDeleted = version.Version <= last);
                 break;
             case RegistryRecord.NoopType when record.Value is not null && subject.Name == RegistryRecord.MarkerSubject:
-                JsonObject marker = JsonFields.Parse(record.Value);
-                Reserve(subject.Context, Required(marker, "maxId"));
-                // At another offset it follows records that its writer had not read, such as a tombstone.
-                bool isInPlace = marker["offset"]?.ToString() == offset.ToString(CultureInfo.InvariantCulture);
-                _markedVersions = isInPlace ? marker.Integer("versions") ?? 0 : 0;
+                ReplayMarker(subject.Context, record, offset);
                 break;
+            case RegistryRecord.NoopType when record.Value is null && subject.Name == "":
+                // The operator gives up what is missing.
+                Digest.Mark(offset, differs: false);
+                break;
+        }
+    }
+
+    private void ReplayMarker(string context, RegistryRecord record, long offset)
+    {
+        JsonObject marker = JsonFields.Parse(record.Value!);
+        Reserve(context, Required(marker, "maxId"));
+        // At another offset it follows records that its writer had not read, such as a tombstone.
+        if (marker["offset"]?.ToString() == offset.ToString(CultureInfo.InvariantCulture))
+        {
+            _markedVersions = marker.Integer("versions") ?? 0;
+            bool differs = marker.Text("digest") is { } digest
+                ? digest != Digest.After([record with { Value = null }])
+                : MissingVersions > 0;
+            Digest.Mark(offset, differs);
         }
     }
 

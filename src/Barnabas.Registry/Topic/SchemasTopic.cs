@@ -13,6 +13,7 @@ internal sealed class SchemasTopic(ClusterGateway cluster)
     public const long Earliest = -2;
 
     private const int FetchBytes = 1 << 20;
+    private const sbyte ReadCommitted = 1;
 
     private static readonly int TimeoutMs = (int)ClusterGateway.RequestTimeout.TotalMilliseconds;
 
@@ -103,9 +104,11 @@ internal sealed class SchemasTopic(ClusterGateway cluster)
             CurrentLeaderEpoch = partition.LeaderEpoch.Value,
             PartitionMaxBytes = FetchBytes,
         };
+        FetchRequest request = new() { IsolationLevel = ReadCommitted };
+        request.Topics.Add(new() { Topic = Name, TopicId = topicId, Partitions = [position] });
         cluster.Send<FetchResponse>(
             partition.Leader,
-            new FetchRequest { Topics = [new() { Topic = Name, TopicId = topicId, Partitions = [position] }] },
+            request,
             response => done(response?.Responses is [{ Partitions: [var result] }] ? result : null));
     }
 

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 using Barnabas.Records;
 
 namespace Barnabas.Registry;
@@ -30,8 +31,8 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     /// <summary>The epoch of the latest leader that is known to have this prefix.</summary>
     public LeaderEpoch ConfirmedEpoch { get; set; } = LeaderEpoch.None;
 
-    /// <summary>The epoch of the leader from which it was first read.</summary>
-    public LeaderEpoch FirstEpoch { get; init; } = LeaderEpoch.None;
+    /// <summary>The last writer had other records. Before the end of the topic, compaction can cause that.</summary>
+    public bool DiffersFromWriter => State.Digest.Differs(NextOffset);
 
     public int NextSequence { get; private set; }
 
@@ -39,7 +40,12 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     public Action<int, byte[]>? MarkerRead { get; set; }
 
     /// <summary>Stops at a damaged batch and returns false, because the ids in it would be given out again.</summary>
-    public bool TryReplay(ReadOnlySpan<byte> batches, CompressionCodecs codecs, Action<string> warn)
+    /// <param name="aborted">As the fetch lists them. Each is removed at its end.</param>
+    public bool TryReplay(
+        ReadOnlySpan<byte> batches,
+        List<FetchResponse.AbortedTransaction> aborted,
+        CompressionCodecs codecs,
+        Action<string> warn)
     {
         if (!AreInOrder(batches, out bool endsMalformed))
         {
@@ -54,8 +60,9 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
                 continue;
             }
 
+            bool isIgnored = IsAborted(batch, aborted) || batch.IsControl;
             if (!batch.IsCrcValid()
-                || (!batch.IsControl && !Replay(batch, scratch.Read(batch, codecs, DecompressionLimit.Default), warn)))
+                || (!isIgnored && !Replay(batch, scratch.Read(batch, codecs, DecompressionLimit.Default), warn)))
             {
                 return false;
             }
@@ -82,6 +89,19 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
 
         endsMalformed = batches.End is BatchFrame.BadLength or BatchFrame.BadMagic;
         return areInOrder;
+    }
+
+    private static bool IsAborted(RecordBatch batch, List<FetchResponse.AbortedTransaction> aborted)
+    {
+        if (!batch.IsTransactional)
+        {
+            return false;
+        }
+
+        (long producer, long last) = (batch.Producer.ProducerId, batch.LastOffset.Value);
+        return batch.IsControl ? aborted.RemoveAll(HasBegun) > 0 : aborted.Exists(HasBegun);
+
+        bool HasBegun(FetchResponse.AbortedTransaction one) => one.ProducerId == producer && one.FirstOffset <= last;
     }
 
     private bool Replay(RecordBatch batch, RecordReader records, Action<string> warn)

@@ -18,14 +18,23 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
 
     /// <summary>Becomes the published one when it has caught up. Null if the topic is to be reread.</summary>
     private TopicCopy? _reading;
+
+    /// <summary>A fetch whose check got no answer. Fetching it again would use up the quota for the check.</summary>
+    private (TopicCopy Copy, LeaderEpoch Epoch, DoubtfulBatch Batch, FetchResponse.PartitionData? Result)? _unchecked;
     private MonotonicTime _readAt;
     private TopicProblem? _reportedDamage;
     private bool _isLossReported;
+
+    /// <summary>That of the leader from which the topic was read again because of the present difference.</summary>
+    private LeaderEpoch _rereadEpoch = LeaderEpoch.None;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
     /// <summary>From any thread.</summary>
     public TopicCopy Copy => _published;
+
+    /// <summary>Reading the topic again has not ended what <see cref="FindLoss"/> finds.</summary>
+    public bool IsLossConfirmed => _isLossReported && _reading == _published;
 
     /// <summary>
     /// True if <see cref="Copy"/>, when read after this call, has every write that was acknowledged that long ago. From
@@ -34,10 +43,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     public bool LagsLessThan(TimeSpan lag) =>
         Volatile.Read(ref _currentAsOf) is not Never and var time && cluster.Seams.Time.GetElapsedTime(time) < lag;
 
-    /// <summary>Null unless <see cref="Copy"/> lacks versions that were written.</summary>
-    public TopicProblem? FindLoss() => _published.State.MissingVersions is > 0 and int missing
+    /// <summary>Null unless <see cref="Copy"/> and that of the last writer differ.</summary>
+    public TopicProblem? FindLoss() => _published.DiffersFromWriter
         ? new(
-            $"{missing} versions of schemas are missing from {topic.Name} as this broker has read it. Make a complete "
+            (_published.State.MissingVersions is > 0 and int missing ? $"{missing} versions of schemas" : "records")
+            + $" are missing from {topic.Name} as this broker or the last writer has read it. Make a complete "
             + "replica the leader; 'barnabas cluster health' and 'barnabas fsck' help to find one. To give them up, "
             + "restart all brokers, and produce a tombstone with the key {\"keytype\":\"NOOP\"} to the topic",
             RegistryError.Store)
@@ -99,13 +109,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         TimeSpan absence = cluster.Mailbox.Now - _readAt;
         bool mayMissTombstones = absence > AbsenceMin && absence > topic.Settings.DeleteRetention / 2;
-        bool mayFindMissing =
-            _reading == _published && _published.FirstEpoch != partition.LeaderEpoch && FindLoss() is not null;
         if (problem is not null)
         {
             EndRound(problem);
         }
-        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones && !mayFindMissing)
+        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones)
         {
             ReadTo(copy, partition, end);
         }
@@ -119,7 +127,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
                     return;
                 }
 
-                _reading = new TopicCopy(topicId, start!.Offset) { FirstEpoch = partition.LeaderEpoch };
+                _reading = new TopicCopy(topicId, start!.Offset);
                 ReadTo(_reading, partition, end);
             });
         }
@@ -130,9 +138,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         _readAt = cluster.Mailbox.Now;
         if (copy.NextOffset >= end && copy.ConfirmedEpoch == partition.LeaderEpoch)
         {
-            Publish(copy);
-            ReportLoss();
-            EndRound(null);
+            Conclude(copy, partition.LeaderEpoch);
             return;
         }
 
@@ -149,10 +155,44 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         });
     }
 
+    /// <summary>
+    /// A copy that differs is read again, once from each leader: this one may be complete, or compaction may have
+    /// overtaken the reading.
+    /// </summary>
+    private void Conclude(TopicCopy copy, LeaderEpoch epoch)
+    {
+        bool rereads = copy.DiffersFromWriter && _rereadEpoch != epoch;
+        _rereadEpoch = copy.DiffersFromWriter ? epoch : LeaderEpoch.None;
+        if (!rereads)
+        {
+            Publish(copy);
+            ReportLoss();
+            EndRound(null);
+            return;
+        }
+
+        if (copy == _published && !_isLossReported)
+        {
+            warn($"The last writer of {topic.Name} had other records than this broker, which reads the topic again.");
+        }
+
+        _waiting.InsertRange(0, _round!);
+        (_reading, _round) = (null, null);
+        BeginRound();
+    }
+
     /// <param name="refuted">It was not found at its offset. It is damaged, unless compaction has changed it.</param>
     private void ReadOnce(
         TopicCopy copy, PartitionImage partition, long end, Action<TopicProblem?> done, DoubtfulBatch? refuted = null)
     {
+        if (_unchecked is { } kept && kept.Copy == copy && kept.Epoch == partition.LeaderEpoch)
+        {
+            _unchecked = null;
+            Check(kept.Batch, kept.Result);
+            return;
+        }
+
+        _unchecked = null;
         topic.Fetch(copy.TopicId, partition, copy.NextOffset, copy.LastEpoch, result =>
         {
             if (DoubtfulBatch.Find(BatchesOf(result), copy.NextOffset) is not { } doubtful)
@@ -188,6 +228,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
                 }
                 else
                 {
+                    _unchecked = (copy, partition.LeaderEpoch, doubtful, result);
                     done(TopicProblem.Of($"reading {topic.Name}", again?.ErrorCode));
                 }
             });
@@ -231,17 +272,32 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         }
 
         ReadOnlySpan<byte> batches = BatchesOf(result);
+        batches = batches[..(size ?? batches.Length)];
         return TopicProblem.Of($"reading {topic.Name}", result?.ErrorCode)
-            ?? (copy.TryReplay(batches[..(size ?? batches.Length)], cluster.Codecs, warn) ? null : ReportDamage(copy))
-            ?? (copy.NextOffset == before && before < end ? new($"{topic.Name} has nothing at offset {before}") : null);
+            ?? (copy.TryReplay(batches, [.. result!.AbortedTransactions ?? []], cluster.Codecs, warn)
+                ? null
+                : ReportDamage(copy))
+            ?? (copy.NextOffset == before && before < end ? ExplainStop(result!, before) : null);
     }
+
+    private TopicProblem ExplainStop(FetchResponse.PartitionData result, long offset) => new(
+        result.LastStableOffset <= offset && offset < result.HighWatermark
+            ? $"another program has an open transaction at offset {result.LastStableOffset} of {topic.Name}. Let it "
+                + "end, or see 'barnabas transactions describe-producers' and 'abort'"
+            : $"{topic.Name} has nothing at offset {offset}");
 
     private void ReportLoss()
     {
-        if (!_isLossReported && FindLoss() is { } loss)
+        TopicProblem? loss = FindLoss();
+        if (loss is not null && !_isLossReported)
         {
             warn($"The schema registry refuses changes: {loss.Reason}.");
-            _isLossReported = true;
+        }
+
+        _isLossReported = loss is not null;
+        if (_isLossReported)
+        {
+            _published.State.Digest.Confirm();
         }
     }
 

@@ -68,7 +68,14 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
         else if (reader.FindLoss() is { } loss)
         {
             // A registration could get the version of a missing schema, and would replace it on intact replicas too.
-            request.Fail(loss);
+            if (reader.IsLossConfirmed)
+            {
+                request.Fail(loss);
+            }
+            else
+            {
+                Again();
+            }
         }
         else if (request.Decide(copy, cluster.Seams.Time) is { } decision)
         {
@@ -85,6 +92,7 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
             change.Context,
             Math.Max(copy.State.MaxId(change.Context), change.ReservedId),
             copy.State.VersionCount + change.AddedVersions,
+            copy.State.Digest.After([.. change.Records, RegistryRecord.MarkerTombstone(change.Context)]),
             copy.NextOffset + change.Records.Count,
             Uuid.Random(cluster.Seams.Entropy).ToString());
         RecordBatchBuilder builder = new(cluster.Codecs, Array.MaxLength);

@@ -1,0 +1,80 @@
+using System.Globalization;
+using Barnabas.Kernel;
+
+namespace Barnabas.Registry;
+
+/// <summary>
+/// A checksum of the last value of each key, and whether the last writer had the same. It compares bytes as compaction
+/// does, so at the end of the topic only lost records make a difference. Records without a key type are left out.
+/// </summary>
+internal sealed class TopicDigest
+{
+    private readonly Dictionary<byte[], ulong> _terms = new(new KeyComparer());
+    private ulong _sum;
+    private bool _differs;
+    private bool _isConfirmed;
+
+    /// <summary>The offset after the last marker and the stray records that directly follow it.</summary>
+    private long _comparableEnd = -1;
+
+    public void Add(RegistryRecord record, long offset)
+    {
+        if (record.Key.AsSpan().IndexOf("keytype"u8) < 0)
+        {
+            _comparableEnd += offset == _comparableEnd ? 1 : 0;
+            return;
+        }
+
+        _terms.Remove(record.Key, out ulong former);
+        ulong term = TermOf(record);
+        _sum = unchecked(_sum - former + term);
+        if (record.Value is not null)
+        {
+            _terms[record.Key] = term;
+        }
+    }
+
+    /// <summary>What the checksum would be after these records.</summary>
+    public string After(IEnumerable<RegistryRecord> records) => records.Reverse()
+        .DistinctBy(static record => record.Key, _terms.Comparer)
+        .Aggregate(_sum, (sum, record) => unchecked(sum - _terms.GetValueOrDefault(record.Key) + TermOf(record)))
+        .ToString("x16", CultureInfo.InvariantCulture);
+
+    /// <summary>Notes whether the writer of the record at this offset had other records before it.</summary>
+    public void Mark(long offset, bool differs) =>
+        (_differs, _isConfirmed, _comparableEnd) = (differs, _isConfirmed && differs, offset + 1);
+
+    /// <summary>
+    /// Compaction may have removed an earlier record for one that follows the marker, so a difference that is first
+    /// seen then proves nothing.
+    /// </summary>
+    public bool Differs(long end) => _differs && (_isConfirmed || end == _comparableEnd);
+
+    /// <summary>From now on only <see cref="Mark"/> ends the difference.</summary>
+    public void Confirm() => _isConfirmed = true;
+
+    private static ulong TermOf(RegistryRecord record)
+    {
+        if (record.Value is null)
+        {
+            return 0;
+        }
+
+        // Mixed, so that the sum also changes if two keys exchange their values.
+        ulong term = ((ulong)Crc32C.Compute(record.Key) << 32) | Crc32C.Compute(record.Value);
+        term = unchecked((term ^ (term >> 31)) * 0x9E37_79B9_7F4A_7C15);
+        return term ^ (term >> 29);
+    }
+
+    private sealed class KeyComparer : IEqualityComparer<byte[]>
+    {
+        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
+
+        public int GetHashCode(byte[] obj)
+        {
+            HashCode hash = default;
+            hash.AddBytes(obj);
+            return hash.ToHashCode();
+        }
+    }
+}
