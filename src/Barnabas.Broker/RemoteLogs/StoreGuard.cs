@@ -64,6 +64,11 @@ internal sealed class StoreGuard(TieringContext context, RemoteMetadataTopic met
             {
                 context.IsStoreStatusStale = failure is not null;
                 OnChecked(result.Status, failure ?? result.Problem);
+                if (failure is null && _confirmation.Unreadable is { } unreadable)
+                {
+                    context.Report("read some of", "the latest remote segments", unreadable);
+                }
+
                 waiting.ForEach(done => done(failure ?? result.Problem));
                 if (_waiting is not [])
                 {

@@ -1,3 +1,4 @@
+using Barnabas.Protocol;
 using Barnabas.Tiering.Tests;
 
 namespace Barnabas.Simulation.Tests;
@@ -12,17 +13,45 @@ public sealed class WrongStoreTests : IDisposable
 
     public void Dispose() => _other.Dispose();
 
-    [Fact]
-    public void One_unreadable_segment_does_not_stop_the_uploads()
+    [Theory]
+    [InlineData(4, 1, ".log")]
+    [InlineData(1, 1, ".log")]
+    [InlineData(6, 6, ".log")]
+    [InlineData(6, 4, "")]
+    public void Unreadable_segments_are_named_and_do_not_stop_the_uploads(int segments, int unreadable, string suffix)
     {
-        _rig.Produce(12);
+        _rig.Produce(3 * segments);
         _rig.AwaitTiered();
-        _rig.Bucket.Unreadable = _rig.Objects.Last(static key => key.EndsWith(".log", StringComparison.Ordinal));
+        string last = _rig.Objects.Last(static key => key.EndsWith(".log", StringComparison.Ordinal));
+        _rig.Bucket.Unreadable.UnionWith(
+            _rig.Objects.TakeLast(3 * unreadable).Where(key => key.EndsWith(suffix, StringComparison.Ordinal)));
         _rig.Pass(10);
         _rig.Produce(6);
         _rig.Pass(30);
 
-        Assert.Equal(6, _rig.RemoteSegments);
+        Assert.Equal(segments + 2, _rig.RemoteSegments);
+        Assert.True(_rig.Nodes.HasSaid(2, last), _rig.Nodes.ToString());
+    }
+
+    [Fact]
+    public void Errors_do_not_confirm_an_empty_store_and_the_finding_names_the_objects_and_a_way_out()
+    {
+        _rig.Produce(3);
+        _rig.AwaitTiered();
+        string key = _rig.Objects.Single(static key => key.EndsWith(".log", StringComparison.Ordinal));
+        _rig.Bucket.Unreadable.UnionWith(_rig.Objects);
+        _rig.Bucket.Contents.Clear();
+        _rig.Pass(10);
+        _rig.Produce(6);
+        _rig.Pass(30);
+        Assert.Empty(_rig.Objects);
+
+        DescribeClusterRequest request = new() { IncludeReasons = true };
+        string advice = _rig.Nodes.Ask<DescribeClusterResponse>(2, request, 2).Reasons
+            .Single(static reason => reason.Code == ReasonCodes.RemoteStoreFailing).Detail!;
+        Assert.Contains(key, advice);
+        _rig.Bucket.Contents[advice.Split(' ').Single(static word => word.EndsWith("/confirmed"))] = [];
+        _rig.AwaitTiered();
     }
 
     [Theory]

@@ -16,8 +16,8 @@ internal sealed class SimulatedObjectStore(SimulatedWorld world) : IObjectStore
 
     public bool IsDown { get; set; }
 
-    /// <summary>The key of an object that exists, but whose reads fail.</summary>
-    public string? Unreadable { get; set; }
+    /// <summary>The keys whose reads fail.</summary>
+    public HashSet<string> Unreadable { get; } = [];
 
     public int ThrottlesOneIn { get; set; }
 
@@ -102,9 +102,9 @@ internal sealed class SimulatedObjectStore(SimulatedWorld world) : IObjectStore
     private byte[] Find(string key)
     {
         Probe();
-        if (key == Unreadable)
+        if (Unreadable.Contains(key))
         {
-            throw new StoreException(StoreError.Unavailable, $"An internal error at {key}.");
+            throw new StoreException(StoreError.Unavailable, "An internal error.");
         }
 
         return Contents.GetValueOrDefault(key) ?? throw new StoreException(StoreError.NotFound, $"No object {key}.");

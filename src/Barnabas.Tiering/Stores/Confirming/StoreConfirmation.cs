@@ -16,6 +16,9 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     private BrokerId[] _confirmedAmong = [];
     private Uuid _marked;
 
+    /// <summary>The objects that the last check could not read, with the errors; null if there were none.</summary>
+    public string? Unreadable { get; private set; }
+
     /// <summary>The latest uploads. Those that a restore has inherited prove no key prefix. Pure.</summary>
     public static StoredSegment[] Sample(IEnumerable<RemoteSegments> logs) =>
     [
@@ -35,7 +38,7 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     {
         string folder = $"{settings.Text("key.prefix")}clusters/{cluster}/";
         BrokerId[] ids = [.. brokers.Select(static broker => broker.Id)];
-        StoredSegment? missing = FindMissing(sample);
+        string? missing = FindMissing(sample);
         if (sample.Length == 0 && _marked != Uuid.Zero && !HasMarker(folder, brokers.Single(IsSelf)))
         {
             // The store was exchanged or emptied.
@@ -78,44 +81,71 @@ public sealed class StoreConfirmation(ISegmentStore store, StoreSettings setting
     // With the incarnation, so that the marker in a store that a broker used earlier does not count.
     private static byte[] MarkerOf(StoreUser broker) => Encoding.UTF8.GetBytes($"{broker.Incarnation}\n");
 
-    /// <summary>Null if the store has at least half of the segments.</summary>
-    private StoredSegment? FindMissing(StoredSegment[] sample)
+    /// <summary>Null if the store has at least one segment, and half of those about which it answers.</summary>
+    private string? FindMissing(StoredSegment[] sample)
     {
-        (StoredSegment? missing, int found, int failed) = (null, 0, 0);
-        for (int i = 0; i < sample.Length && 2 * found < sample.Length; i++)
+        (StoredSegment? missing, int found, int answered) = (null, 0, sample.Length);
+        List<string> unreadable = [];
+        for (int i = 0; i < sample.Length && 2 * found < answered; i++)
         {
-            StoredSegment segment = sample[i];
-            try
+            switch (Has(sample[i], unreadable))
             {
-                if (Finds(() => store.SizeOf(segment) >= 0))
-                {
+                case true:
                     found++;
-                    continue;
-                }
+                    break;
+                case false:
+                    missing ??= sample[i];
+                    break;
+                default:
+                    answered--;
+                    break;
             }
-            catch (StoreException) when (failed == 0 && sample.Length > 1)
-            {
-                // One unreadable object must not stop all uploads: only they would remove it from the sample.
-                failed++;
-            }
-
-            missing ??= segment;
         }
 
-        return 2 * found < sample.Length ? missing : null;
+        Unreadable = unreadable is [] ? null : string.Join(", ", unreadable);
+        return sample.Length == 0 || (found > 0 && 2 * found >= answered) ? null
+            : missing is null ? $"cannot read the latest remote segments: {Unreadable}"
+            : $"lacks most of the latest remote segments, such as {missing.StartOffset}-{missing.Id} of "
+                + $"{missing.Topic}-{missing.Partition.Partition}";
     }
 
-    private (StoreStatus, string)? FindDoubt(string folder, StoredSegment? missing, StoreUser[] brokers)
+    /// <summary>
+    /// Null if the store works, but does not tell. Unreadable objects must not stop the uploads, because only those
+    /// remove them from the sample.
+    /// </summary>
+    private bool? Has(StoredSegment segment, List<string> unreadable)
+    {
+        try
+        {
+            return Finds(() => store.SizeOf(segment) >= 0);
+        }
+        catch (StoreException failure)
+        {
+            // Throws in an outage.
+            store.Objects.Probe();
+            unreadable.Add($"{store.KeysOf(segment).First()} ({failure.Message.TrimEnd('.')})");
+        }
+
+        try
+        {
+            // Its index identifies the store just as well.
+            return Finds(() => store.Objects.SizeOf(store.KeysOf(segment).ElementAt(1)) >= 0);
+        }
+        catch (StoreException)
+        {
+            store.Objects.Probe();
+            return null;
+        }
+    }
+
+    private (StoreStatus, string)? FindDoubt(string folder, string? missing, StoreUser[] brokers)
     {
         StoreUser[] seen = Array.FindAll(brokers, broker => IsSelf(broker) || HasMarker(folder, broker));
         StoreUser[] unseen = [.. brokers.Except(seen)];
         bool isShared = unseen.Length == 0 || seen.Length > Math.Max(1, unseen.Count(static user => user.IsAlive));
         if (missing is not null)
         {
-            return (
-                isShared ? StoreStatus.Incomplete : StoreStatus.Unshared,
-                $"lacks most of the latest remote segments, such as {missing.StartOffset}-{missing.Id} of "
-                + $"{missing.Topic}-{missing.Partition.Partition}");
+            return (isShared ? StoreStatus.Incomplete : StoreStatus.Unshared, missing);
         }
 
         string others = string.Join(", ", unseen.Take(10).Select(static broker => broker.Id));
