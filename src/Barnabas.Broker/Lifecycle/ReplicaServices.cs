@@ -79,6 +79,7 @@ internal sealed class ReplicaServices
         Applier = new MetadataApplier(shared.Cluster, metadata, Local, Recovery, Topics, Configs, Coordinators)
         {
             Marks = marks,
+            Committed = () => source.CommittedImage,
             Unfenced = fetchers.Resume,
             AssignDirectories = image => Assignments.AddAll(image, Topics, Directories),
         };

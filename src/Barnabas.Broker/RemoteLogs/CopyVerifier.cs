@@ -16,8 +16,15 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
 
     public string? Problem => _retry.Problem;
 
-    public void Run(PartitionLog log, RemoteLineage lineage)
+    /// <param name="isCurrent">False once remote storage was turned off: the result is then outdated.</param>
+    public void Run(PartitionLog log, RemoteLineage lineage, Func<bool> isCurrent)
     {
+        // Copies that were seen have been deleted since. Those that replace them must be looked for.
+        if (log.Local.VerifiedEnd > log.Local.CopiedEnd)
+        {
+            log.Local.SetVerified(null);
+        }
+
         if (context.StoreStatus != StoreStatus.Confirmed)
         {
             log.Local.SetVerified(null);
@@ -48,7 +55,7 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
             },
             problem =>
             {
-                if (last is not null && context.StoreStatus == StoreStatus.Confirmed)
+                if (last is not null && isCurrent() && context.StoreStatus == StoreStatus.Confirmed)
                 {
                     log.Local.SetVerified(new(start, last.End, last.LastEpoch));
                 }
@@ -60,10 +67,35 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
 
     /// <summary>A copy of an offset that is in the store; null if the metadata have none.</summary>
     private RemoteSegment? Verify(RemoteLineage lineage, Offset offset) =>
-        RemoteCopies.UseAny(lineage.CopiesAt(offset), segment =>
-            context.Store.SizeOf(lineage.Segments.Locate(segment)) is var size && size < segment.Size
+        RemoteCopies.UseAny(lineage.CopiesAt(offset).Where(segment => Stays(lineage.Segments, segment)), segment =>
+            SizeOf(lineage.Segments.Locate(segment)) is var size && size < segment.Size
                 ? throw new StoreException(
                     StoreError.Damaged,
                     $"remote segment {segment.Start}-{segment.Id} has {size} bytes instead of {segment.Size}")
                 : segment);
+
+    private bool Stays(RemoteSegments segments, RemoteSegment segment)
+    {
+        bool isMarked = DiscardMarkers.Exists(context, segments.Locate(segment));
+        if (isMarked)
+        {
+            // So that a leader uploads its records again.
+            segments.NoteDiscarded(segment);
+        }
+
+        return !isMarked;
+    }
+
+    private long SizeOf(StoredSegment segment)
+    {
+        try
+        {
+            return context.Store.SizeOf(segment);
+        }
+        catch (StoreException failure) when (failure.Error == StoreError.Unavailable)
+        {
+            throw new StoreException(
+                failure.Error, $"{context.Store.KeysOf(segment).First()} cannot be read: {failure.Message}", failure);
+        }
+    }
 }

@@ -13,6 +13,8 @@ namespace Barnabas.Broker;
 internal sealed class DiscardedLogs(
     TieringContext context, RemoteMetadataTopic metadata, RemoteWorkers workers, LocalTopics topics)
 {
+    private const int MarkersPerRound = 200;
+
     /// <summary>After this time the leader of the metadata helps the last leader, which may be down.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
@@ -23,13 +25,14 @@ internal sealed class DiscardedLogs(
 
     /// <summary>
     /// True while segments that are still listed may be about to be deleted. If remote storage is on again by now, they
-    /// must not count as copies. A record whose write has failed, or that another broker may have written, can still be
-    /// committed until a later one is read.
+    /// must not count as copies. A record that another broker may have written can still be committed until a later one
+    /// is read. This covers a leader that writes <see cref="DiscardMarkers"/> late, or that runs Apache Kafka and
+    /// writes none.
     /// </summary>
     public bool MayDelete(TopicIdPartition id) =>
         _watched.GetValueOrDefault(id) is { TurnedOff: { } last } watch
         && (context.Now - last.Time < RecordDelayMax
-            || ((watch.HasFollowed || watch.Deleter?.Problem is not null) && metadata.PositionOf(id) <= last.Position));
+            || (watch.HasFollowed && metadata.PositionOf(id) <= last.Position));
 
     public void Run()
     {
@@ -55,15 +58,16 @@ internal sealed class DiscardedLogs(
         if (image.FindPartition(log.Partition) is { } state)
         {
             (watch.Leader, watch.SeenAt) = (state.Leader, context.Now);
-            if (!IsTurnedOff(image, log))
+            if (FindTurnedOff(image, log) is not { } local)
             {
+                watch.Marked.Clear();
                 return null;
             }
 
             watch.TurnedOff = (context.Now, metadata.PositionOf(log.Partition));
             watch.HasFollowed |= state.Leader != context.Cluster.Self;
             return state.Leader == context.Cluster.Self
-                ? log.Finished.Concat(log.Unfinished).Where(segment => segment.LastEpoch <= state.LeaderEpoch)
+                ? FindMarked(log, watch, state.LeaderEpoch, local.Log.LogStartOffset)
                 : null;
         }
 
@@ -75,13 +79,49 @@ internal sealed class DiscardedLogs(
             : log.Finished.Concat(log.Unfinished);
     }
 
-    private bool IsTurnedOff(MetadataImage image, RemoteSegments log) =>
+    /// <summary>The segments that may be deleted now. Marks the others for a later round.</summary>
+    private IEnumerable<RemoteSegment> FindMarked(RemoteSegments log, Watch watch, LeaderEpoch epoch, Offset logStart)
+    {
+        IEnumerable<RemoteSegment> all =
+            log.Finished.Concat(log.Unfinished).Where(segment => segment.LastEpoch <= epoch);
+        RemoteRetry retry = watch.Marking ??=
+            new(context, "delete segments of", new(log.Topic, log.Partition.Partition), RemoteCount.RemoteDeleteErrors);
+        if (retry.MayBegin && context.StoreStatus is StoreStatus.Confirmed or StoreStatus.Incomplete
+            && all.Where(LacksMarker).Take(MarkersPerRound).ToArray() is [_, ..] round)
+        {
+            int written = 0;
+            retry.Begin();
+            workers.Run(
+                () =>
+                {
+                    for (; written < round.Length; written++)
+                    {
+                        DiscardMarkers.Write(context, log.Locate(round[written]));
+                    }
+                },
+                problem =>
+                {
+                    watch.Marked.UnionWith(round.Take(written).Select(static segment => segment.Id));
+                    retry.End(problem);
+                });
+        }
+
+        return all.Where(segment => !LacksMarker(segment));
+
+        bool LacksMarker(RemoteSegment segment) => segment.End > logStart
+            && segment.State != RemoteSegmentState.DeleteStarted && !watch.Marked.Contains(segment.Id);
+    }
+
+    /// <summary>The local replica, if remote storage is off and its segments are to be deleted.</summary>
+    private Partition? FindTurnedOff(MetadataImage image, RemoteSegments log) =>
         !TieredTopics.Contains(image, log.Topic)
         && TieredTopics.IsOn(
             image.ConfigsOf(ConfigResource.Topic(log.Topic)).GetValueOrDefault(TopicKeys.RemoteDeleteOnDisable.Name))
         && topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true, Log.Config.Tiering: null } local
         && local.TopicId == log.Partition.TopicId
-        && local.IsConfirmed(context.Now);
+        && local.IsConfirmed(context.Now)
+            ? local
+            : null;
 
     private sealed class Watch
     {
@@ -95,6 +135,11 @@ internal sealed class DiscardedLogs(
 
         /// <summary>True if another broker has led while remote storage was off.</summary>
         public bool HasFollowed { get; set; }
+
+        /// <summary>The segments whose markers were written.</summary>
+        public HashSet<Uuid> Marked { get; } = [];
+
+        public RemoteRetry? Marking { get; set; }
 
         public SegmentDeleter? Deleter { get; set; }
     }

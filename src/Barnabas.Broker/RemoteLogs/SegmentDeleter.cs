@@ -51,6 +51,7 @@ internal sealed class SegmentDeleter(
                 {
                     context.Counters.Add(log.Topic, RemoteCount.RemoteDeleteRequests);
                     context.Store.Delete(log.Locate(round[removed]));
+                    DiscardMarkers.Remove(context, log.Locate(round[removed]));
                 }
             },
             problem =>

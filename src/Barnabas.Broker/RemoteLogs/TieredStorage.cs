@@ -154,10 +154,12 @@ public sealed class TieredStorage
         if (_discarded.MayDelete(leadership.Id))
         {
             log.Local.SetVerified(null);
+            _verifiers.Remove(partition);
         }
         else if (lineage is not null)
         {
-            _verifiers[partition].Run(log, lineage);
+            CopyVerifier verifier = _verifiers[partition];
+            verifier.Run(log, lineage, () => _verifiers.GetValueOrDefault(partition) == verifier);
         }
 
         if (log.Local.HasRemotePrefix && lineage?.FindEarlierEpochs(log.LogStartOffset) is [_, ..] earlier)

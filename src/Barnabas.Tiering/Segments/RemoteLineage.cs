@@ -60,10 +60,10 @@ public sealed class RemoteLineage(RemoteSegments segments, EpochEntry[] epochs, 
 
     /// <summary>
     /// The segments that contain an offset and belong to the log as a whole. Only those count as copies, because a new
-    /// follower needs the producer state at the end of one.
+    /// follower needs the producer state at the end of one. Discarded segments do not.
     /// </summary>
     public IEnumerable<RemoteSegment> CopiesAt(Offset offset) =>
-        segments.At(offset).Where(segment => SharedEnd(segment) == segment.End);
+        segments.At(offset).Where(segment => SharedEnd(segment) == segment.End && !segments.IsDiscarded(segment));
 
     /// <summary>How far copies cover the log from an offset on, without a hole.</summary>
     public CopiedRange CopiedFrom(Offset offset)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Kernel;
 
 namespace Barnabas.Tiering;
@@ -13,6 +14,7 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
 
     private readonly SortedDictionary<Uuid, RemoteSegment> _unfinished = [];
     private volatile SortedSegments _finished = SortedSegments.Empty;
+    private volatile ImmutableHashSet<Uuid> _discarded = [];
     private Dictionary<Uuid, Offset>? _endsById;
     private long _offsetsMax;
 
@@ -55,6 +57,18 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
         }
     }
 
+    /// <summary>Notes that the deletion of a segment may yet be recorded. It stays readable. From any thread.</summary>
+    public void NoteDiscarded(RemoteSegment segment)
+    {
+        lock (_unfinished)
+        {
+            _discarded = _discarded.Add(segment.Id);
+        }
+    }
+
+    /// <summary>See <see cref="NoteDiscarded"/>. From any thread.</summary>
+    public bool IsDiscarded(RemoteSegment segment) => _discarded.Contains(segment.Id);
+
     /// <summary>Frees the index that deletions in another order have needed.</summary>
     public void Trim() => _endsById = null;
 
@@ -87,6 +101,7 @@ public sealed class RemoteSegments(string topic, TopicIdPartition partition)
                 break;
             case (RemoteSegmentState.DeleteFinished, RemoteSegmentState.DeleteStarted):
                 _unfinished.Remove(change.Id);
+                _discarded = _discarded.Remove(change.Id);
                 break;
             default:
                 break;

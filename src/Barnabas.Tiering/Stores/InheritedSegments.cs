@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Barnabas.Tiering;
 
 /// <summary>Marks the segments that a restored cluster shares with its source. They are never deleted.</summary>
-internal static class InheritedSegments
+public static class InheritedSegments
 {
     // One more tagged field of the custom metadata: tag, size and value.
     private static ReadOnlySpan<byte> Field => "\u007f\u0009inherited"u8;

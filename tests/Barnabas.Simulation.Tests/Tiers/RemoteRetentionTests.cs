@@ -158,11 +158,13 @@ public sealed class RemoteRetentionTests
     }
 
     [Theory]
-    [InlineData(2)]
-    [InlineData(45)]
-    public void A_late_deletion_loses_no_local_record_if_tiering_is_on_again(int seconds)
+    [InlineData(2, false, true)]
+    [InlineData(45, false, true)]
+    [InlineData(45, true, true)]
+    [InlineData(45, false, false)]
+    public void A_late_deletion_loses_no_local_record_if_tiering_is_on_again(int seconds, bool restarts, bool isWritten)
     {
-        TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
+        TieredRig rig = new("remote.log.manager.task.interval.ms=50", 1, ("local.retention.ms", "-2"));
         AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
         move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [2, 1] }] });
         move.Topics.Add(new()
@@ -181,8 +183,17 @@ public sealed class RemoteRetentionTests
 
         // The records that start the deletion are not committed without this follower.
         rig.Nodes[3].Node.Pause();
+        rig.Pass(isWritten ? 0 : 3);
         rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        Assert.Equal(isWritten, rig.Nodes[1].Gauges.Partitions.Any(static partition =>
+            partition.Id.Topic != "t" && partition.Log.LogEndOffset > partition.Log.HighWatermark));
         rig.Alter("remote.storage.enable=true local.retention.ms=1");
+        if (restarts)
+        {
+            rig.Nodes.Kill(2);
+            rig.Nodes.Run(2);
+        }
+
         rig.Pass(seconds);
         Assert.All([1, 2], node => Assert.Equal(0, rig.Log(node).Local.Start.Value));
         rig.Nodes[3].Node.Resume();
@@ -190,6 +201,51 @@ public sealed class RemoteRetentionTests
         rig.AwaitTiered();
 
         Assert.Equal(TieredRig.Range(0, 7), rig.ReadAll());
+    }
+
+    [Fact]
+    public void Segments_whose_deletion_was_announced_but_never_recorded_are_uploaded_again()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
+        rig.Produce(7);
+        rig.Await(() => rig.Log(2).Local.VerifiedEnd.Value == 6);
+        List<string> announced = rig.Objects;
+        IncrementalAlterConfigsRequest off = new() { Resources = [new() { ResourceType = 2, ResourceName = "t" }] };
+        off.Resources[0].Configs.Add(new() { Name = "remote.storage.enable", Value = "false" });
+        off.Resources[0].Configs.Add(new() { Name = "remote.log.delete.on.disable", Value = "true" });
+        rig.Nodes.Ask<IncrementalAlterConfigsResponse>(1, off, 1);
+        rig.Await(() => Markers() == 2);
+        rig.Nodes.Kill(2, 3);
+        rig.Alter("remote.storage.enable=true local.retention.ms=1");
+        rig.Nodes.Run(2, 3);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.AwaitTiered();
+
+        Assert.Equal(2 + 3, rig.RemoteSegments);
+        Assert.Empty(announced.Except(rig.Objects));
+        Assert.Equal(TieredRig.Range(0, 7), rig.ReadAll());
+        rig.Alter("retention.ms=100");
+        rig.Await(() => rig.Objects.Count + Markers() == 0);
+
+        int Markers() => rig.Bucket.Contents.Keys.Count(static key => key.Contains("/discarded/"));
+    }
+
+    [Fact]
+    public void A_broker_that_learns_late_that_tiering_was_off_keeps_what_was_tiered_since()
+    {
+        TieredRig rig = new();
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Nodes[3].Node.BlockAll("metadata", TimeSpan.FromSeconds(8));
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Alter("remote.storage.enable=true");
+        rig.Produce(6);
+        rig.Await(() => rig.Log(3).Local.Start.Value == 9);
+        rig.Pass(10);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.FailOver();
+
+        Assert.Equal(TieredRig.Range(3, 9), rig.ReadAll());
     }
 
     [Fact]
