@@ -151,29 +151,31 @@ public sealed class RestoreChecksTests : IDisposable
     [InlineData(".index")]
     public void A_missing_object_of_a_middle_segment_is_refused(string suffix)
     {
-        const string Tiered = "remote.storage.enable";
-        Uuid id = new(7, 7);
-        Save(
-            "",
-            new(new TopicRecord { Name = "t", TopicId = id }, 0),
-            new(new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = [1] }, 0),
-            new(new ConfigRecord { ResourceType = 2, ResourceName = "t", Name = Tiered, Value = "true" }, 0));
-        string root = $"{_folder}/store/kafka-tiered-storage";
-        Directory.CreateDirectory($"{root}/t-0-{id}");
-        Directory.CreateDirectory($"{root}/backups/first/logs/{id}/0");
-        File.WriteAllBytes($"{root}/backups/first/logs/{id}/0/0000000000-0000000001.manifest", Manifest(3));
-        string[] suffixes = [".log", ".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint"];
-        for (int number = 0; number < 3; number++)
-        {
-            Array.ForEach(suffixes, kind => File.WriteAllText(NameOf(number) + kind, "x"));
-        }
-
+        SaveTiered(offsets: 10);
         Assert.Empty(Check("").Refusals);
         File.Delete(NameOf(1) + suffix);
         Assert.Contains("offsets 10 to 19", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
         Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
+    }
 
-        string NameOf(int number) => $"{root}/t-0-{id}/{10 * number:D20}-{new Uuid(1, number)}";
+    [Fact]
+    public void A_hole_between_remote_segments_is_refused()
+    {
+        SaveTiered(offsets: 8);
+        Assert.Contains("offsets 8 to 9", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
+    }
+
+    [Fact]
+    public void A_store_without_the_last_manifest_of_a_leader_is_refused()
+    {
+        SaveTiered(offsets: 10);
+        Write(new(2, -1, 9, [], 0, default, [], [(new(new(7, 7), 0), 9)])
+        {
+            Manifests = ["0000000000-0000000002.manifest"],
+        });
+        Assert.Contains("an older manifest", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
     }
 
     [Fact]
@@ -216,8 +218,8 @@ public sealed class RestoreChecksTests : IDisposable
         return certificate.ExportCertificatePem() + "\n";
     }
 
-    /// <summary>Of remote segments with ten offsets and one byte each, and without chunks.</summary>
-    private static byte[] Manifest(int segments)
+    /// <summary>Of remote segments that begin at multiples of ten, with one byte each, and without chunks.</summary>
+    private static byte[] Manifest(int segments, int offsets)
     {
         using MemoryStream bytes = new();
         using BinaryWriter writer = new(bytes);
@@ -226,7 +228,7 @@ public sealed class RestoreChecksTests : IDisposable
         writer.Write(segments);
         for (long number = 0; number < segments; number++)
         {
-            Array.ForEach([1L, number, 10 * number, 10 * (number + 1)], writer.Write);
+            Array.ForEach([1L, number, 10 * number, (10 * number) + offsets], writer.Write);
             writer.Write(1);
             // The timestamp, the epochs, whether it has aborts, and the custom metadata.
             writer.Write(new byte[8 + 4 + 1 + 4]);
@@ -238,6 +240,29 @@ public sealed class RestoreChecksTests : IDisposable
         writer.Write(Crc32C.Compute(bytes.ToArray()));
         return bytes.ToArray();
     }
+
+    private void SaveTiered(int offsets)
+    {
+        const string Tiered = "remote.storage.enable";
+        Uuid id = new(7, 7);
+        Save(
+            "",
+            new(new TopicRecord { Name = "t", TopicId = id }, 0),
+            new(new PartitionRecord { TopicId = id, PartitionId = 0, Replicas = [1] }, 0),
+            new(new ConfigRecord { ResourceType = 2, ResourceName = "t", Name = Tiered, Value = "true" }, 0));
+        string root = $"{_folder}/store/kafka-tiered-storage";
+        Directory.CreateDirectory($"{root}/t-0-{id}");
+        Directory.CreateDirectory($"{root}/backups/first/logs/{id}/0");
+        File.WriteAllBytes($"{root}/backups/first/logs/{id}/0/0000000000-0000000001.manifest", Manifest(3, offsets));
+        string[] suffixes = [".log", ".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint"];
+        for (int number = 0; number < 3; number++)
+        {
+            Array.ForEach(suffixes, kind => File.WriteAllText(NameOf(number) + kind, "x"));
+        }
+    }
+
+    private string NameOf(int segment) =>
+        $"{_folder}/store/kafka-tiered-storage/t-0-{new Uuid(7, 7)}/{10 * segment:D20}-{new Uuid(1, segment)}";
 
     private void AssertRefused(string old, string now, string cause, RestoreRequest overruling)
     {

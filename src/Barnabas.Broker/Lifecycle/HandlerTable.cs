@@ -144,6 +144,7 @@ internal static class HandlerTable
         {
             Former = former,
             RemoteLogs = () => replicas.Tiering?.Figures() ?? [],
+            Backup = replicas.Tiering?.Backup,
             Witness = witness,
             SilenceReported = silenceReported,
             IsMigrating = controller is null ? null : controller.IsMigrating,

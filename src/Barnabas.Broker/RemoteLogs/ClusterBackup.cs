@@ -13,6 +13,7 @@ internal sealed class ClusterBackup
     private const int Threads = 4;
 
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(5);
 
     private readonly TieringContext _context;
     private readonly LocalTopics _topics;
@@ -30,6 +31,7 @@ internal sealed class ClusterBackup
 
     /// <summary>Null until the backup is known to belong to this cluster.</summary>
     private MetadataImage? _saved;
+    private MonotonicTime _rereadDue;
     private volatile NodeReason? _delay;
 
     public ClusterBackup(TieringContext context, LocalTopics topics, RemoteMetadataTopic remote)
@@ -43,6 +45,15 @@ internal sealed class ClusterBackup
         _lagMax = context.Duration(BackupKeys.LagMsMax);
         _metadataJob = new("the metadata", _lagMax / 4, context.Now);
         _peerJob = new("the backups of other brokers", _metadataJob.Interval, context.Now);
+    }
+
+    /// <summary>
+    /// The metadata and the partitions led here are saved up to this time; 0 until each was saved. From any thread.
+    /// </summary>
+    public long CompleteAtMs
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
     }
 
     private bool MayWrite => _context is { StoreStatus: StoreStatus.Confirmed, IsStoreStatusStale: false };
@@ -64,13 +75,20 @@ internal sealed class ClusterBackup
         }
         else if (_context.StoreStatus != StoreStatus.Confirmed)
         {
-            foreach (Led led in _led.Values)
-            {
-                led.MayHaveUsedOtherStore = true;
-            }
+            DoubtLogs();
         }
 
         FindDelay();
+        CompleteAtMs = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job.CompleteAtMs)
+            .Append(_metadataJob.CompleteAtMs).Min();
+    }
+
+    private void DoubtLogs()
+    {
+        foreach (Led led in _led.Values)
+        {
+            led.MayHaveUsedOtherStore = true;
+        }
     }
 
     private void StartJobs()
@@ -112,17 +130,41 @@ internal sealed class ClusterBackup
         if (isUrgent || _metadataJob.Due <= _context.Now)
         {
             (TopicIdPartition, long)[] logs = [.. _led.Values.Select(static led => (led.Id, led.Job.CompleteAtMs))];
+            string[] manifests = [.. _led.Values.Select(static led => led.CompleteManifest)];
             string? ofPeer = null;
             Start(_metadataJob, _metadataWorker, Save, () => OnMetadataSaved(image, ofPeer));
 
             bool Save(long nowMs)
             {
                 _folder.Claim(owner);
-                _metadata.Save(image, nowMs, logs);
+                _metadata.Save(image, nowMs, logs, manifests);
                 ofPeer = _metadata.FindProblemOfPeer(image);
                 return true;
             }
         }
+        else if (_saved is not null && !_metadataJob.IsRunning && _rereadDue <= _context.Now)
+        {
+            Reread(_saved);
+        }
+    }
+
+    /// <summary>
+    /// The store has older metadata if the last ones went to another store, or if a write that timed out has arrived
+    /// after them. A store without any may be the wrong one, and gets nothing sooner.
+    /// </summary>
+    private void Reread(MetadataImage saved)
+    {
+        long found = -1;
+        _rereadDue = MonotonicTime.Never;
+        _metadataWorker.Run(() => found = _folder.ReadMetadataOffset(_context.Cluster.Self.Value), _ =>
+        {
+            _rereadDue = _context.Now + RereadInterval;
+            if (found >= 0 && found < saved.Offset)
+            {
+                _metadataJob.Due = _metadataJob.IsRunning ? MonotonicTime.Never : _context.Now;
+                DoubtLogs();
+            }
+        });
     }
 
     private void OnMetadataSaved(MetadataImage image, string? ofPeer)
@@ -167,7 +209,7 @@ internal sealed class ClusterBackup
                 _led.Remove(led.Id);
             }
         }
-        else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.HasLeftRemoteStorage))
+        else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.IsUrgent))
         {
             if (state is not null)
             {
@@ -198,7 +240,11 @@ internal sealed class ClusterBackup
             }
 
             led.WasTiered = isTiered;
-            Start(led.Job, _logWorkers, now => led.Backup.Save(led.Partition.Log, segments, now), () => Advance(led));
+            Start(led.Job, _logWorkers, now => led.Backup.Save(led.Partition.Log, segments, now), () =>
+            {
+                led.CompleteManifest = led.Backup.CompleteManifest;
+                Advance(led);
+            });
         }
     }
 
@@ -246,15 +292,18 @@ internal sealed class ClusterBackup
     {
         public bool IsCurrent => Leads(Partition, Epoch);
 
-        /// <summary>The store was found unconfirmed after the last save had begun.</summary>
+        /// <summary>The store was doubted after the last save had begun.</summary>
         public bool MayHaveUsedOtherStore { get; set; }
 
         /// <summary>When it was last saved.</summary>
         public bool WasTiered { get; set; }
 
-        /// <summary>The remote segments in its backup are being deleted, so it must be saved again at once.</summary>
-        public bool HasLeftRemoteStorage =>
-            WasTiered && Job is { IsRunning: false, Problem: null } && Partition.Log.Config.Tiering is null;
+        /// <summary>The one that was complete at the time of its job.</summary>
+        public string CompleteManifest { get; set; } = "";
+
+        /// <summary>Its last save may be in another store, or names remote segments that are being deleted.</summary>
+        public bool IsUrgent => Job is { IsRunning: false, Problem: null }
+            && (MayHaveUsedOtherStore || (WasTiered && Partition.Log.Config.Tiering is null));
     }
 
     private sealed class Job(string subject, TimeSpan interval, MonotonicTime created)

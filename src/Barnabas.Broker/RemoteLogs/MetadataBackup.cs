@@ -26,7 +26,8 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
         || (new ConfigResource(ConfigResourceType.Broker, $"{self.Value}") is var own
             && one.ConfigsOf(own) != other.ConfigsOf(own));
 
-    public void Save(MetadataImage image, long timeMs, IReadOnlyList<(TopicIdPartition, long)> logs)
+    /// <param name="manifests">See <see cref="SavedBroker.Manifests"/>.</param>
+    public void Save(MetadataImage image, long timeMs, (TopicIdPartition, long)[] logs, string[] manifests)
     {
         ILookup<bool, MessageAndVersion> bySecrecy = ImageRecords.Of(image).ToLookup(IsSecret);
         MessageAndVersion[] secrets = [.. bySecrecy[true]];
@@ -45,6 +46,7 @@ internal sealed class MetadataBackup(TieringContext context, BackupFolder folder
             [.. OpenAccess.Of(node), .. logins.Rules],
             logs)
         {
+            Manifests = manifests,
             Retention = RetentionDefaults.Of(node),
             Passwords = logins.Passwords.Count > 0 ? _cipher?.EncryptMap(logins.Passwords) : null,
         });

@@ -221,6 +221,16 @@ internal sealed class RestoreChecks
             return $"{log.Partition} was never fully saved";
         }
 
+        if (log.IsOutdated)
+        {
+            return $"{log.Partition} has an older manifest than its leader has saved";
+        }
+
+        if (log.Saved.FindHoles().ToArray() is [var hole, ..])
+        {
+            return $"{log.Partition} has no remote segment with offsets {hole.From} to {hole.End + -1}";
+        }
+
         if (log.MissingSegments is [var first, ..])
         {
             return $"{log.Partition} has lost objects of {log.MissingSegments.Count} remote segments, the first with "

@@ -215,6 +215,7 @@ internal sealed class StatusBuilder(ClusterResponses cluster, IReadOnlyList<Brok
             Failure = failure?.Message,
             Port = responses.Port,
             Reasons = reasons,
+            BackupCompleteMs = responses.Reasons is { BackupCompleteMs: >= 0 and long savedMs } ? savedMs : null,
             HasUncheckedLinks = responses.Links is { Response.LinksAreChecked: false },
             ReportsReasons = responses.Reasons is { ReportsReasons: true, ReasonsAreIncomplete: false },
             Started = responses.Node?.StartedMs is > 0 and long ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null,

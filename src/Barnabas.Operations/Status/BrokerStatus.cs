@@ -24,6 +24,9 @@ public sealed record BrokerStatus(int Id, string? Address, string? Rack, BrokerS
     /// <summary>Null without <see cref="StatusScope.ChecksLogs"/>, and if the broker is not up.</summary>
     internal LogCheckResult? LogCheck { get; init; }
 
+    /// <summary>Up to when it has saved what it leads, in Unix milliseconds; 0 if not yet, null if unknown.</summary>
+    public long? BackupCompleteMs { get; init; }
+
     /// <summary>When its process started; null for Apache Kafka.</summary>
     public DateTimeOffset? Started { get; init; }
 

@@ -87,6 +87,8 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
         }.Load(snapshots, files);
 
         RecoveryReport report = Report(mayBeTruncated: files.HasTruncationMark);
+        bool hasLostStart = missing is not null
+            && logStart > Offset.Max(opening.LogStartOffset, opening.LastPosition!.Sealed!.FirstBase);
         Offset recoveryPoint = opening.CleanShutdown ? _endOffset : Offset.Min(opening.RecoveryPoint, _endOffset);
         return new OpenedLog(
             new LogContents(store, _epochs, producers, snapshots),
@@ -96,7 +98,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             _epochsOnDisk,
             opening.IsNew,
             opening.CleanShutdown && !opening.IsNew,
-            missing is null ? report : report with { MissingSegments = missing });
+            missing is null ? report : report with { MissingSegments = missing, HasLostStart = hasLostStart });
     }
 
     private void RequireEndOfClosedLog()

@@ -30,6 +30,9 @@ public sealed record RecoveryReport(long BytesValidated, long BytesCut, string? 
     /// <summary>Describes records before the active segment that are gone; null if there are none.</summary>
     public string? MissingSegments { get; init; }
 
+    /// <summary>The first files were among them, and the log now starts after their records.</summary>
+    public bool HasLostStart { get; init; }
+
     /// <summary>A message for the operator: what is lost and why.</summary>
     public override string ToString() => ProvenEndOffset > EndOffset
         ? $"Offsets {EndOffset} to {ProvenEndOffset.Value - 1} are missing: {Reason}"

@@ -81,12 +81,35 @@ public sealed class BackupFolder(IObjectStore store, StoreSettings settings, str
         }
     }
 
-    public IEnumerable<SavedBroker> ReadBrokers() => store.List($"{_root}brokers/").Order(StringComparer.Ordinal)
-        .Select(key => BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", SavedBroker.Read));
+    public IEnumerable<SavedBroker> ReadBrokers()
+    {
+        string[] keys = [.. store.List($"{_root}brokers/").Order(StringComparer.Ordinal)];
+        return keys.Select(key => ReadBroker(key, isOnly: keys.Length == 1));
+    }
 
     public string LocationOf(SavedBroker broker) => $"{store.Location}/{KeyOf(broker.Id)}";
 
     public LogFolder Of(TopicIdPartition id) => new(store, $"{_root}logs/{id.TopicId}/{id.Partition}/");
+
+    /// <summary>A damaged copy is never skipped unasked: it may be the only one with a revocation.</summary>
+    private SavedBroker ReadBroker(string key, bool isOnly)
+    {
+        try
+        {
+            return BackupFormat.Decode(store.ReadAll(key), $"{store.Location}/{key}", SavedBroker.Read);
+        }
+        catch (StoreException failure) when (failure.Error == StoreError.Damaged)
+        {
+            string remedy = isOnly
+                ? "It is the only copy of the metadata. Put back an earlier version of it"
+                : "To use the metadata that the other brokers have saved, move it away";
+            throw new StoreException(
+                failure.Error,
+                $"{failure.Message} {remedy}, and begin again on all nodes. Then repeat the changes of users, ACLs "
+                + "and topics since the time that the plan prints for the metadata.",
+                failure);
+        }
+    }
 
     private string KeyOf(int broker) => $"{_root}brokers/{broker}";
 

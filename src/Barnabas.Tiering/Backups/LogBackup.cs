@@ -36,6 +36,15 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>Never falls: a name may be taken in another store, or by a write that has timed out.</summary>
     private long _sequence;
 
+    /// <summary>The published manifest named a missing chunk when it was read.</summary>
+    private bool _isBroken;
+
+    /// <summary>An object was missing or damaged, so everything is saved again.</summary>
+    private bool _hasLostObject;
+
+    /// <summary>The name of the manifest that the last complete call has left; empty before that.</summary>
+    public string CompleteManifest { get; private set; } = "";
+
     /// <summary>The next call reads it again, and so names no chunk that is only in another store.</summary>
     public void ForgetManifest() => _published = null;
 
@@ -43,7 +52,8 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <param name="remote">Null unless the log is tiered.</param>
     public bool Save(PartitionLog log, RemoteSegments? remote, long nowMs)
     {
-        SavedLog published = _published ??= TakeOver();
+        SavedLog published = _published ??= TakeOver(log);
+        Offset inherited = StartOf(log, epoch);
         Offset limit = log.HighWatermark;
         RequireSavedRecords(log, published);
         RequireSavedSegments(log, remote, published);
@@ -56,11 +66,14 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
 
         _caughtUpAtMs = isComplete ? nowMs : _caughtUpAtMs;
+
+        // The high watermark of a new leader may still be below what the last one has acknowledged.
+        bool hasInherited = Offset.Max(limit, _draft.End) >= inherited;
         SavedLog next = _draft with
         {
             LastEpoch = log.LeaderEpochs.EpochAt(_draft.End + -1),
             CompactedTo = Offset.Min(log.CompactedTo, _draft.End),
-            CompleteAtMs = isComplete ? nowMs : published.CompleteAtMs,
+            CompleteAtMs = isComplete && hasInherited ? nowMs : published.CompleteAtMs,
         };
         if (next.End < published.End && published.Start < published.End)
         {
@@ -75,7 +88,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
 
         if (published.CompleteAtMs == 0 || (next.Start, next.ChunksFrom) != (published.Start, published.ChunksFrom)
-            || !next.Chunks.SequenceEqual(published.Chunks))
+            || !next.Chunks.SequenceEqual(published.Chunks) || !IdsOf(next).SequenceEqual(IdsOf(published)))
         {
             Publish(next);
         }
@@ -84,7 +97,24 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             RequireObjects(ListAsLeader(), published, _manifest);
         }
 
+        if (isComplete && !hasInherited)
+        {
+            throw Failure($"its last leader may have committed up to offset {inherited}, which replicas must confirm");
+        }
+
+        CompleteManifest = isComplete ? _manifest : CompleteManifest;
         return isComplete;
+    }
+
+    private static IEnumerable<Uuid> IdsOf(SavedLog saved) => saved.Remote.Select(static segment => segment.Id);
+
+    /// <summary>Where the records of earlier epochs end.</summary>
+    private static Offset StartOf(PartitionLog log, LeaderEpoch first)
+    {
+        // The end first: the first append of an epoch may come in between.
+        Offset end = log.LogEndOffset;
+        return log.LeaderEpochs.Entries.ToArray().Where(entry => entry.Epoch >= first)
+            .Select(static entry => entry.StartOffset).FirstOrDefault(end);
     }
 
     private static StoreException Failure(string problem) => new(StoreError.SourceUnreadable, problem);
@@ -106,9 +136,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             return found == saved.LastEpoch;
         }
 
-        Offset resumed = log.LeaderEpochs.Entries.ToArray().Where(entry => entry.Epoch >= saved.LastEpoch)
-            .Select(static entry => entry.StartOffset).FirstOrDefault(log.LogEndOffset);
-        LogRead earlier = log.Read(last, 1, resumed, atLeastOneBatch: true);
+        LogRead earlier = log.Read(last, 1, StartOf(log, saved.LastEpoch), atLeastOneBatch: true);
         if (earlier.HasRegion)
         {
             earlier.Region.File.Release();
@@ -168,17 +196,20 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
     }
 
-    private SavedLog TakeOver()
+    private SavedLog TakeOver(PartitionLog log)
     {
         folder.Write(LogFolder.NameOf(epoch, 0, LogFolder.Fence), "\n"u8.ToArray());
         List<string> names = ListAsLeader();
         _sequence = Math.Max(_sequence, names.Max(static name => LogFolder.Parse(name)?.Sequence) ?? 0);
-        _draft = folder.ReadNewest(names) ?? SavedLog.Empty;
-        _caughtUpAtMs = _draft.CompleteAtMs;
-        _manifest = names.FindLast(static name => name.EndsWith(LogFolder.Manifest, StringComparison.Ordinal))
-            ?? LogFolder.Manifest;
-        _callsUnlisted = FindMissing(names, _draft, _manifest) is null ? 0 : CallsPerListing;
-        return _draft;
+        SavedLog saved = folder.ReadNewest(names) ?? SavedLog.Empty;
+        (_caughtUpAtMs, _manifest) = (saved.CompleteAtMs, saved.Name ?? LogFolder.Manifest);
+        _isBroken = FindMissing(names, saved, _manifest) is not null;
+        _callsUnlisted = _isBroken ? CallsPerListing : 0;
+
+        // A log with a gap cannot replace its backup.
+        bool startsAgain = _hasLostObject && !log.HasGap;
+        (_draft, _hasLostObject) = (startsAgain ? SavedLog.Empty : saved, false);
+        return startsAgain && _isBroken ? saved with { CompleteAtMs = 0 } : saved;
     }
 
     private List<string> ListAsLeader()
@@ -198,7 +229,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
 
         // The only replica of a partition starts with the first file that is left.
-        if (log.Recovery.MissingSegments is not null && saved.Start < Offset.Min(saved.End, log.StartAtOpen))
+        if (log.Recovery.HasLostStart && saved.Start < Offset.Min(saved.End, log.StartAtOpen))
         {
             throw KeepBackup($"records below offset {log.StartAtOpen} that its log has lost");
         }
@@ -252,6 +283,12 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>Adds the chunks that remain useful.</summary>
     private SavedLog Continue(PartitionLog log, SavedLog fresh, long nowMs)
     {
+        if (_published is { Chunks.Count: > 0 } saved
+            && fresh.FindHoles().Any(hole => hole.From < saved.End && hole.End > saved.ChunksFrom))
+        {
+            throw KeepBackup("records that are neither on the disk of its leader nor in a remote segment");
+        }
+
         SavedLog kept = fresh with { Chunks = [.. _draft.Chunks.Where(chunk => chunk.End > fresh.ChunksFrom)] };
         if (kept.Chunks.Count > 0 && kept.ChunksFrom < _draft.Start)
         {
@@ -264,7 +301,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         bool hasShrunk =
             log.Config.Append.IsCompacted && !log.HasGap && kept.ChunkBytes > (2 * log.SizeInBytes) + SmallChunkBytes;
         bool startsAgain = kept.ChunksFrom < _draft.ChunksFrom || mayLackTombstones || hasShrunk;
-        if (startsAgain && log.HasGap && _published!.Chunks.Count > 0)
+        if ((startsAgain || _isBroken) && log.HasGap && _published!.Chunks.Count > 0)
         {
             throw KeepBackup($"records below offset {log.GapEnd} that its log has lost");
         }
@@ -322,7 +359,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
         catch (StoreException failure) when (failure.Error is StoreError.NotFound or StoreError.Damaged)
         {
-            _draft = SavedLog.Empty;
+            OnLostObject();
             throw;
         }
     }
@@ -339,7 +376,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         }
 
         RequireObjects(names, next, manifest);
-        (_published, _manifest) = (next, manifest);
+        (_published, _manifest, _isBroken) = (next, manifest, false);
         names.Except([manifest, .. next.Chunks.Select(static chunk => chunk.Name)]).ToList().ForEach(folder.Delete);
     }
 
@@ -349,10 +386,13 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         _callsUnlisted = 0;
         if (FindMissing(names, saved, manifest) is { } missing)
         {
-            (_draft, _published) = (SavedLog.Empty, _published! with { CompleteAtMs = 0 });
+            OnLostObject();
             throw new StoreException(StoreError.NotFound, $"{folder.Location} has lost its object {missing}.");
         }
     }
+
+    /// <summary>This may be another store than before, whose manifest has records that the log has lost.</summary>
+    private void OnLostObject() => (_published, _hasLostObject) = (null, true);
 
     private string NextName(string kind) =>
         isLeader() ? LogFolder.NameOf(epoch, ++_sequence, kind) : throw Failure("its leader has changed");

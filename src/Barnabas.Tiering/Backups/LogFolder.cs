@@ -53,7 +53,7 @@ public sealed class LogFolder(IObjectStore store, string root)
 
     internal SavedLog? ReadNewest(List<string> names) =>
         names.FindLast(static name => name.EndsWith(Manifest, StringComparison.Ordinal)) is { } newest
-            ? BackupFormat.Decode(store.ReadAll(root + newest), Location + newest, SavedLog.Read)
+            ? BackupFormat.Decode(store.ReadAll(root + newest), Location + newest, SavedLog.Read) with { Name = newest }
             : null;
 
     internal byte[] Read(SavedChunk chunk)

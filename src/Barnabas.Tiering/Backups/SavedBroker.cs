@@ -27,6 +27,9 @@ public sealed record SavedBroker(
     /// <summary>The hashes of its static passwords, by <see cref="BackupCipher"/>; empty without a key.</summary>
     public ReadOnlyMemory<byte> Passwords { get; init; }
 
+    /// <summary>The names of those manifests, in the order of <see cref="Logs"/>. Earlier releases save none.</summary>
+    public IReadOnlyList<string> Manifests { get; init; } = [];
+
     internal static SavedBroker Read(BinaryReader reader) => new(
         reader.ReadInt32(),
         reader.ReadInt64(),
@@ -39,6 +42,7 @@ public sealed record SavedBroker(
     {
         Retention = reader.HasMore() ? reader.ReadMap() : [],
         Passwords = reader.HasMore() ? reader.ReadBlob() : default,
+        Manifests = reader.HasMore() ? reader.ReadList(reader.ReadString) : [],
     };
 
     internal void Write(BinaryWriter writer)
@@ -58,5 +62,6 @@ public sealed record SavedBroker(
         });
         writer.WriteMap(Retention);
         writer.WriteBlob(Passwords.Span);
+        writer.WriteList(Manifests, writer.Write);
     }
 }

@@ -22,7 +22,25 @@ public sealed record SavedLog(
     /// <summary>It has all that was committed at this time; 0 during the first upload.</summary>
     public long CompleteAtMs { get; init; }
 
+    /// <summary>That of the object from which it was read. Names sort by age.</summary>
+    internal string? Name { get; init; }
+
     public long ChunkBytes => Chunks.Sum(static chunk => (long)chunk.Size);
+
+    /// <summary>The offsets between its remote segments that none of them has.</summary>
+    public IEnumerable<(Offset From, Offset End)> FindHoles()
+    {
+        Offset covered = Remote is [var first, ..] ? first.End : default;
+        foreach (RemoteSegment segment in Remote)
+        {
+            if (segment.Start > covered)
+            {
+                yield return (covered, segment.Start);
+            }
+
+            covered = Offset.Max(covered, segment.End);
+        }
+    }
 
     internal static SavedLog Read(BinaryReader reader) => new(
         reader.ReadOffset(),

@@ -61,13 +61,23 @@ internal sealed class LogRestore(RestorePlan plan, RestoredLog restored, Partiti
                 last.End,
                 plan.Store.ReadIndex(restored.Locate(last), SegmentIndexKind.LeaderEpoch).Span,
                 plan.Store.ReadIndex(restored.Locate(last), SegmentIndexKind.ProducerSnapshot).Span)
-                ?? throw Failure($"the epochs or the producer snapshot of remote segment {last.Id} are damaged");
+                ?? throw Failure(ExplainDamagedState(last));
             Require(log.Local.RestartAfter(prefix, _timeMs, static () => true), log.OfflineReason);
         }
         else if (_saved.Start > Offset.Zero)
         {
             Require(log.TruncateFullyAndStartAt(_saved.Start, _timeMs), log.OfflineReason);
         }
+    }
+
+    /// <summary>Without its producer snapshot, a segment is downloaded, and its epochs are not needed.</summary>
+    private string ExplainDamagedState(RemoteSegment segment)
+    {
+        string key = plan.Store.KeysOf(restored.Locate(segment))
+            .First(static name => Path.GetExtension(name) is ".snapshot" or ".indexes");
+        return $"the epochs or the producer snapshot of remote segment {segment.Id} are damaged. To restore the rest, "
+            + $"move {plan.Store.Objects.Location}/{key} away, and begin again on all nodes with "
+            + "--allow-missing-records.";
     }
 
     private void Download(StoredSegment segment)

@@ -19,7 +19,9 @@ public sealed class RestorePlan
         [("cleanup.policy", "delete"), ("retention.bytes", "-1"), ("retention.ms", "-1")];
 
     private readonly Dictionary<int, SavedBroker> _brokers = [];
-    private readonly Dictionary<TopicIdPartition, long> _completeAtMs = [];
+
+    /// <summary>When leaders have last found a manifest complete. Earlier releases do not say which.</summary>
+    private readonly Dictionary<TopicIdPartition, List<(long TimeMs, string? Manifest)>> _confirmations = [];
     private readonly Uuid _remoteTopicId;
 
     /// <summary>Blocks, and throws <see cref="StoreException"/>.</summary>
@@ -181,10 +183,11 @@ public sealed class RestorePlan
         foreach (SavedBroker broker in Folder.ReadBrokers())
         {
             newest = newest?.MetadataOffset >= broker.MetadataOffset ? newest : broker;
-            _brokers[broker.Id] = broker with { Records = [], Logs = [] };
-            foreach ((TopicIdPartition id, long time) in broker.Logs)
+            _brokers[broker.Id] = broker with { Records = [], Logs = [], Manifests = [] };
+            foreach ((int i, (TopicIdPartition id, long time)) in broker.Logs.Index())
             {
-                _completeAtMs[id] = Math.Max(time, _completeAtMs.GetValueOrDefault(id));
+                _confirmations.TryAdd(id, []);
+                _confirmations[id].Add((time, broker.Manifests.ElementAtOrDefault(i)));
             }
         }
 
@@ -206,8 +209,13 @@ public sealed class RestorePlan
             kept--;
         }
 
+        List<(long TimeMs, string? Manifest)> confirmations = _confirmations.GetValueOrDefault(id) ?? [];
+        long completeAtMs = confirmations.Where(confirmed => (confirmed.Manifest ?? saved.Name) == saved.Name)
+            .Select(static confirmed => confirmed.TimeMs).Append(saved.CompleteAtMs).Max();
         return log with
         {
+            IsOutdated = confirmations.Exists(confirmed =>
+                confirmed.TimeMs > completeAtMs && string.CompareOrdinal(confirmed.Manifest, saved.Name) > 0),
             ExpiredSegments = saved.Remote.Count - remote.Length,
             ExpiredUpToMs = saved.Remote.SkipLast(remote.Length).Max(static segment => (long?)segment.MaxTimestamp),
             MissingSegments = missing,
@@ -217,8 +225,7 @@ public sealed class RestorePlan
             {
                 Start = Offset.Max(saved.Start, remote is [var first, ..] ? first.Start : saved.ChunksFrom),
                 Remote = remote[..kept],
-                CompleteAtMs =
-                    saved.CompleteAtMs == 0 ? 0 : Math.Max(saved.CompleteAtMs, _completeAtMs.GetValueOrDefault(id)),
+                CompleteAtMs = saved.CompleteAtMs == 0 ? 0 : completeAtMs,
             },
         };
     }

@@ -7,6 +7,9 @@ namespace Barnabas.Tiering;
 public sealed record RestoredLog(
     string Topic, TopicIdPartition Id, IReadOnlyList<int> Replicas, LeaderEpoch Epoch, SavedLog Saved)
 {
+    /// <summary>A leader has saved a later manifest than the store has.</summary>
+    public bool IsOutdated { get; init; }
+
     /// <summary>How many of the oldest remote segments the store no longer has.</summary>
     public int ExpiredSegments { get; init; }
 

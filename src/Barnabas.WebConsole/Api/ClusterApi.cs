@@ -40,7 +40,18 @@ internal sealed class ClusterApi(ConsoleOptions options)
             health.Partitions.Offline,
             brokers.Exists(static node => node.Bytes is not null) ? brokers.Sum(static node => node.Bytes) : null,
             health.Partitions.Reassigning,
-            view.Warnings);
+            view.Warnings,
+            BackupOf(status, health));
+    }
+
+    /// <summary>The time is known only if every partition has a leader that reports one.</summary>
+    private static BackupView? BackupOf(ClusterStatus status, HealthReport health)
+    {
+        long oldest = status.Brokers.Where(static broker => broker.State is BrokerState.Up or BrokerState.Unreachable)
+            .Select(static broker => broker.BackupCompleteMs ?? 0).DefaultIfEmpty().Min();
+        return status.Brokers.Any(static broker => broker.BackupCompleteMs is not null)
+            ? new(oldest > 0 && health.Partitions.Offline == 0 ? oldest : null)
+            : null;
     }
 
     private static List<Finding> FindingsFor(ApiCall call, IReadOnlyList<HealthFinding> findings) =>
@@ -158,7 +169,10 @@ internal sealed class ClusterApi(ConsoleOptions options)
         int Offline,
         long? Bytes,
         int Reassignments,
-        IReadOnlyList<string> Warnings);
+        IReadOnlyList<string> Warnings,
+        BackupView? Backup);
+
+    internal sealed record BackupView(long? UpTo);
 
     internal sealed record NodeRow(
         int Id,

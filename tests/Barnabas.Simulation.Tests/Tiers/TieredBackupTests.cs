@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Tiering;
 using Barnabas.Tiering.Tests;
@@ -137,6 +138,55 @@ public sealed class TieredBackupTests
         rig.Pass(7);
 
         Assert.Equal(12, Manifest(rig)!.End.Value);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public void An_urgent_change_that_went_to_another_store_is_soon_in_the_right_one(int seconds)
+    {
+        const string Key = "log.cleaner.threads";
+        TieredRig rig = new(Backup + "3600000");
+        rig.Produce(6);
+        rig.AwaitTiered();
+        rig.Await(() => Folder(rig).ReadBrokers().Count() == 3);
+        var real = rig.Bucket.Contents.ToList();
+        IncrementalAlterConfigsRequest request = new() { Resources = [new() { ResourceType = 4, ResourceName = "2" }] };
+        request.Resources[0].Configs.Add(new() { Name = Key, Value = "2" });
+        Assert.Equal(0, rig.Nodes.Ask<IncrementalAlterConfigsResponse>(2, request, 1).Responses[0].ErrorCode);
+        rig.Await(IsSaved);
+        rig.Bucket.Contents.Clear();
+        rig.Pass(seconds);
+        rig.Bucket.Contents.Clear();
+        real.ForEach(entry => rig.Bucket.Contents[entry.Key] = entry.Value);
+        rig.Pass(12);
+
+        Assert.True(IsSaved());
+        Assert.Equal(6, Manifest(rig)!.End.Value);
+
+        bool IsSaved() => Folder(rig).ReadBrokers().SelectMany(static broker => broker.Records)
+            .Any(static record => record.Message is ConfigRecord { Name: Key });
+    }
+
+    [Fact]
+    public void A_broker_reports_up_to_when_it_has_saved_and_names_its_manifests()
+    {
+        TieredRig rig = WithBothTiers();
+        rig.Pass(3);
+        Assert.InRange(Age(), 0, 2000);
+        SavedBroker leader = Folder(rig).ReadBrokers().Single(broker => broker.Id == rig.Leader);
+        Assert.Contains(rig.Objects, key => key.EndsWith($"/{leader.Manifests.Single()}", StringComparison.Ordinal));
+
+        rig.Bucket.IsDown = true;
+        rig.Pass(20);
+        Assert.InRange(Age(), 20_000, 23_000);
+
+        long Age()
+        {
+            DescribeClusterRequest request = new() { IncludeReasons = true };
+            long savedMs = rig.Nodes.Ask<DescribeClusterResponse>(rig.Leader, request, 2).BackupCompleteMs;
+            return rig.Nodes.Time.UnixMilliseconds - savedMs;
+        }
     }
 
     /// <summary>Its backup has six records in remote segments, and three in a chunk.</summary>

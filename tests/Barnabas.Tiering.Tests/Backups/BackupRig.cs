@@ -56,8 +56,9 @@ internal sealed class BackupRig
             return true;
         });
 
-    /// <summary>Commits a batch of two records.</summary>
-    public void Append(PartitionLog log, int epoch = 0, int size = 10, int gap = 0, long? producer = null)
+    /// <summary>Appends a batch of two records.</summary>
+    public void Append(
+        PartitionLog log, int epoch = 0, int size = 10, int gap = 0, long? producer = null, bool commits = true)
     {
         RecordBatchBuilder batch = new(_services.Codecs, Array.MaxLength);
         RecordBatchTemplate header = new() { BaseOffset = log.LogEndOffset + gap, PartitionLeaderEpoch = new(epoch) };
@@ -67,7 +68,7 @@ internal sealed class BackupRig
         batch.TryAppend(1, "a"u8, new byte[size], []);
         batch.TryAppend(1, "b"u8, OptionalBytes.Null, []);
         Assert.Equal(ErrorCode.None, log.AppendWithOffsets(batch.Build().Span, new(epoch), 1).Error);
-        log.UpdateHighWatermark(log.LogEndOffset);
+        log.UpdateHighWatermark(commits ? log.LogEndOffset : log.HighWatermark);
     }
 
     public void EndTransaction(PartitionLog log, long producer, ControlRecordType type)
@@ -113,17 +114,19 @@ internal sealed class BackupRig
             .ToList().ForEach(store.Objects.Delete);
     }
 
-    /// <summary>Stops a log, deletes the file of its first segment, and opens it again.</summary>
-    public PartitionLog LoseFirstFile(PartitionLog log, bool isOnlyReplica)
+    /// <summary>Stops a log, deletes the file of a segment, and opens it again.</summary>
+    public PartitionLog LoseFile(PartitionLog log, bool isOnlyReplica, long baseOffset = 0)
     {
         LogDirectory directory = _directoryOf[log];
         directory.CheckpointHighWatermarks();
         Assert.True(directory.Close(brokerEpoch: 1));
         directory.Dispose();
-        _services.Disk.DeleteFile($"{log.Identity.Directory}/{0:D20}.log");
+        _services.Disk.DeleteFile($"{log.Identity.Directory}/{baseOffset:D20}.log");
         return LogDirectories.Open(new([directory.Path], 1), _services).All[0]
             .OpenWithoutSegments(log.Partition, Id.TopicId, Compacted, 1, isOnlyReplica).Log!;
     }
+
+    public ISegmentStore OpenStore() => _stores.Open(StoreKind);
 
     public RestorePlan Plan() => new(Folder, _stores.Open(StoreKind), "second", Repeat);
 

@@ -327,7 +327,7 @@ public sealed class BackupTests
         _rig.Append(_log);
         _log.Roll(1);
         _rig.Append(_log);
-        (PartitionLog damaged, LogBackup leader) = (_rig.LoseFirstFile(_log, isOnlyReplica), _rig.Leader(1));
+        (PartitionLog damaged, LogBackup leader) = (_rig.LoseFile(_log, isOnlyReplica), _rig.Leader(1));
         Assert.Contains(
             "has lost",
             Assert.Throws<StoreException>(() => leader.Save(damaged, null, nowMs)).Message,
@@ -347,9 +347,181 @@ public sealed class BackupTests
         byte[] saved = BackupRig.Committed(_log);
         _log.Roll(1);
         _rig.Append(_log);
-        PartitionLog damaged = _rig.LoseFirstFile(_log, isOnlyReplica: false);
+        PartitionLog damaged = _rig.LoseFile(_log, isOnlyReplica: false);
         Assert.True(_rig.Leader(1).Save(damaged, null, 2));
         Assert.Equal([.. saved, .. BackupRig.Committed(damaged, new(2))], BackupRig.Committed(_rig.Restore()));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_start_that_was_raised_before_a_gap_appeared_is_no_loss(bool isOnlyReplica)
+    {
+        byte[] saved = SaveThreeSegments()[BackupRig.Committed(_log).Length..];
+        _log.AdvanceLogStartOffset(new(1));
+        PartitionLog damaged = _rig.LoseFile(_log, isOnlyReplica, baseOffset: 2);
+        _rig.Append(damaged);
+
+        Assert.True(_rig.Leader(1).Save(damaged, null, 2));
+
+        PartitionLog restored = _rig.Restore();
+        Assert.Equal((1, 8), (restored.LogStartOffset.Value, restored.LogEndOffset.Value));
+        Assert.Equal([.. saved, .. BackupRig.Committed(damaged, new(6))], BackupRig.Committed(restored, new(2)));
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(300_000)]
+    public void A_chunk_that_went_to_another_store_does_not_cost_the_records_of_a_gap(int size)
+    {
+        byte[] saved = SaveThreeSegments();
+        (PartitionLog damaged, LogBackup leader) = (_rig.LoseFile(_log, false, baseOffset: 2), _rig.Leader(1));
+        var real = _rig.Bucket.Contents.ToList();
+        _rig.Append(damaged, size: size);
+        leader.Save(damaged, null, 2);
+        PutBack(real);
+        _rig.Append(damaged);
+
+        Assert.Throws<StoreException>(() => leader.Save(damaged, null, 3));
+        Assert.True(leader.Save(damaged, null, 4));
+
+        Assert.Equal([.. saved, .. BackupRig.Committed(damaged, new(6))], BackupRig.Committed(_rig.Restore()));
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(300_000)]
+    public void A_leader_that_began_in_another_store_keeps_a_backup_with_records_that_it_has_lost(int size)
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        var real = _rig.Bucket.Contents.ToList();
+        _rig.Bucket.Contents.Clear();
+        (PartitionLog other, LogBackup leader) = (_rig.NewLog(), _rig.Leader(1));
+        _rig.Append(other, epoch: 1, size: size);
+        leader.Save(other, null, 2);
+        PutBack(real);
+        _rig.Append(other, epoch: 1);
+
+        Assert.Throws<StoreException>(() => leader.Save(other, null, 3));
+        Assert.Throws<StoreException>(() => leader.Save(other, null, 4));
+
+        _rig.AssertRestores(_log);
+    }
+
+    [Fact]
+    public void A_backup_is_not_complete_until_a_new_leader_knows_what_was_committed()
+    {
+        _rig.Leader(0).Save(_log, null, 1);
+        _rig.Append(_log);
+        _rig.Append(_log, commits: false);
+        LogBackup leader = _rig.Leader(1);
+
+        Assert.Throws<StoreException>(() => leader.Save(_log, null, 2));
+        Assert.True(_rig.Plan().Logs[0].Saved is { End.Value: 4, CompleteAtMs: 1 });
+
+        _log.UpdateHighWatermark(new(6));
+        _rig.Append(_log, epoch: 1, commits: false);
+        Assert.True(leader.Save(_log, null, 3));
+        Assert.True(_rig.Plan().Logs[0].Saved is { End.Value: 6, CompleteAtMs: 3 });
+    }
+
+    [Fact]
+    public void The_time_of_a_leader_counts_only_for_the_manifest_that_it_has_seen()
+    {
+        LogBackup leader = _rig.Leader(0);
+        leader.Save(_log, null, 1);
+        var older = _rig.Bucket.Contents.ToList();
+        _rig.Append(_log);
+        leader.Save(_log, null, 2);
+        SavedBroker broker = _rig.Plan().Source with { Logs = [(BackupRig.Id, 9)] };
+        Assert.Equal((9, false), Read([leader.CompleteManifest]));
+        Assert.Equal((9, false), Read([]));
+
+        PutBack(older);
+        Assert.Equal((1, true), Read([leader.CompleteManifest]));
+
+        _rig.Leader(1).Save(_log, null, 3);
+        Assert.Equal((3, false), Read([leader.CompleteManifest]));
+
+        (long, bool) Read(string[] manifests)
+        {
+            _rig.Folder.Write(broker with { Manifests = manifests });
+            RestoredLog log = _rig.Plan().Logs[0];
+            return (log.Saved.CompleteAtMs, log.IsOutdated);
+        }
+    }
+
+    [Fact]
+    public void Remote_segments_that_were_uploaded_again_replace_the_saved_ones()
+    {
+        (RemoteSegments first, RemoteSegments second) = (new("orders", BackupRig.Id), new("orders", BackupRig.Id));
+        _rig.Upload(_log, first);
+        _rig.Leader(0).Save(_log, first, 1);
+        PartitionLog replica = _rig.NewLog();
+        _rig.Append(replica);
+        _rig.Upload(replica, second);
+
+        _rig.Leader(1).Save(replica, second, 2);
+
+        Assert.Equal(second.At(Offset.Zero).Single().Id, Assert.Single(_rig.Plan().Logs[0].Saved.Remote).Id);
+    }
+
+    [Fact]
+    public void Chunks_are_not_replaced_by_remote_segments_with_a_hole()
+    {
+        (RemoteSegments all, RemoteSegments some) = (new("orders", BackupRig.Id), new("orders", BackupRig.Id));
+        _rig.Upload(_log, all);
+        _rig.Append(_log);
+        _rig.Upload(_log, all);
+        _rig.Leader(0).Save(_log, all, 1);
+        (PartitionLog replica, LogBackup leader) = (_rig.Restore(new(-1, -1)), _rig.Leader(1));
+        _rig.Leader(0).Save(_log, null, 2);
+        some.Apply(all.At(Offset.Zero).Single() with { State = RemoteSegmentState.CopyStarted });
+        some.Apply(all.At(Offset.Zero).Single());
+        _rig.Append(replica);
+        _rig.Upload(replica, some);
+
+        Assert.Throws<StoreException>(() => leader.Save(replica, some, 3));
+        Assert.True(_rig.Plan().Logs[0].Saved is { ChunksFrom.Value: 0, End.Value: 4 });
+
+        _rig.Folder.Of(BackupRig.Id).DeleteAll();
+        Assert.True(leader.Save(replica, some, 4));
+        Assert.Equal([(new Offset(2), new Offset(4))], _rig.Plan().Logs[0].Saved.FindHoles());
+    }
+
+    [Fact]
+    public void A_damaged_copy_of_the_metadata_is_explained()
+    {
+        _rig.Folder.Write(_rig.Plan().Source with { Id = 2, MetadataOffset = 5 });
+        string key = _rig.Bucket.Contents.Keys.Single(static name => name.EndsWith("/2", StringComparison.Ordinal));
+        _rig.Bucket.Contents[key][7] ^= 1;
+        Assert.Contains("move it away", Explain(), StringComparison.Ordinal);
+
+        _rig.Bucket.Delete(key);
+        Assert.Equal(1, _rig.Plan().Source.Id);
+        _rig.Bucket.Contents.Single().Value[7] ^= 1;
+        Assert.Contains("the only copy", Explain(), StringComparison.Ordinal);
+
+        string Explain() => StoreRig.AssertFails(StoreError.Damaged, () => _rig.Plan());
+    }
+
+    [Theory]
+    [InlineData(".snapshot")]
+    [InlineData(".leader_epoch_checkpoint")]
+    public void The_remedy_for_the_damaged_state_of_the_last_remote_segment_restores_all_records(string suffix)
+    {
+        _rig.StoreKind = "directory";
+        RemoteSegments remote = new("orders", BackupRig.Id);
+        _rig.Upload(_log, remote);
+        _rig.Leader(0).Save(_log, remote, 1);
+        using ISegmentStore store = _rig.OpenStore();
+        string[] keys = [.. store.KeysOf(remote.Locate(remote.At(Offset.Zero).Single()))];
+        store.Objects.Put(keys.Single(key => Path.GetExtension(key) == suffix), new("damaged"u8.ToArray()));
+
+        string error = Assert.Throws<LogDirectoryException>(() => _rig.Restore(new(-1, -1))).Message;
+        store.Objects.Delete(keys.Single(key => error.Contains($"{key} away", StringComparison.Ordinal)));
+
+        Assert.Equal(BackupRig.Committed(_log), BackupRig.Committed(_rig.Restore(new(-1, -1))));
     }
 
     [Theory]
@@ -442,5 +614,22 @@ public sealed class BackupTests
         CoordinatorRecordCodec.Share.TryReadValue(1, lowered, out MessageAndVersion value);
         Assert.True(
             value.Message is ShareUpdateValue { StartOffset: 5, StateBatches: [{ FirstOffset: 8, LastOffset: 9 }] });
+    }
+
+    /// <summary>Each has one batch. Returns their bytes.</summary>
+    private byte[] SaveThreeSegments()
+    {
+        _log.Roll(1);
+        _rig.Append(_log);
+        _log.Roll(1);
+        _rig.Append(_log);
+        _rig.Leader(0).Save(_log, null, 1);
+        return BackupRig.Committed(_rig.Restore());
+    }
+
+    private void PutBack(List<KeyValuePair<string, byte[]>> objects)
+    {
+        _rig.Bucket.Contents.Clear();
+        objects.ForEach(entry => _rig.Bucket.Contents[entry.Key] = entry.Value);
     }
 }

@@ -35,6 +35,9 @@ internal sealed class DescribeClusterHandler(
     /// <summary>The tiered partitions that this broker leads.</summary>
     public Func<IEnumerable<RemoteLogFigures>> RemoteLogs { get; init; } = static () => [];
 
+    /// <summary>Null if this broker keeps no backup.</summary>
+    public ClusterBackup? Backup { get; init; }
+
     protected override AccessRule<DescribeClusterRequest> Requires =>
         InHandler(Permission.Cluster(AccessOperation.Describe), Permission.Cluster(AccessOperation.ClusterAction));
 
@@ -92,7 +95,7 @@ internal sealed class DescribeClusterHandler(
 
         if (message.IncludeReasons)
         {
-            response.RemoteTopics.AddRange(RemoteTopics(request, message.EventsOfTopic));
+            AddRemoteStore(response, request, message);
             new ReasonReport(request).Reply(reasons, message, response);
         }
         else if (message.LogTimeoutMs > 0)
@@ -106,6 +109,15 @@ internal sealed class DescribeClusterHandler(
         else
         {
             request.Reply(response);
+        }
+    }
+
+    private void AddRemoteStore(DescribeClusterResponse response, Request request, DescribeClusterRequest message)
+    {
+        response.RemoteTopics.AddRange(RemoteTopics(request, message.EventsOfTopic));
+        if (Backup is not null && request.Sees(Permission.Cluster(AccessOperation.Describe), Permission.ClusterName))
+        {
+            response.BackupCompleteMs = Backup.CompleteAtMs;
         }
     }
 

@@ -17,6 +17,8 @@ export interface Cluster {
   bytes: number | null;
   reassignments: number;
   warnings: string[];
+  /** Null without a backup. Its time is null while that of a broker or a partition is unknown. */
+  backup: { upTo: number | null } | null;
 }
 
 export interface ClusterNode {

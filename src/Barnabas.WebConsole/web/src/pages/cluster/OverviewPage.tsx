@@ -1,7 +1,7 @@
 import type { Cluster } from "../../api/cluster";
 import { useQuery } from "../../api/useQuery";
 import { href } from "../../routing/route";
-import { bytes, count } from "../../text/format";
+import { ago, bytes, count } from "../../text/format";
 import { Card } from "../../ui/Card";
 import { Loaded } from "../../ui/Loaded";
 import { Warnings } from "../../ui/Notice";
@@ -58,6 +58,7 @@ function Totals({ cluster }: { cluster: Cluster }) {
         {problems(cluster.offline)}
       </Stat>
       <Stat label={up < cluster.nodes.length ? "Stored, at least" : "Stored"}>{bytes(cluster.bytes)}</Stat>
+      {cluster.backup && <Stat label="Last backup">{ago(cluster.backup.upTo)}</Stat>}
     </Stats>
   );
 }
