@@ -18,6 +18,7 @@ internal sealed class TreeRounds
     private readonly ZnodeOperation _fence;
     private readonly TreeScanner _scanner;
     private readonly ControlledTree _tree;
+    private readonly ProtectedConfigs _protected;
     private MonotonicTime _nextReread = MonotonicTime.Never;
 
     /// <param name="changed">Called when a change in ZooKeeper requires a round.</param>
@@ -26,6 +27,7 @@ internal sealed class TreeRounds
         _mailbox = context.Mailbox;
         _client = context.Client.On(_mailbox, session);
         _fence = fence;
+        _protected = memory.ProtectedConfigs;
         _scanner = new TreeScanner(_client, changed);
         _tree = new ControlledTree(_scanner.Tree, memory, context.Tree, _mailbox.Now);
         _scanner.KnownPartitions = _tree.KnownPartitions;
@@ -65,7 +67,11 @@ internal sealed class TreeRounds
     /// <summary>The scanner does not follow the configurations that the round will write.</summary>
     private void ReadConfigs(Round round)
     {
-        string[] paths = [.. NewTopicsOf(round.Commands).Select(ZnodePaths.TopicConfig)];
+        string[] paths =
+        [
+            .. NewTopicsOf(round.Commands).Select(ZnodePaths.TopicConfig),
+            .. round.Removable.Select(ZnodePaths.TopicConfig).Where(_protected.Contains),
+        ];
         if (paths.Length == 0)
         {
             ReadRemovable(round);
@@ -85,9 +91,17 @@ internal sealed class TreeRounds
         }
 
         IEnumerable<string> paths = round.Removable.Select(ZnodePaths.Topic)
-            .Concat(round.Removable.Select(ZnodePaths.TopicConfig))
+            .Concat(round.Removable.Select(ZnodePaths.TopicConfig).Where(path => !_protected.Contains(path)))
             .Concat(round.Removable.Select(ZnodePaths.DeleteTopic));
-        TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, problem => round.Continue(problem, Decide));
+        TreeReader.ReadSubtrees(_client, paths, _scanner.Tree, problem =>
+        {
+            if (problem is not null)
+            {
+                _protected.OnFailure(problem.Path);
+            }
+
+            round.Continue(problem, Decide);
+        });
     }
 
     private void Decide(Round round)
@@ -148,6 +162,7 @@ internal sealed class TreeRounds
             }
             else
             {
+                _protected.OnFailure(result.Path);
                 done(new RoundResult { Problem = result.ToString(), IsFenced = result.FailedIndex == 0 });
             }
         });

@@ -18,6 +18,7 @@ internal sealed class DualWriter : IDisposable
     private readonly BrokerChannels _channels;
     private readonly NoticePurge _purge;
     private readonly HashSet<ZnodeProblem> _reported = [];
+    private readonly ProtectedConfigs _protected = new();
 
     /// <summary>Znodes that could not be deleted, because they have children that a read of the tree skips.</summary>
     private readonly HashSet<string> _withForeignChildren = new(StringComparer.Ordinal);
@@ -30,13 +31,15 @@ internal sealed class DualWriter : IDisposable
 
     /// <param name="progress">What the claim has written to <c>/migration</c>.</param>
     /// <param name="fence">The version of <c>/controller_epoch</c> after the claim.</param>
+    /// <param name="answered">Called when a broker has accepted a request.</param>
     public DualWriter(
         MigrationContext context,
         IZooKeeper zooKeeper,
         MigrationZnode progress,
         int controllerEpoch,
         int fence,
-        MetadataVersion version)
+        MetadataVersion version,
+        Action answered)
     {
         _context = context;
         _zooKeeper = zooKeeper;
@@ -53,6 +56,7 @@ internal sealed class DualWriter : IDisposable
             context.Mailbox)
         {
             Failed = context.Events.ClusterImpaired,
+            Answered = (_, _, _) => answered(),
         };
         _purge = new NoticePurge(
             zooKeeper,
@@ -75,6 +79,9 @@ internal sealed class DualWriter : IDisposable
 
     /// <summary>The brokers that have not acknowledged the last image.</summary>
     public IEnumerable<BrokerId> Behind => _channels.Behind;
+
+    /// <summary>The offset of the last image that a broker has acknowledged; negative if there is none.</summary>
+    public long AcknowledgedBy(BrokerId broker) => _channels.AcknowledgedBy(broker)?.Image.Offset ?? -1;
 
     /// <summary>True if no other controller has come since the claim.</summary>
     public bool Owns(ZnodeTree tree) => tree.Find(ZnodePaths.ControllerEpoch)?.Version == _fence
@@ -100,6 +107,7 @@ internal sealed class DualWriter : IDisposable
             }
             else
             {
+                NoteIfProtected(problem.Path);
                 done(new Finding("ZooKeeper", $"a read has failed: {problem}"));
             }
         });
@@ -107,13 +115,16 @@ internal sealed class DualWriter : IDisposable
 
     /// <summary>
     /// Looks for what a writer would not notice: another controller or a restore while there is nothing to write, and
-    /// requests of old tools and a pause of retention, which it removes.
+    /// requests of old tools and a pause of retention, which it removes. Also reads which brokers have a session.
     /// </summary>
     public void Verify(Action<Finding?> done)
     {
         byte[]? progress = Tree!.Find(ZnodePaths.Migration)?.Data;
         string[] paths =
-            [ZnodePaths.ControllerEpoch, ZnodePaths.Migration, ZnodePaths.RetentionPaused, .. AdminZnodes.Roots];
+        [
+            ZnodePaths.ControllerEpoch, ZnodePaths.Migration, ZnodePaths.RetentionPaused, .. AdminZnodes.Roots,
+            .. MigrationRules.ZooKeeperBrokers(Written!).Select(ZnodePaths.Broker),
+        ];
         TreeReader.ReadSubtrees(_zooKeeper, paths, Tree, problem =>
         {
             if (problem is not null)
@@ -154,7 +165,7 @@ internal sealed class DualWriter : IDisposable
 
     private void WriteDifference(MetadataImage image, Action<Finding?> done)
     {
-        var writes = new TreeWrites(Tree!, _context.Passwords);
+        var writes = new TreeWrites(Tree!, _context.Passwords) { Protected = _protected };
         // ZooKeeper's epoch, not the quorum's: after a rollback a controller must be able to exceed it.
         writes.AddDifference(Written, image, _controllerEpoch);
         if (Written is null && _announced is not null)
@@ -203,9 +214,21 @@ internal sealed class DualWriter : IDisposable
             {
                 _context.Events.ClusterImpaired($"Migration: {failure.Path} is deleted with its unknown children");
             }
+            else
+            {
+                NoteIfProtected(failure.Path);
+            }
 
             done(failure is null ? null : new Finding("ZooKeeper", $"a write has failed: {failure}"));
         });
+    }
+
+    private void NoteIfProtected(string failed)
+    {
+        if (_protected.OnFailure(failed) is { } config)
+        {
+            _withForeignChildren.RemoveWhere(path => $"{path}/".StartsWith($"{config}/", StringComparison.Ordinal));
+        }
     }
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, remembers why brokers
-/// were refused, so that the status can report it, and delays the response when a topic is created again.
+/// were refused, so that the status can report it, and takes topics through the <see cref="TopicNameGate"/>.
 /// </summary>
 /// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
 internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel
@@ -27,6 +27,10 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
 
     public string? UnavailableReason => quorum.UnavailableReason;
 
+    /// <summary>Until this node has caught up its image is empty, but the quorum already queues commands.</summary>
+    private bool MayHaveZooKeeperBrokers =>
+        migrates && (Driver is null || MigrationRules.ZooKeeperBrokers(quorum.CommittedImage).Count > 0);
+
     public void Submit(ControllerCommand command, WorkItem whenDone, IMailbox mailbox, ForwardedClient? client = null)
     {
         if (command is UpdateFeaturesCommand update
@@ -43,14 +47,9 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
             });
             quorum.Submit(command, remember, mailbox, client);
         }
-        else if (command is CreateTopicsCommand creation
-            && Driver is { } announcer
-            && MigrationRules.ZooKeeperBrokers(quorum.CommittedImage).Count > 0)
+        else if (command is CreateTopicsCommand or DeleteTopicsCommand && MayHaveZooKeeperBrokers)
         {
-            // Until it is told, such a broker would append to the log of a deleted topic of the same name.
-            WorkItem announce = new ActionItem(() => announcer.WhenAnnounced(
-                [.. creation.Response.Topics.Select(static topic => topic.Name)], () => mailbox.Post(whenDone)));
-            quorum.Submit(command, announce, mailbox, client);
+            SubmitThroughGate(command, () => mailbox.Post(whenDone));
         }
         else
         {
@@ -68,6 +67,23 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         else if (context.Refusals.Count < RefusalsMax)
         {
             context.Refusals[id] = refusal;
+        }
+    }
+
+    private void SubmitThroughGate(ControllerCommand command, Action done)
+    {
+        if (Driver is not { } driver)
+        {
+            command.Fail(ErrorCode.NotController, "This node is not the active controller.");
+            done();
+        }
+        else if (command is CreateTopicsCommand creation)
+        {
+            driver.Create(creation, done);
+        }
+        else
+        {
+            driver.Delete((DeleteTopicsCommand)command, done);
         }
     }
 

@@ -27,6 +27,6 @@ internal sealed record MigrationContext(
     public void Post(Action action) => Mailbox.Post(new ActionItem(action));
 
     /// <summary>Calls back on the mailbox when the records of the command are committed, or it has failed.</summary>
-    public void Submit(MigrationCommand command, Action whenDone) =>
+    public void Submit(ControllerCommand command, Action whenDone) =>
         Quorum.Submit(command, new ActionItem(whenDone), Mailbox);
 }

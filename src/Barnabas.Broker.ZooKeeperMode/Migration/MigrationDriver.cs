@@ -66,17 +66,58 @@ internal sealed class MigrationDriver : IMetadataSubscriber
             }
         })));
 
-    /// <inheritdoc cref="MigrationTerm.WhenAnnounced"/>
-    /// <remarks>From any thread.</remarks>
-    public void WhenAnnounced(List<string> topics, Action then) => Look(_ =>
-    {
-        if (_term is null)
+    /// <summary>
+    /// Passes a creation through the <see cref="TopicNameGate"/>, and calls back with its result. From any thread.
+    /// </summary>
+    public void Create(CreateTopicsCommand creation, Action done) => WithGate(creation, done, gate =>
+        gate.Admit(creation, isActive =>
         {
-            then();
+            if (isActive)
+            {
+                _context.Submit(creation, done);
+            }
+            else
+            {
+                Refuse(creation, done);
+            }
+        }));
+
+    /// <summary>The same for a deletion.</summary>
+    public void Delete(DeleteTopicsCommand deletion, Action done) => WithGate(deletion, done, gate =>
+    {
+        HashSet<string> names = gate.OnDeleting(deletion);
+        _context.Submit(deletion, () => Look(_ =>
+        {
+            if (_term?.Names == gate)
+            {
+                gate.OnDeleted(deletion, names, done);
+            }
+            else
+            {
+                done();
+            }
+        }));
+    });
+
+    private static void Refuse(ControllerCommand command, Action done)
+    {
+        command.Fail(ErrorCode.NotController, "This node is not the active controller.");
+        done();
+    }
+
+    private void WithGate(ControllerCommand command, Action done, Action<TopicNameGate> then) => Look(image =>
+    {
+        if (image is null)
+        {
+            Refuse(command, done);
+        }
+        else if (_term is null)
+        {
+            _context.Submit(command, done);
         }
         else
         {
-            _term.WhenAnnounced(topics, then);
+            then(_term.Names);
         }
     });
 

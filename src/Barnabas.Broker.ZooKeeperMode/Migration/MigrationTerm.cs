@@ -29,11 +29,6 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     /// <summary>While waiting, a large tree is read for at most one part in this many of the time.</summary>
     private const int PausePerRead = 10;
 
-    /// <summary>The longest that a response waits for a write to ZooKeeper.</summary>
-    private static readonly TimeSpan AnnouncementWaitMax = TimeSpan.FromSeconds(2);
-
-    private readonly Queue<(long Offset, MonotonicTime Deadline, Action Then)> _unannounced = [];
-    private readonly AnnouncedTopics _announced = new();
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
     private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
     private MetadataImage _image = MetadataImage.Empty;
@@ -49,7 +44,9 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
 
     public MigrationProgress Progress { get; } = new(context.Events);
 
-    /// <summary>The differences for which the last rollback was abandoned.</summary>
+    public TopicNameGate Names { get; } = new(context.Mailbox);
+
+    /// <summary>Why the last rollback was abandoned.</summary>
     public IReadOnlyList<Finding> RollbackObstacles { get; private set; } = [];
 
     /// <summary>The offset up to which the log has been written to ZooKeeper; -1 if unknown.</summary>
@@ -63,16 +60,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     public void Advance(MetadataImage image)
     {
         _image = image;
-
-        // A fenced broker is told nothing, and may return with its old topics.
-        if (WrittenOffset >= image.Offset
-            && !Behind.Any()
-            && !image.Brokers.Values.Any(static broker => broker is { IsMigratingZkBroker: true, Fenced: true }))
-        {
-            _announced.OnAcknowledged(image.Topics);
-        }
-
-        ReleaseAnnounced();
+        Names.Advance(image, _writer);
         if (_isBusy)
         {
             return;
@@ -128,54 +116,13 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         wake();
     }
 
-    /// <summary>
-    /// Calls back when no broker in ZooKeeper mode serves a predecessor of these new topics, or after a few seconds
-    /// without that. Other creations must not wait, because they hold up the requests behind them.
-    /// </summary>
-    public void WhenAnnounced(List<string> topics, Action then)
-    {
-        bool isRecreated = false;
-        foreach (string name in topics)
-        {
-            isRecreated |= _image.Topics.TryGet(name, out TopicImage? topic) && _announced.OnCreated(topic);
-        }
-
-        if (!isRecreated)
-        {
-            then();
-            return;
-        }
-
-        _unannounced.Enqueue((_image.Offset, context.Mailbox.Now + AnnouncementWaitMax, then));
-        ReleaseAnnounced();
-    }
-
     public void Dispose()
     {
         _isOver = true;
         _zooKeeper.Dispose();
         DropClaim();
-        ReleaseAnnounced();
+        Names.Close();
         RespondToComparisons(null, "This node is not the active controller any more.");
-    }
-
-    private void ReleaseAnnounced()
-    {
-        while (_unannounced.TryPeek(out (long Offset, MonotonicTime Deadline, Action Then) next))
-        {
-            if (_writer is { } writer && WrittenOffset >= next.Offset)
-            {
-                writer.WhenAcknowledged(_unannounced.Dequeue().Then);
-            }
-            else if (_isOver || !IsCopied || context.Mailbox.Now >= next.Deadline)
-            {
-                _unannounced.Dequeue().Then();
-            }
-            else
-            {
-                return;
-            }
-        }
     }
 
     private void OnStateChanged()
@@ -296,7 +243,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         Run([ControllerHandover.Claim(tree, next, controller, progress)], () =>
         {
             int fence = tree.Find(ZnodePaths.ControllerEpoch)!.Version;
-            _writer = new DualWriter(context, _zooKeeper, progress, next, fence, _image.Version!.Value);
+            _writer = new DualWriter(context, _zooKeeper, progress, next, fence, _image.Version!.Value, wake);
             // The predecessor may have written until now.
             Read(Survey);
         });
@@ -371,18 +318,40 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         {
             _writer.WhenAcknowledged(() =>
             {
-                DropClaim();
-                Run(
-                    ControllerHandover.HandBack(tree, TreeContents.Of(tree, context.Passwords)),
+                Names.Advance(_image, _writer);
+                RollbackObstacles = Names.Obstacles();
+                if (RollbackObstacles.Count > 0)
+                {
+                    SetRollback(RollbackState.None);
+                    return;
+                }
+
+                Release(
+                    tree,
+                    () => ControllerHandover.HandBack(tree, TreeContents.Of(tree, context.Passwords)),
                     () => SetRollback(RollbackState.Done));
             });
         }
     }
 
-    private void Release(ZnodeTree tree, TreeContents contents, Action then)
+    private void Release(ZnodeTree tree, TreeContents contents, Action then) =>
+        Release(tree, () => ControllerHandover.ReleaseInSteps(tree, contents), then);
+
+    private void Release(ZnodeTree tree, Func<List<List<ZnodeOperation>>> plan, Action then)
     {
         DropClaim();
-        Run(ControllerHandover.ReleaseInSteps(tree, contents), then);
+        // With all descendants, because tools may have added some.
+        TreeReader.ReadSubtrees(_zooKeeper, [ZnodePaths.Migration], tree, problem =>
+        {
+            if (problem is null)
+            {
+                Run(plan(), then);
+            }
+            else
+            {
+                Wait([new Finding("ZooKeeper", $"a read has failed: {problem}")]);
+            }
+        });
     }
 
     private void SetRollback(RollbackState state)

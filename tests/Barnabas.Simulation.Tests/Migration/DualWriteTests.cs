@@ -33,70 +33,6 @@ public sealed class DualWriteTests
         Assert.Equal(2, rig.AwaitInSync(2));
     }
 
-    [Theory]
-    [InlineData(true, 1, true)]
-    [InlineData(true, 60, false)]
-    [InlineData(false, 1, false)]
-    public void Only_the_creation_of_a_topic_that_existed_waits_a_while_for_a_slow_ensemble(
-        bool existed, int seconds, bool isWritten)
-    {
-        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
-        rig.AwaitInSync(2);
-        string name = existed ? BrokerRig.Topic : "orders";
-        byte[]? before = rig.Cluster.Tree.Get(ZnodePaths.Topic(name))?.Data;
-        ClogEnsemble(rig, seconds);
-        rig.Quorum.AskOnce<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
-
-        CreateTopicsResponse response = rig.Quorum.AskOnce<CreateTopicsResponse>(MigrationRig.NewTopic(name), 7)!;
-
-        Assert.Equal(0, response.Topics[0].ErrorCode);
-        byte[]? after = rig.Cluster.Tree.Get(ZnodePaths.Topic(name))?.Data;
-        Assert.Equal(isWritten, after is not null && !after.AsSpan().SequenceEqual(before));
-    }
-
-    [Fact]
-    public void So_does_that_of_a_topic_whose_deletion_a_fenced_broker_has_missed()
-    {
-        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
-        rig.AwaitInSync(2);
-        rig.Stop(2);
-        rig.Cluster.Await(() => rig.Quorum.Image.Brokers[new BrokerId(2)].Fenced);
-        rig.Quorum.AskOnce<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
-        rig.Pause();
-        Assert.Null(rig.Cluster.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic)));
-        ClogEnsemble(rig, 1);
-
-        CreateTopicsResponse response =
-            rig.Quorum.AskOnce<CreateTopicsResponse>(MigrationRig.NewTopic(BrokerRig.Topic), 7)!;
-
-        Assert.Equal(0, response.Topics[0].ErrorCode);
-        Assert.NotNull(rig.Cluster.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic)));
-    }
-
-    [Fact]
-    public void Automatic_creations_that_wait_do_not_delay_the_own_requests_of_a_broker()
-    {
-        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
-        rig.AwaitInSync(2);
-        // A new controller does not know which topics the brokers have, so each creation waits.
-        ClogEnsemble(rig, 120);
-        rig.Quorum.Restart();
-        rig.Pause();
-        MetadataRequest request = new()
-        {
-            AllowAutoTopicCreation = true,
-            Topics = [.. Enumerable.Range(0, 10).Select(static number =>
-                new MetadataRequest.MetadataRequestTopic { Name = $"new-{number}" })],
-        };
-        rig.Cluster.Ask<MetadataResponse>(2, request, 9);
-        rig.Cluster.Await(() => rig.Quorum.Image.Topics.Count > 1);
-
-        InitProducerIdRequest init = new() { TransactionalId = null };
-        Assert.Equal(0, rig.Cluster.Ask<InitProducerIdResponse>(2, init, 4).ErrorCode);
-
-        Assert.InRange(rig.Quorum.Image.Topics.Count, 2, 5);
-    }
-
     [Fact]
     public void An_unclean_election_takes_the_last_in_sync_replica_although_its_log_is_unreadable()
     {
@@ -375,9 +311,6 @@ public sealed class DualWriteTests
     }
 
     /// <summary>Leaves broker 1 as the last in-sync replica.</summary>
-    private static void ClogEnsemble(DualWriteRig rig, int seconds) => rig.Cluster.World.Links.Clog(
-        rig.Quorum.Controllers[0].Node, rig.Cluster.Ensemble.Machines[0], TimeSpan.FromSeconds(seconds));
-
     private static void StopInTurn(DualWriteRig rig)
     {
         rig.AwaitInSync(2);

@@ -30,7 +30,7 @@ internal class MigratingQuorum
         SimulatedNode client = world.AddNode("migration-client");
         NodeSeams seams = client.Start();
         (_reactor, Time, ClientAddress) = (seams.Network.Reactors[0], seams.Time, client.Address);
-        _entropy = seams.Entropy;
+        (_entropy, ClientNetwork) = (seams.Entropy, seams.Network);
         SetFlag(true);
     }
 
@@ -41,6 +41,8 @@ internal class MigratingQuorum
     public List<SimulatedBroker> Controllers { get; } = [];
 
     public IPAddress ClientAddress { get; }
+
+    public INetwork ClientNetwork { get; }
 
     public TimeProvider Time { get; }
 

@@ -10,7 +10,7 @@ internal sealed class MigrationRig : MigratingQuorum
 {
     public const string State = "/brokers/topics/prices/partitions/0/state";
 
-    // The scripted brokers do not listen, which must not count as their death.
+    // The scripted brokers answer no pings, which must not count as their death.
     private const string Properties = """
         barnabas.death.detection.enable=false
         broker.session.timeout.ms=4000
@@ -27,6 +27,7 @@ internal sealed class MigrationRig : MigratingQuorum
         : base(world, new SimulatedEnsemble(world, servers: 1), 1, controllers, release, Properties)
     {
         Brokers = [new(this, 11), new(this, 12)];
+        Brokers.ForEach(static broker => broker.Listen());
         Store.Put(ZnodePaths.ClusterId, $$"""{"version":"1","id":"{{SimulatedBroker.ClusterId}}"}""");
         Store.Put(ZnodePaths.ControllerEpoch, "3");
         ElectBroker();

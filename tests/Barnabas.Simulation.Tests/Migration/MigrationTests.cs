@@ -194,7 +194,12 @@ public class MigrationTests
 
         rig.Store.Delete("/cluster");
         rig.WaitFor(MigrationPhases.Blocked, "has lost its data");
-        rig.CreateTopic("still-possible");
+        rig.Configure(ConfigResourceType.Topic, "prices", "retention.ms", "6000");
+        // This controller has never reached the brokers, so it does not know which topics they have.
+        Assert.Equal(
+            (short)ErrorCode.RequestTimedOut,
+            rig.AskOnce<CreateTopicsResponse>(MigrationRig.NewTopic("orders"), 7)!.Topics[0].ErrorCode);
+        Assert.Contains("5000", rig.Store.Get("/config/topics/prices")!.Text, StringComparison.Ordinal);
         Assert.Equal(["prices"], rig.Store.Children(ZnodePaths.Topics));
     }
 

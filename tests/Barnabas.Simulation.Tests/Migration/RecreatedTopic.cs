@@ -26,15 +26,22 @@ internal sealed class RecreatedTopic(
 
     public void Recreate(SimulatedBroker frozen)
     {
+        Delete();
         Create(frozen);
         Write();
         listener?.Invoke($"node {frozen.Id} is frozen, and {Name} is deleted and created again");
         quorum.World.Links.Isolate(frozen.Node);
-        Create(frozen);
+        Delete();
+        bool isCreated = TryCreate(frozen);
         // Some pauses outlast the broker's session, after which it gets the whole state instead of the changes.
         quorum.World.RunFor(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(25)));
         listener?.Invoke($"node {frozen.Id} continues");
         quorum.World.Links.HealAll();
+        if (!isCreated)
+        {
+            Create(frozen);
+        }
+
         Write();
         Audit();
     }
@@ -65,11 +72,25 @@ internal sealed class RecreatedTopic(
         findings.Require(_acknowledged.TrueForAll(seen.Contains), $"{Name} has lost acknowledged records");
     }
 
-    /// <summary>Deletes the topic first, if it exists.</summary>
-    private void Create(SimulatedBroker replica)
+    private void Delete()
     {
         DeleteTopicsRequest deletion = new() { TimeoutMs = 5000, Topics = [new() { Name = Name }] };
         quorum.Ask<DeleteTopicsResponse>(deletion, 6, static answer => answer.Responses[0].ErrorCode);
+    }
+
+    private void Create(SimulatedBroker replica)
+    {
+        MonotonicTime deadline = quorum.World.Now + SimulatedCluster.RecoversWithin;
+        while (!TryCreate(replica))
+        {
+            Assert.True(quorum.World.Now < deadline, $"{Name} cannot be created");
+            quorum.World.RunFor(RetryInterval);
+        }
+    }
+
+    /// <summary>False while the broker is fenced, or has not seen the deletion.</summary>
+    private bool TryCreate(SimulatedBroker replica)
+    {
         CreateTopicsRequest.CreatableTopic topic = new() { Name = Name, NumPartitions = -1, ReplicationFactor = -1 };
         topic.Assignments.Add(new() { BrokerIds = [replica.Id] });
         topic.Configs.Add(new() { Name = "min.insync.replicas", Value = "1" });
@@ -77,9 +98,15 @@ internal sealed class RecreatedTopic(
             new CreateTopicsRequest { TimeoutMs = 5000, Topics = [topic] },
             7,
             static answer => answer.Topics[0].ErrorCode).Topics[0];
+        if ((ErrorCode)result.ErrorCode is ErrorCode.RequestTimedOut or ErrorCode.InvalidReplicaAssignment)
+        {
+            return false;
+        }
+
         Assert.True(result.ErrorCode == 0, result.ErrorMessage);
         (_id, _earlier) = (result.TopicId, _made);
         _acknowledged.Clear();
+        return true;
     }
 
     private void Write() => Repeat("take records", leader =>

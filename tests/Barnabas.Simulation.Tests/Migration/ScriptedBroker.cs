@@ -5,8 +5,8 @@ using Barnabas.Protocol;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>What the quorum sees of a broker: its registration and its heartbeats.</summary>
-internal sealed class ScriptedBroker(MigrationRig rig, int id)
+/// <summary>What the quorum sees of a broker: its registration, its heartbeats and its acknowledgements.</summary>
+internal sealed class ScriptedBroker(MigrationRig rig, int id) : IConnectionAcceptor
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(300);
 
@@ -36,6 +36,10 @@ internal sealed class ScriptedBroker(MigrationRig rig, int id)
     }
 
     public void Stop() => (_process, Epoch) = (_process + 1, -1);
+
+    public void Listen() => rig.ClientNetwork.Listen(new IPEndPoint(rig.ClientAddress, 9000 + id), this);
+
+    public IConnectionHandler Accept(IConnection connection) => new ControlSink(connection);
 
     private void Send(BrokerRegistrationRequest registration, int process, int controller)
     {

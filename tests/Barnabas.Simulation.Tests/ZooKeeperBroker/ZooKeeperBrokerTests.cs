@@ -2,6 +2,7 @@ using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Storage;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -159,6 +160,49 @@ public sealed class ZooKeeperBrokerTests
 
         rig.Await(() => rig.Tree.Get("/brokers/topics/t") is null);
         Assert.Null(rig.Tree.Get("/config/topics/t"));
+    }
+
+    [Fact]
+    public void If_that_child_cannot_be_read_the_configuration_is_emptied()
+    {
+        BrokerRig rig = new BrokerRig(1).Start();
+        rig.CreateTopic(1, [1]);
+        rig.Configure("""{"version":1,"config":{"retention.ms":"1"}}""");
+        rig.Tree.Put("/config/topics/t/owner", "x");
+        rig.Tree.SetAcl(0, "/config/topics/t/owner", [new(ZnodePermissions.Write, "world", "anyone")]);
+
+        rig.Tree.Put("/admin/delete_topics/t", null);
+
+        rig.Await(() => rig.Tree.Get("/admin/delete_topics/t") is null);
+        Assert.Equal(ConfigZnode.Empty.Encode(), rig.Tree.Get("/config/topics/t")!.Data);
+        Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [1]));
+    }
+
+    [Fact]
+    public void A_new_topic_can_be_assigned_to_a_stopped_broker()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.Close(2);
+
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, rig.CreateTopic(1, [-1]));
+        Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [2, 1]));
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+
+        rig.Start(2);
+        rig.Await(() => rig.State.Isr.Length == 2);
+    }
+
+    [Fact]
+    public void A_new_topic_whose_brokers_are_all_stopped_gets_its_leader_later()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.Close(2);
+
+        Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [2]));
+        Assert.Null(rig.Tree.Get(ZnodePaths.PartitionState(BrokerRig.Topic, 0)));
+
+        rig.Start(2);
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
     }
 
     [Fact]

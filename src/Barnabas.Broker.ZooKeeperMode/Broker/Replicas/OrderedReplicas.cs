@@ -27,6 +27,9 @@ internal sealed class OrderedReplicas(
     private const string IdConflict = "topic id ";
     private const string Unassigned = "unassigned ";
 
+    /// <summary>The type of a LeaderAndIsr that has all replicas of the broker.</summary>
+    private const sbyte Full = 2;
+
     /// <summary>The topics whose logs have another id than the controller names.</summary>
     private readonly HashSet<string> _conflicts = [];
 
@@ -156,6 +159,11 @@ internal sealed class OrderedReplicas(
             supervision.OnApplied(topic.TopicName);
         }
 
+        if (request is { IsKRaftController: true, Type: Full })
+        {
+            SuspendOthers(request);
+        }
+
         if (isTreeOlder)
         {
             FoundOlderTree();
@@ -236,6 +244,15 @@ internal sealed class OrderedReplicas(
             }
         }
     }
+
+    /// <summary>A new KRaft controller sends no StopReplica for what was deleted or moved before its time.</summary>
+    private void SuspendOthers(LeaderAndIsrRequest request) => orders.Given
+        .Where(static entry => !entry.Value.IsStopped)
+        .Select(static entry => entry.Key)
+        .Except(request.TopicStates.SelectMany(static topic =>
+            topic.PartitionStates.Select(state => new TopicPartition(topic.TopicName, state.PartitionIndex))))
+        .ToList()
+        .ForEach(Suspend);
 
     private void NoteRegistration(long brokerEpoch)
     {

@@ -48,6 +48,8 @@ internal sealed class BrokerChannel
         _retry = new ActionTimer(Send);
     }
 
+    public ControlState Acknowledged => _known.State;
+
     public bool IsBehind(long update) => _broker is not null && _known.Update < update;
 
     public bool HasApplied(long update) => _broker is not null && _known.Update >= update;

@@ -65,6 +65,9 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
     public bool HasApplied(BrokerId broker, long update) =>
         _channels.GetValueOrDefault(broker)?.HasApplied(update) ?? false;
 
+    /// <summary>The last state that a broker has acknowledged, also if it has left since.</summary>
+    public ControlState? AcknowledgedBy(BrokerId broker) => _channels.GetValueOrDefault(broker)?.Acknowledged;
+
     /// <summary>Resends the full state to a broker, so that its response covers each of its replicas.</summary>
     public void Repeat(BrokerId broker) => _channels.GetValueOrDefault(broker)?.Repeat();
 

@@ -167,8 +167,8 @@ internal sealed class MigrationCommand
                 + "start the brokers in ZooKeeper mode first.");
         }
 
-        if (link.Wait<ZnodeProblem?>(
-            done => TreeReader.ReadSubtrees(link.Calls, [ZnodePaths.Extensions], tree, done)) is { } problem)
+        string[] subtrees = [ZnodePaths.Extensions, ZnodePaths.Migration];
+        if (link.Wait<ZnodeProblem?>(done => TreeReader.ReadSubtrees(link.Calls, subtrees, tree, done)) is { } problem)
         {
             throw new CommandFailure($"Cannot read from ZooKeeper: {problem}. Try again.");
         }

@@ -10,6 +10,11 @@ namespace Barnabas.Metadata;
 public sealed class CreateTopicsCommand(CreateTopicsRequest request)
     : ControllerCommand<CreateTopicsRequest, CreateTopicsResponse>(request)
 {
+    /// <summary>
+    /// Why a name that is free in the controller's image cannot be used yet; null if it can. Not forwarded.
+    /// </summary>
+    public Func<string, MetadataImage, string?>? Postponement { get; set; }
+
     public override ErrorCode Error => ErrorOf(Response.Topics, static topic => topic.ErrorCode);
 
     public override void Fail(ErrorCode error, string? message)
@@ -69,7 +74,7 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             ReplicationFactor = -1,
         };
 
-    private static CreateTopicsResponse.CreatableTopicResult Create(
+    private CreateTopicsResponse.CreatableTopicResult Create(
         ControllerStep step,
         CreateTopicsRequest.CreatableTopic topic,
         Dictionary<string, string> unified)
@@ -79,6 +84,11 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
         List<PartitionImage> partitions = topic.Assignments.Count > 0
             ? FromAssignments(step, topic)
             : FromCounts(step, topic);
+        if (!Request.ValidateOnly && Postponement?.Invoke(topic.Name, step.Image) is { } reason)
+        {
+            throw new ControllerException(ErrorCode.RequestTimedOut, reason);
+        }
+
         step.ChargeMutations(partitions.Count);
 
         var id = Uuid.Random(step.Entropy);
@@ -216,7 +226,7 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
         foreach (CreateTopicsRequest.CreatableReplicaAssignment assignment in topic.Assignments)
         {
             PartitionImage partition = NewPartitions.FromReplicas(
-                step, assignment.PartitionIndex, assignment.BrokerIds, factor);
+                step, assignment.PartitionIndex, assignment.BrokerIds, factor, step.Options.UsesZooKeeper);
             factor = partition.Replicas.Length;
             if (!partitions.TryAdd(assignment.PartitionIndex, partition))
             {

@@ -26,13 +26,16 @@ internal static class NewPartitions
     /// <param name="replicationFactor">
     /// The number of replicas of the earlier partitions; null for the first.
     /// </param>
+    /// <param name="acceptsAbsent">In ZooKeeper mode a stopped broker has no registration.</param>
     public static PartitionImage FromReplicas(
         ControllerStep step,
         int partition,
         List<int> brokers,
-        int? replicationFactor)
+        int? replicationFactor,
+        bool acceptsAbsent = false)
     {
-        ImmutableArray<BrokerId> replicas = CheckReplicas(step, brokers, mayBeAbsent: []);
+        ImmutableArray<BrokerId> replicas =
+            CheckReplicas(step, brokers, acceptsAbsent ? PartitionImage.ToIds(brokers.FindAll(id => id >= 0)) : []);
         if (replicationFactor is { } factor && factor != brokers.Count)
         {
             throw Refuse(
@@ -40,7 +43,8 @@ internal static class NewPartitions
                 $"partitions, which have {factor} replica(s).");
         }
 
-        return TryMake(step, replicas) ?? throw new ControllerException(
+        PartitionImage? made = TryMake(step, replicas) ?? (acceptsAbsent ? WithoutState(replicas) : null);
+        return made ?? throw new ControllerException(
             ErrorCode.InvalidReplicaAssignment,
             $"All brokers specified in the manual partition assignment for partition {partition} are fenced or in " +
             "controlled shutdown.");
@@ -83,6 +87,17 @@ internal static class NewPartitions
 
     private static ControllerException Refuse(string what) =>
         new(ErrorCode.InvalidReplicaAssignment, $"The manual partition assignment {what}");
+
+    // It gets its first state when one of the brokers starts.
+    private static PartitionImage WithoutState(ImmutableArray<BrokerId> replicas) => new()
+    {
+        Replicas = replicas,
+        Directories = [.. replicas.Select(static _ => DirectoryId.Migrating)],
+        Isr = replicas,
+        Leader = BrokerId.None,
+        LeaderEpoch = LeaderEpoch.None,
+        PartitionEpoch = -1,
+    };
 
     // Null if no replica is eligible as leader.
     private static PartitionImage? TryMake(ControllerStep step, ImmutableArray<BrokerId> replicas)

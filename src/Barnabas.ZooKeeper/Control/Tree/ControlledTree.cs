@@ -323,9 +323,7 @@ public sealed partial class ControlledTree
     private void RemoveZnodes(string topic)
     {
         _deletions.Remove(topic);
-        _writes.Delete(ZnodePaths.Topic(topic));
-        _writes.Delete(ZnodePaths.TopicConfig(topic));
-        _writes.Delete(ZnodePaths.DeleteTopic(topic));
+        _writes.RemoveTopic(topic, _memory.ProtectedConfigs);
     }
 
     private void CopyConfigs(TreeChanges changes)

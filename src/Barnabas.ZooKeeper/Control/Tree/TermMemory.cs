@@ -21,6 +21,8 @@ public sealed class TermMemory(int controllerEpoch, Action<string> warn)
     /// <summary>The registrations that enough witnesses report as silent.</summary>
     public HashSet<(BrokerId Id, long Epoch)> Silent { get; } = [];
 
+    public ProtectedConfigs ProtectedConfigs { get; } = new();
+
     /// <summary>True from the start of a pause of retention until the tree was loaded after its end.</summary>
     internal bool SuspectsExport { get; set; }
 

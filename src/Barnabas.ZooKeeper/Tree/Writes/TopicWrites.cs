@@ -51,10 +51,19 @@ internal sealed class TopicWrites(ZnodeTree tree, WritePlan plan, int controller
     }
 
     /// <summary>The marker goes last, so that a successor knows that the deletion is not complete.</summary>
-    public void Remove(string topic)
+    public void Remove(string topic, ProtectedConfigs? kept)
     {
+        string config = ZnodePaths.TopicConfig(topic);
         plan.Delete(ZnodePaths.Topic(topic));
-        plan.Delete(ZnodePaths.TopicConfig(topic));
+        if (kept?.Contains(config) == true && tree.Contains(config))
+        {
+            plan.Put(config, ConfigZnode.Empty.Encode());
+        }
+        else
+        {
+            plan.Delete(config);
+        }
+
         plan.Delete(ZnodePaths.DeleteTopic(topic));
     }
 

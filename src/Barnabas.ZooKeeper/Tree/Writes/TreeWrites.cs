@@ -21,11 +21,18 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
 
     public bool IsEmpty => _plan.IsEmpty;
 
+    /// <summary>What the deletion of a topic leaves in place; null for nothing.</summary>
+    public ProtectedConfigs? Protected { get; init; }
+
     /// <summary>Sets the data of a znode, or creates it and its missing parents.</summary>
     public void Put(string path, byte[]? data) => _plan.Put(path, data);
 
     /// <summary>Deletes a znode and its descendants, if it exists.</summary>
     public void Delete(string path) => _plan.Delete(path);
+
+    /// <inheritdoc cref="TopicWrites.Remove"/>
+    internal void RemoveTopic(string topic, ProtectedConfigs kept) =>
+        new TopicWrites(tree, _plan, controllerEpoch: -1).Remove(topic, kept);
 
     /// <summary>Fails the multi unless the znode exists.</summary>
     internal void Require(string path) => _plan.Require(path);
@@ -58,7 +65,7 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
         var topics = new TopicWrites(tree, _plan, controllerEpoch);
         foreach (TopicImage deleted in delta.DeletedTopics.Values)
         {
-            topics.Remove(deleted.Name);
+            topics.Remove(deleted.Name, Protected);
         }
 
         AddItems(items, new EntityWrites(tree, passwords, _plan), after);
@@ -80,7 +87,7 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
         IEnumerable<string> obsolete = written is null
             ? ObsoleteTopics(image)
             : delta.DeletedTopics.Values.Select(static topic => topic.Name);
-        obsolete.ToList().ForEach(topics.Remove);
+        obsolete.ToList().ForEach(name => topics.Remove(name, Protected));
 
         List<ZnodeProblem> problems = [];
         List<EntityItem> items = EntityChanges

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Keeps the name of a deleted topic from being used while a broker in ZooKeeper mode has not seen the deletion: that
+/// broker would acknowledge records of the new topic into the old log. For one term, on the mailbox of the migration.
+/// </summary>
+/// <remarks>
+/// The creation itself is refused. If only its response failed, the client would retry and find that the topic exists.
+/// </remarks>
+internal sealed class TopicNameGate(IMailbox mailbox)
+{
+    /// <summary>With more deletions that are not acknowledged, every name is in doubt.</summary>
+    private const int NamesMax = 10_000;
+
+    /// <summary>
+    /// Requests hold up those behind them on their connection, so they wait only this long after a deletion.
+    /// </summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
+
+    private readonly Dictionary<string, Hold> _deleted = new(StringComparer.Ordinal);
+
+    /// <summary>The names in each deletion that is not committed yet.</summary>
+    private readonly List<HashSet<string>> _deleting = [];
+
+    private readonly List<(Func<bool> MustWait, MonotonicTime Deadline, Action<bool> Then)> _waiting = [];
+    private MetadataImage _image = MetadataImage.Empty;
+    private BrokerProgress _brokers = BrokerProgress.Unknown;
+
+    /// <summary>For all other names: any may have been deleted before this term, or before the copy.</summary>
+    private Hold _earlier = Hold.BeforeCopy;
+
+    /// <summary>Why the brokers must not get the controller back: it would not know of these deletions.</summary>
+    public List<Finding> Obstacles() => _deleted.Count == 0
+        ? []
+        : _brokers.Behind(_image, _deleted.Values.Max(static hold => hold.Offset)).ConvertAll(static broker =>
+            new Finding($"broker {broker}", "it has not confirmed the deletion of a topic; wait for it, or stop it"));
+
+    /// <param name="image">The latest that is committed.</param>
+    public void Advance(MetadataImage image, DualWriter? writer)
+    {
+        _image = image;
+        if (_earlier == Hold.BeforeCopy && image.Migration.State == ZkMigrationState.Migration)
+        {
+            _earlier = new Hold(image.Offset, mailbox.Now + WaitMax);
+        }
+
+        List<BrokerId> brokers = MigrationRules.ZooKeeperBrokers(image);
+        _brokers = new BrokerProgress(
+            brokers.ToImmutableDictionary(
+                static id => id,
+                id => Math.Max(_brokers.Acknowledged.GetValueOrDefault(id, -1), writer?.AcknowledgedBy(id) ?? -1)),
+            writer?.Tree is { } tree
+                ? [.. brokers.Where(id => !tree.Contains(ZnodePaths.Broker(id)))]
+                : _brokers.WithoutSession);
+        long seen = brokers.Select(id => _brokers.OffsetOf(image.Brokers[id])).Append(long.MaxValue).Min();
+        foreach (string name in _deleted.Where(entry => entry.Value.Offset <= seen).Select(entry => entry.Key).ToList())
+        {
+            _deleted.Remove(name);
+        }
+
+        Release();
+    }
+
+    /// <summary>Calls back with true when the command must be submitted, and with false if the term is over.</summary>
+    public void Admit(CreateTopicsCommand creation, Action<bool> then)
+    {
+        List<string> names = ((CreateTopicsRequest)creation.Message).Topics.ConvertAll(static topic => topic.Name);
+        Wait(
+            () => names.Exists(name => IsDeleting(name) || (!_image.Topics.TryGet(name, out _) && IsAwaited(name))),
+            isActive =>
+            {
+                creation.Postponement = PostponementOf(names);
+                then(isActive);
+            });
+    }
+
+    /// <summary>To be called before the command is submitted. Returns the names for <see cref="OnDeleted"/>.</summary>
+    public HashSet<string> OnDeleting(DeleteTopicsCommand deletion)
+    {
+        var request = (DeleteTopicsRequest)deletion.Message;
+        HashSet<string> names = new(request.TopicNames, StringComparer.Ordinal);
+        names.UnionWith(request.Topics
+            .Select(topic => _image.Topics.TryGet(topic.TopicId, out TopicImage? known) ? known.Name : topic.Name)
+            .OfType<string>());
+        _deleting.Add(names);
+        return names;
+    }
+
+    /// <summary>
+    /// To be called after <see cref="Advance"/> with the result of the command. Calls back when it may be answered:
+    /// records that are sent afterwards should not go to the deleted log either.
+    /// </summary>
+    public void OnDeleted(DeleteTopicsCommand deletion, HashSet<string> names, Action then)
+    {
+        bool isStalled = _deleted.Values.Any(hold => mailbox.Now >= hold.Deadline && IsBehind(hold));
+        Hold hold = new(_image.Offset, isStalled ? mailbox.Now : mailbox.Now + WaitMax);
+        List<string> deleted =
+        [
+            .. deletion.Response.Responses.Where(static topic => topic.ErrorCode == 0)
+                .Select(static topic => topic.Name)
+                .OfType<string>(),
+        ];
+        _deleting.Remove(names);
+        deleted.ForEach(name => _deleted[name] = hold);
+        if (_deleted.Count > NamesMax)
+        {
+            _deleted.Clear();
+            _earlier = hold;
+        }
+
+        Wait(() => deleted.Count > 0 && mailbox.Now < hold.Deadline && IsBehind(hold), _ => then());
+    }
+
+    public void Close()
+    {
+        _waiting.ForEach(static request => request.Then(false));
+        _waiting.Clear();
+    }
+
+    private bool IsDeleting(string name) => _deleting.Exists(names => names.Contains(name));
+
+    private bool IsBehind(Hold hold) => _brokers.Behind(_image, hold.Offset).Count > 0;
+
+    private bool IsAwaited(string name) => HoldOf(name) is var hold && mailbox.Now < hold.Deadline && IsBehind(hold);
+
+    private Hold HoldOf(string name) => _deleted.GetValueOrDefault(name) ?? _earlier;
+
+    /// <summary>It takes the controller's image, in which a broker may be unfenced that is still fenced here.</summary>
+    private Func<string, MetadataImage, string?> PostponementOf(List<string> names)
+    {
+        BrokerProgress brokers = _brokers;
+        Dictionary<string, long> offsets = new(StringComparer.Ordinal);
+        names.ForEach(name => offsets[name] = IsDeleting(name) ? long.MaxValue : HoldOf(name).Offset);
+        return (name, image) => !image.Migration.IsFrozen && brokers.Behind(image, offsets[name]) is [_, ..] behind
+            ? $"Topic '{name}' was not created, because broker {string.Join(", ", behind)} may still serve a deleted "
+                + "topic of this name. Try again when 'barnabas migration status' shows it as active, or stop it."
+            : null;
+    }
+
+    private void Wait(Func<bool> mustWait, Action<bool> then)
+    {
+        _waiting.Add((mustWait, mailbox.Now + WaitMax, then));
+        Release();
+    }
+
+    private void Release()
+    {
+        foreach (var request in _waiting.FindAll(request => mailbox.Now >= request.Deadline || !request.MustWait()))
+        {
+            _waiting.Remove(request);
+            request.Then(true);
+        }
+    }
+
+    /// <param name="Offset">Of an image that has the deletion.</param>
+    /// <param name="Deadline">Until then requests wait for the brokers.</param>
+    private sealed record Hold(long Offset, MonotonicTime Deadline)
+    {
+        public static Hold BeforeCopy { get; } = new(long.MaxValue, default);
+    }
+}
