@@ -16,4 +16,13 @@ public sealed class ZooKeeperConfigsTests
 
         Assert.Equal("100", Assert.IsType<ConfigRecord>(Assert.Single(records)).Value);
     }
+
+    [Fact]
+    public void A_value_for_which_Apache_Kafka_would_ignore_all_others_is_refused()
+    {
+        ConfigAlteration change = new("log.cleaner.threads", ConfigOperation.Set, "0");
+
+        Assert.Throws<CommandFailure>(
+            () => ZooKeeperConfigs.Prepare(new ZooKeeperEntity(ZnodePaths.BrokerConfigs, ["1"]), [change]));
+    }
 }

@@ -24,6 +24,8 @@ internal sealed class ConfigValidation(NodeConfiguration node) : IConfigValidati
                 .FirstOrDefault(static problem => problem is not null);
     }
 
+    public string? ProblemInKafka3(string key, string value) => Kafka3Layers.ProblemOf(key, value);
+
     public bool IsOutdated(ConfigResourceType type, string key, string value) =>
         type == ConfigResourceType.Topic
         && (Find(type, key) is not { } known

@@ -7,6 +7,8 @@ namespace Barnabas.Broker;
 /// <summary>Values that Kafka 4 accepts, but with which a broker of Kafka 3.9 in ZooKeeper mode cannot start.</summary>
 internal static class Kafka3Values
 {
+    private const int TimeIndexEntryBytes = 12;
+
     /// <summary>Null if the value can be stored in ZooKeeper.</summary>
     public static string? ProblemOf(ConfigResourceType type, string key, string text, ConfigValues node) =>
         ReasonOf(type, key, text, node) is { } reason
@@ -26,6 +28,9 @@ internal static class Kafka3Values
                 "leader.replication.throttled.rate" or "follower.replication.throttled.rate"
                 or "replica.alter.log.dirs.io.max.bytes.per.second")
                 when text.Any(static c => c <= ' ') => "it must have no spaces",
+            (ConfigResourceType.Topic, "segment.index.bytes") or (ConfigResourceType.Broker, "log.index.size.max.bytes")
+                when int.TryParse(text, CultureInfo.InvariantCulture, out int bytes) && bytes < TimeIndexEntryBytes =>
+                $"it must be at least {TimeIndexEntryBytes}",
             _ => null,
         };
 

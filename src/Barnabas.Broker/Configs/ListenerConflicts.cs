@@ -60,6 +60,15 @@ internal static class ListenerConflicts
                 + "prefix of an added listener, or delete it";
     }
 
+    /// <summary>Null unless the stored advertised listeners differ from those in use.</summary>
+    public static string? IgnoredAddresses(NodeConfiguration node, IReadOnlyDictionary<string, string> stored) =>
+        stored.TryGetValue(NodeKeys.AdvertisedListeners.Name, out string? list)
+        && string.Join(',', node.AdvertisedListeners) is var used
+        && !Normalize(list).Equals(Normalize(used), StringComparison.OrdinalIgnoreCase)
+            ? $"The dynamic value of advertised.listeners, {list}, has no effect: this broker advertises {used}. "
+                + "Copy it to the configuration file and restart, or delete it"
+            : null;
+
     public static bool IsPrincipalBuilder(string name) => name.EndsWith(PrincipalBuilder, StringComparison.Ordinal);
 
     /// <summary>Why a change of the dynamic values would prevent the next start; null if it would not.</summary>

@@ -87,6 +87,12 @@ internal sealed class ConfigApplier(
         {
             events.ClusterImpaired(warning);
         }
+
+        if (ListenerConflicts.IgnoredAddresses(configs.Node, now.DynamicOwn) is { } ignored
+            && ignored != ListenerConflicts.IgnoredAddresses(configs.Node, before.DynamicOwn))
+        {
+            events.ClusterImpaired(ignored);
+        }
     }
 
     private void Cordon(IReadOnlyList<string> cordoned)

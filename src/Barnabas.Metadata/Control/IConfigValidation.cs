@@ -14,6 +14,9 @@ public interface IConfigValidation
     /// </summary>
     string? Validate(ConfigResource resource, IReadOnlyDictionary<string, string> proposed);
 
+    /// <summary>Why Kafka 3.9 would ignore all dynamic broker values because of this one; otherwise null.</summary>
+    string? ProblemInKafka3(string key, string value) => null;
+
     /// <summary>True if only earlier versions accept the key or its value. It prevents no other change.</summary>
     bool IsOutdated(ConfigResourceType type, string key, string value) => false;
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Barnabas.Configuration;
 using Barnabas.Kernel;
@@ -184,6 +185,22 @@ public sealed class MigrationPlan
                     $"{config.Name} is a dynamic value. In KRaft mode a different value in the file replaces it, or "
                     + "prevents the broker's start; copy it to the file before the migration, restart, and delete it"));
             }
+
+            if (resource.Type == ConfigResourceType.Broker && NoteOfBroker(config) is { } note)
+            {
+                Notes.Add(new Finding(EntityPaths.Of(resource)!, note));
+            }
         }
     }
+
+    private static string? NoteOfBroker(ConfigRecord config) =>
+        int.TryParse(config.ResourceName, CultureInfo.InvariantCulture, out int id)
+        && config.ResourceName != id.ToString(CultureInfo.InvariantCulture)
+            ? $"{config.Name} has no effect under this spelling of the id; set it for broker {id}, and delete the znode"
+        : config.Name == NodeKeys.AdvertisedListeners.Name
+            ? $"{config.Name} is a dynamic value, which applies only to Apache Kafka in ZooKeeper mode; copy it to the "
+                + "file before the migration, and delete it"
+        : Kafka3Layers.ProblemOf(config.Name, config.Value!) is { } problem
+            ? $"{problem}, or brokers of Apache Kafka may ignore all dynamic values"
+        : null;
 }

@@ -38,6 +38,19 @@ public sealed class UnstorableMetadataTests
     }
 
     [Fact]
+    public void A_controller_refuses_a_value_for_which_Kafka_3_would_ignore_all_others()
+    {
+        IncrementalAlterConfigsRequest request = new();
+        request.Resources.Add(new() { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = "" });
+        request.Resources[0].Configs.Add(new() { Name = "log.cleaner.threads", Value = "0" });
+
+        IncrementalAlterConfigsResponse response =
+            _rig.Ask<IncrementalAlterConfigsResponse>(request, 1, static told => told.Responses[0].ErrorCode);
+
+        Assert.Contains("at least 1", response.Responses[0].ErrorMessage);
+    }
+
+    [Fact]
     public void No_broker_returns_to_ZooKeeper_mode_while_there_is_such_an_ACL()
     {
         _rig.Brokers.ForEach(static broker => broker.Start(isZooKeeperMode: false));

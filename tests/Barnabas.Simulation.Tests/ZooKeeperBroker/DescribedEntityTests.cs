@@ -197,9 +197,17 @@ public sealed class DescribedEntityTests
     [Theory]
     [InlineData("01")]
     [InlineData("+1")]
-    public void Another_spelling_of_the_id_of_a_broker_is_refused(string name)
+    public void Another_spelling_of_the_id_of_a_broker_is_stored_under_the_id(string name)
     {
-        Assert.Equal(ErrorCode.InvalidRequest, Alter(4, name, ("log.retention.ms", "-1")));
+        _rig.CreateTopic(1, [1]);
+        AlterConfigsRequest request = new();
+        request.Resources.Add(new() { ResourceType = 4, ResourceName = name });
+        request.Resources[0].Configs.Add(new() { Name = "log.retention.ms", Value = "5000" });
+
+        Assert.Equal(name, _rig.Ask<AlterConfigsResponse>(1, request, 1).Responses[0].ResourceName);
+        Assert.Equal("5000", Retention());
+        Assert.Equal(ErrorCode.None, Alter(4, name, ("log.retention.ms", "-1")));
+        Assert.Equal("-1", Retention());
         Assert.Null(_rig.Tree.Get($"/config/brokers/{name}"));
     }
 

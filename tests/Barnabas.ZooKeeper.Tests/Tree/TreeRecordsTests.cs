@@ -90,6 +90,22 @@ public class TreeRecordsTests
         Assert.Equal(isNoted, plan.Notes.Exists(static note => note.Subject == "/config/brokers/7"));
     }
 
+    [Theory]
+    [InlineData("7", "advertised.listeners", "copy it to the file")]
+    [InlineData("7", "max.connections", "at least 1")]
+    [InlineData("07", "log.retention.bytes", "set it for broker 7")]
+    [InlineData("+7", "log.retention.bytes", "set it for broker 7")]
+    public void A_migration_plan_notes_broker_values_that_do_not_apply(string name, string key, string expected)
+    {
+        string path = $"/config/brokers/{name}";
+        ZnodeTree tree = SampleTrees.Parse(SampleTrees.Own, $$$"""{{{path}}} {"config":{"{{{key}}}":"0"}}""");
+
+        MigrationPlan plan = new(tree, TreeContents.Of(tree, SampleTrees.Encoder()));
+
+        Assert.Contains(plan.Notes, note => note.Subject == path && note.Text.Contains(expected));
+        Assert.DoesNotContain(plan.Blockers, blocker => blocker.Subject == path);
+    }
+
     [Fact]
     public void A_migration_plan_names_a_range_of_hosts_and_a_value_that_is_too_long()
     {

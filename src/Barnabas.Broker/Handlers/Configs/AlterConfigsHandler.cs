@@ -25,11 +25,13 @@ internal sealed class AlterConfigsHandler(
 
     protected override void Handle(Request request, AlterConfigsRequest message)
     {
+        string? spelling =
+            brokers?.Respell(message.Resources, ResourceOf, static (requested, name) => requested.ResourceName = name);
         List<(RequestedResource Change, string Problem)> refused =
             guard.TakeRefused(message.Resources, ResourceOf, static (requested, _) => Proposed(requested));
         if (refused.Count > 0 && message.Resources.Count == 0)
         {
-            request.Reply(new AlterConfigsResponse { Responses = refused.ConvertAll(Refusal) });
+            request.Reply(AsAsked(new AlterConfigsResponse { Responses = refused.ConvertAll(Refusal) }));
             return;
         }
 
@@ -42,8 +44,21 @@ internal sealed class AlterConfigsHandler(
             done =>
             {
                 done.Response.Responses.AddRange(refused.Select(Refusal));
-                return done.Response;
+                return AsAsked(done.Response);
             });
+
+        AlterConfigsResponse AsAsked(AlterConfigsResponse response)
+        {
+            if (spelling is not null && response.Responses.Find(IsOwn) is { } result)
+            {
+                result.ResourceName = spelling;
+            }
+
+            return response;
+        }
+
+        bool IsOwn(Result item) =>
+            item.ResourceType == (sbyte)ConfigResourceType.Broker && item.ResourceName == brokers?.Own.Name;
     }
 
     private static ConfigResource ResourceOf(RequestedResource requested) =>

@@ -16,6 +16,8 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
     /// </summary>
     private static readonly ConfigKey[] KeysOfListeners = [NodeKeys.Listeners, NodeKeys.ListenerSecurityProtocolMap];
 
+    public ConfigResource Own { get; } = new(ConfigResourceType.Broker, self.ToString());
+
     private bool IsStoredInZooKeeper => configs.Node.ZooKeeper is not null || image().Migration.IsUnfinished;
 
     /// <summary>
@@ -48,6 +50,25 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
         return refused;
     }
 
+    /// <summary>
+    /// Renames a change for another spelling of this broker's id, such as 01, which Kafka 3.9 applies too. Returns that
+    /// spelling for the response; null if there is none. Values that are stored under it remain deletable.
+    /// </summary>
+    public string? Respell<TChange>(
+        List<TChange> changes, Func<TChange, ConfigResource> resourceOf, Action<TChange, string> rename)
+    {
+        List<TChange> own = changes.FindAll(change => resourceOf(change).Type == ConfigResourceType.Broker
+            && IdIn(resourceOf(change).Name) == self.Value);
+        if (own is not [var only] || resourceOf(only) == Own || !image().ConfigsOf(resourceOf(only)).IsEmpty)
+        {
+            return null;
+        }
+
+        string spelling = resourceOf(only).Name;
+        rename(only, Own.Name);
+        return spelling;
+    }
+
     /// <summary>As in Apache Kafka, a mistake cannot take many threads at once, nor all of them away.</summary>
     public static string? ProblemOfStep(string name, int threads, int next) =>
         next > 2L * threads ? $"{name} can at most be doubled at run time, from {threads} to {2L * threads}"
@@ -57,8 +78,7 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
     private string? Problem(
         string name, Func<IReadOnlyDictionary<string, string>, IReadOnlyDictionary<string, string>?> preview)
     {
-        if (int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id)
-            && id != self.Value)
+        if (IdIn(name) is { } id && id != self.Value)
         {
             return $"Unexpected broker id, expected {self}, but received {name}";
         }
@@ -83,7 +103,7 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
         }
 
         return ProblemOfCleaners(CleanerKeys.Threads.In(now.Values), CleanerKeys.Threads.In(next.Values))
-            ?? (IsStoredInZooKeeper ? Kafka3Changes.ProblemOf(now, next, ofAll) : null)
+            ?? (IsStoredInZooKeeper ? ProblemInKafka3(ofAll, preview) : null)
             ?? IneffectiveValues.Of(proposed.Except(current), configs.Node).FirstOrDefault()
             ?? configs.Follower?.ProblemOf(next)
             ?? ProblemOfFixedTls(proposed.Except(current).Select(static entry => entry.Key))
@@ -93,6 +113,21 @@ internal sealed class BrokerConfigCheck(BrokerId self, LiveConfigs configs, Func
             proposed.TryGetValue(key.Name, out string? text)
             && text != current.GetValueOrDefault(key.Name)
             && key.Print(next.Values[key]) != key.Print(configs.Node.Values[key]);
+    }
+
+    private static int? IdIn(string name) =>
+        int.TryParse(name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int id) ? id : null;
+
+    /// <summary>Kafka reads the stored values, including those that this broker has refused or replaced.</summary>
+    private string? ProblemInKafka3(
+        bool ofAll, Func<IReadOnlyDictionary<string, string>, IReadOnlyDictionary<string, string>?> preview)
+    {
+        MetadataImage stored = image();
+        BrokerConfigs now = configs.Broker.With(stored.ConfigsOf(ConfigResource.AllBrokers), stored.ConfigsOf(Own));
+        return preview(ofAll ? now.DynamicDefaults : now.DynamicOwn) is { } layer
+            ? Kafka3Changes.ProblemOf(
+                now, ofAll ? now.With(layer, now.DynamicOwn) : now.With(now.DynamicDefaults, layer), ofAll)
+            : null;
     }
 
     /// <summary>

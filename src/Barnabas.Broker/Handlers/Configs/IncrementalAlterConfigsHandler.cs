@@ -30,6 +30,8 @@ internal sealed class IncrementalAlterConfigsHandler(
 
     protected override void Handle(Request request, IncrementalAlterConfigsRequest message)
     {
+        string? spelling =
+            brokers?.Respell(message.Resources, ResourceOf, static (requested, name) => requested.ResourceName = name);
         List<Result> own = guard
             .TakeRefused(message.Resources, ResourceOf, Preview, IncrementalAlterConfigsCommand.EditsList)
             .ConvertAll(Refusal);
@@ -37,7 +39,7 @@ internal sealed class IncrementalAlterConfigsHandler(
         if (own.Count > 0 && message.Resources.Count == 0)
         {
             // Also while there is no controller, which is when more may have to be logged.
-            request.Reply(new IncrementalAlterConfigsResponse { Responses = own });
+            request.Reply(AsAsked(new IncrementalAlterConfigsResponse { Responses = own }));
             return;
         }
 
@@ -49,8 +51,21 @@ internal sealed class IncrementalAlterConfigsHandler(
             done =>
             {
                 done.Response.Responses.AddRange(own);
-                return done.Response;
+                return AsAsked(done.Response);
             });
+
+        IncrementalAlterConfigsResponse AsAsked(IncrementalAlterConfigsResponse response)
+        {
+            if (spelling is not null && response.Responses.Find(IsOwn) is { } result)
+            {
+                result.ResourceName = spelling;
+            }
+
+            return response;
+        }
+
+        bool IsOwn(Result item) =>
+            item.ResourceType == (sbyte)ConfigResourceType.Broker && item.ResourceName == brokers?.Own.Name;
     }
 
     private static ConfigResource ResourceOf(RequestedResource requested) =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Barnabas.Configuration;
 using Barnabas.Kernel;
 
@@ -15,10 +14,21 @@ internal static class Kafka3Changes
     private const string NetworkThreads = "num.network.threads";
     private const int NetworkThreadsDefault = 3;
 
+    /// <summary>Translating a pattern is slow for each class of characters in it.</summary>
+    private const int FilterLengthMax = 1024;
+
+    /// <summary>If Kafka ignores a change of these, it can lose records.</summary>
+    private static readonly string[] KeysThatKeepRecords =
+    [
+        "log.retention.ms", "log.retention.bytes", "log.cleanup.policy", "log.cleaner.delete.retention.ms",
+        "log.cleaner.min.compaction.lag.ms", "min.insync.replicas", "unclean.leader.election.enable",
+    ];
+
     /// <summary>With their defaults in Kafka 3.9.</summary>
     private static readonly (string Name, int Default)[] ThreadCounts =
     [
         ("background.threads", 10),
+        ("log.cleaner.threads", 1),
         ("num.io.threads", 8),
         (NetworkThreads, NetworkThreadsDefault),
         ("num.recovery.threads.per.data.dir", 1),
@@ -26,19 +36,46 @@ internal static class Kafka3Changes
     ];
 
     /// <summary>Null if the change can be stored in ZooKeeper.</summary>
-    /// <param name="ofAll">False if it concerns only this broker, whose directories Kafka may take over later.</param>
+    /// <param name="now">With the layers as they are stored.</param>
+    /// <param name="ofAll">
+    /// False if it concerns only this broker. Kafka reads those values at a start, when any number of threads is valid.
+    /// </param>
     public static string? ProblemOf(BrokerConfigs now, BrokerConfigs next, bool ofAll)
     {
-        // The reporters of lower layers may apply again.
-        bool setsReporters = (ofAll ? next.DynamicDefaults : next.DynamicOwn).ContainsKey(Reporters);
-        string? problem = (setsReporters ? ProblemOfReporters(now.Values, next.Values) : null)
+        Dictionary<string, string> none = [];
+        (BrokerConfigs othersNow, BrokerConfigs othersNext) =
+            (now.With(now.DynamicDefaults, none), next.With(next.DynamicDefaults, none));
+        string? problem = ProblemOfLayers(now, next)
+            ?? (ofAll
+                ? ProblemOfLayers(othersNow, othersNext)
+                    ?? ProblemOfDefaults(othersNow.Values, othersNext.Values)
+                    ?? ProblemOfListeners(now, next)
+                : null)
             ?? next.DynamicDefaults.Except(now.DynamicDefaults).Concat(next.DynamicOwn.Except(now.DynamicOwn))
-                .Select(static config => ProblemOfFilter(config) ?? ProblemOfOverrides(config))
-                .OfType<string>().FirstOrDefault()
-            ?? ProblemsOfLocalRetention(next.Values).Except(ProblemsOfLocalRetention(now.Values)).FirstOrDefault()
-            ?? (ofAll ? ProblemOfDefaults(now.Values, next.Values) ?? ProblemOfListeners(now, next) : null);
-        return problem is null ? null : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values.";
+                .Select(config => ProblemOfValue(config.Key, config.Value, ofAll ? othersNow : now))
+                .OfType<string>().FirstOrDefault();
+        return problem is null
+            ? null
+            : $"{problem}. Otherwise brokers of Apache Kafka may ignore all dynamic values, or not start.";
     }
+
+    /// <summary>What is wrong already prevents only the changes that must not be ignored.</summary>
+    private static string? ProblemOfLayers(BrokerConfigs now, BrokerConfigs next) =>
+        Kafka3Layers.ProblemsOf(next).Except(Kafka3Layers.ProblemsOf(now)).FirstOrDefault()
+        ?? (Array.Exists(KeysThatKeepRecords, name => DynamicIn(now, name) != DynamicIn(next, name))
+            && Kafka3Layers.ProblemsOf(next).FirstOrDefault() is { } stored
+                ? $"Correct another value first: {stored}"
+                : null)
+        ?? (AreLagsCrossed(next.Values) && !AreLagsCrossed(now.Values)
+            ? "log.cleaner.min.compaction.lag.ms must not exceed log.cleaner.max.compaction.lag.ms"
+            : null);
+
+    private static string? DynamicIn(BrokerConfigs configs, string name) =>
+        configs.DynamicOwn.GetValueOrDefault(name) ?? configs.DynamicDefaults.GetValueOrDefault(name);
+
+    private static bool AreLagsCrossed(ConfigValues values) =>
+        (long)values[ConfigTables.Broker.Find("log.cleaner.min.compaction.lag.ms")!]!
+        > (long)values[ConfigTables.Broker.Find("log.cleaner.max.compaction.lag.ms")!]!;
 
     private static string? ProblemOfDefaults(ConfigValues now, ConfigValues next)
     {
@@ -50,91 +87,78 @@ internal static class Kafka3Changes
                 return problem;
             }
 
-            int CountIn(ConfigValues values) => values.IsSet(key) ? (int)values[key]! : unset;
+            int CountIn(ConfigValues values) => values.IsSet(key) ? Math.Max(1, (int)values[key]!) : unset;
         }
 
         return null;
     }
 
-    /// <summary>The keys that may have the prefix of a listener.</summary>
+    /// <summary>The threads of single listeners.</summary>
     private static string? ProblemOfListeners(BrokerConfigs now, BrokerConfigs next)
     {
-        foreach (string name in now.DynamicDefaults.Keys.Union(next.DynamicDefaults.Keys).Order(StringComparer.Ordinal))
-        {
-            (int? before, int? after) = (NumberIn(now, name), NumberIn(next, name));
-            if (before == after)
-            {
-                continue;
-            }
+        return now.DynamicDefaults.Keys.Union(next.DynamicDefaults.Keys)
+            .Where(static name => name.EndsWith($".{NetworkThreads}", StringComparison.Ordinal))
+            .Order(StringComparer.Ordinal)
+            .Select(name => BrokerConfigCheck.ProblemOfStep(name, ThreadsIn(now, name), ThreadsIn(next, name)))
+            .OfType<string>().FirstOrDefault();
 
-            if (after <= 0 && (Sets(name, "max.connections") || Sets(name, "max.connection.creation.rate")))
-            {
-                return $"{name} must be at least 1";
-            }
-
-            (int threads, int wanted) = (before ?? ThreadsIn(now), after ?? ThreadsIn(next));
-            if (Sets(name, NetworkThreads) && BrokerConfigCheck.ProblemOfStep(name, threads, wanted) is { } step)
-            {
-                return step;
-            }
-        }
-
-        return null;
-
-        static bool Sets(string name, string key) => name == key || name.EndsWith($".{key}", StringComparison.Ordinal);
-
-        static int ThreadsIn(BrokerConfigs configs) => NumberIn(configs, NetworkThreads) ?? NetworkThreadsDefault;
+        static int ThreadsIn(BrokerConfigs configs, string name) =>
+            NumberIn(configs, name) ?? NumberIn(configs, NetworkThreads) ?? NetworkThreadsDefault;
     }
 
     /// <summary>As a broker without values of its own has it; null if it is not set.</summary>
-    private static int? NumberIn(BrokerConfigs configs, string name)
-    {
-        string? text = configs.DynamicDefaults.GetValueOrDefault(name) ?? configs.Written.GetValueOrDefault(name);
-        return int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
-    }
+    private static int? NumberIn(BrokerConfigs configs, string name) =>
+        CountOf(configs.DynamicDefaults.GetValueOrDefault(name)) ?? CountOf(configs.Written.GetValueOrDefault(name));
 
-    private static IEnumerable<string> ProblemsOfLocalRetention(ConfigValues values)
-    {
-        (ConfigKey<long> Local, ConfigKey Total)[] limits =
-        [
-            (TieringKeys.LocalRetentionMs, TopicKeys.RetentionMs),
-            (TieringKeys.LocalRetentionBytes, TopicKeys.RetentionBytes),
-        ];
-        return
-            from limit in limits
-            let local = limit.Local.In(values)
-            let total = (long)TopicSynonyms.DefaultOf(limit.Total, values)!
-            where total >= 0 && (local == -1 || local > total)
-            select $"{limit.Local.Name} must not exceed log.{limit.Total.Name}";
-    }
+    private static int? CountOf(string? text) =>
+        ConfigTables.Broker.Find(NetworkThreads)!.TryParse(text ?? "", out object? count, out _) ? (int)count! : null;
 
-    /// <summary>Only Apache Kafka can tell whether it finds a class, and it does not start without one.</summary>
-    private static string? ProblemOfReporters(ConfigValues now, ConfigValues next) =>
-        ReportersIn(next).Except(ReportersIn(now)).FirstOrDefault(static name => name != JmxReporter) is { } added
-            ? $"Barnabas cannot load {added}, so add it to {Reporters} through a broker that can"
+    /// <summary>Includes what only Kafka can check: whether it finds a class, or the value of a variable.</summary>
+    private static string? ProblemOfValue(string name, string text, BrokerConfigs now)
+    {
+        bool isUnknowable = name == Reporters
+            ? text.Split(',').Select(JavaText.Trim).Except(ReportersIn(now.Values))
+                .Any(static item => item is not ("" or JmxReporter))
+            : name.StartsWith(NodeKeys.ConfigProviders.Name, StringComparison.Ordinal)
+                || NodeKeys.ConfigProviders.In(now.Values)
+                    .Any(provider => text.Contains($"${{{provider}:", StringComparison.Ordinal))
+                || (KeyOfListener(name)?.Type == ConfigType.Class && text != now.Written.GetValueOrDefault(name));
+        return isUnknowable ? $"Barnabas cannot check what {name} refers to, so set it through a broker that can"
+            : KeyOfListener(name) is { } key && !key.TryParse(text, out _, out string? problem) ? problem
+            : name is "metrics.jmx.include" or "metrics.jmx.exclude"
+                or "metrics.jmx.whitelist" or "metrics.jmx.blacklist" ? ProblemOfFilter(name, text)
             : null;
+    }
 
-    private static string? ProblemOfFilter(KeyValuePair<string, string> config)
+    /// <summary>The key behind the prefix of a listener, and perhaps that of a mechanism.</summary>
+    private static ConfigKey? KeyOfListener(string name) => name.Split('.', 4) is ["listener", "name", _, var rest]
+        ? ConfigTables.Broker.Find(rest) ?? ConfigTables.Broker.Find(rest.Split('.', 2)[^1])
+        : null;
+
+    private static string? ProblemOfFilter(string name, string text)
     {
+        if (text.Length > FilterLengthMax)
+        {
+            return $"Barnabas checks {name} only up to {FilterLengthMax} characters, so set it through another broker";
+        }
+
+        // Only the syntax counts, and a word boundary is valid wherever the end of the text is.
+        char[] pattern = text.ToCharArray();
+        for (int at = 1; at < pattern.Length; at += text[at - 1] == '\\' ? 2 : 1)
+        {
+            pattern[at] = text[at - 1] == '\\' && text[at] is 'b' or 'B' ? 'z' : text[at];
+        }
+
         try
         {
-            _ = config.Key.StartsWith("metrics.jmx.", StringComparison.Ordinal) ? new JavaPattern(config.Value) : null;
+            _ = new JavaPattern(new string(pattern));
             return null;
         }
         catch (FormatException failure)
         {
-            return $"{config.Key}: {failure.Message}";
+            return $"{name}: {failure.Message.Replace(new string(pattern), text, StringComparison.Ordinal)}";
         }
     }
-
-    /// <summary>Apache Kafka skips only the empty entries at the end, and trims only the spaces of ASCII.</summary>
-    private static string? ProblemOfOverrides(KeyValuePair<string, string> config) =>
-        config.Key == NetworkKeys.MaxConnectionsPerIpOverrides.Name
-        && (!config.Value.All(char.IsAscii)
-            || config.Value.Split(',').SkipWhile(static entry => entry.Trim().Length > 0)
-                .Any(static entry => entry.Trim().Length > 0))
-            ? $"{config.Key} must have no empty entries, and only characters of ASCII"
-            : null;
 
     private static IEnumerable<string> ReportersIn(ConfigValues values) =>
         (IEnumerable<string>?)values[ConfigTables.Broker.Find(Reporters)!] ?? [];

@@ -109,7 +109,11 @@ internal sealed class ZooKeeperConfigs(ZooKeeperLink link, ZooKeeperEntity entit
             .Where(static change => change.Value is not null)
             .ToList()
             .ForEach(alteration => added[alteration.Name] = alteration.Value!);
-        return BrokerConfigs.CheckLayer(added, forOneBroker: entity.Name is not null) is { Count: > 0 } problems
+        IReadOnlyList<string> problems = BrokerConfigs.CheckLayer(added, forOneBroker: entity.Name is not null);
+        problems = problems.Count > 0
+            ? problems
+            : [.. added.Select(static config => Kafka3Layers.ProblemOf(config.Key, config.Value)).OfType<string>()];
+        return problems.Count > 0
             ? throw new CommandFailure(string.Join(' ', problems))
             :
             [

@@ -318,6 +318,16 @@ internal static class ConfigChanges
                     : $"Cluster-level {MinInSyncReplicas} cannot be removed while ELR is enabled.");
         }
 
+        // Brokers check this too, but a client may have asked the controller.
+        if (step.Image.Migration.IsUnfinished
+            && changes.Where(static change => change.Value is not null)
+                .Select(change => step.Configs.ProblemInKafka3(change.Key, change.Value!))
+                .OfType<string>().FirstOrDefault() is { } problem)
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidRequest, $"{problem}. Otherwise Apache Kafka may ignore all dynamic values.");
+        }
+
         if (changes.ContainsKey(CordonedLogDirs) && !step.Version.HasCordonedLogDirs)
         {
             throw new ControllerException(

@@ -166,8 +166,11 @@ internal sealed class EntityContent
     private static IRecordMessage ToConfig(ConfigResource resource, string key, string value, PasswordEncoder passwords)
     {
         bool isBroker = resource.Type == ConfigResourceType.Broker;
+
+        // A quorum may have values for a broker named +2, and must be able to read them back.
         ZnodeJson.Require(
-            !isBroker || resource.Name.Length == 0 || ZnodePaths.TryParseNumber(resource.Name, out _),
+            !isBroker || resource.Name.Length == 0
+                || int.TryParse(resource.Name, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _),
             "the name of the znode is not a broker id");
         return ImageRecords
             .ConfigChange(resource, key, isBroker && PasswordEncoder.IsPassword(key) ? passwords.Decrypt(value) : value)
