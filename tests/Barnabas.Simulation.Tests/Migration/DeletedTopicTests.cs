@@ -130,6 +130,7 @@ public sealed class DeletedTopicTests
     {
         CutOff(Cluster[2].Node);
         Delete();
+        _rig.Pause();
         MetadataRequest request = new() { AllowAutoTopicCreation = true, Topics = [new() { Name = Topic }] };
 
         Cluster.Ask<MetadataResponse>(1, request, 9);
