@@ -27,9 +27,13 @@ internal static class TieredTopics
     public static bool IsOn(string? value) => string.Equals(value?.Trim(), "true", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Stops retention and compaction of a log that was open when its topic became tiered.</summary>
-    public static void Freeze(PartitionLog log) => log.Configure(log.Config with
-    {
-        CleanupDelete = false,
-        Append = log.Config.Append with { IsCompacted = false },
-    });
+    public static void Freeze(PartitionLog log) => log.Configure(WithoutCleanup(log.Config));
+
+    /// <summary>A configuration without remote storage, for a log that must still read it and delete nothing.</summary>
+    public static LogConfig KeepRemote(LogConfig wanted, LogConfig current) => current.Tiering is { } tiering
+        ? WithoutCleanup(wanted) with { Tiering = tiering with { IsCopyDisabled = true } }
+        : wanted;
+
+    private static LogConfig WithoutCleanup(LogConfig config) =>
+        config with { CleanupDelete = false, Append = config.Append with { IsCompacted = false } };
 }

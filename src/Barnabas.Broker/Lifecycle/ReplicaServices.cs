@@ -79,7 +79,7 @@ internal sealed class ReplicaServices
         Applier = new MetadataApplier(shared.Cluster, metadata, Local, Recovery, Topics, Configs, Coordinators)
         {
             Marks = marks,
-            Committed = () => source.CommittedImage,
+            Shutoff = new(source, Topics, Local, seams.Time),
             Unfenced = fetchers.Resume,
             AssignDirectories = image => Assignments.AddAll(image, Topics, Directories),
         };

@@ -30,8 +30,7 @@ internal sealed class MetadataApplier(
 
     public required CompletenessMarks Marks { get; init; }
 
-    /// <summary>See <see cref="IMetadataSource.CommittedImage"/>.</summary>
-    public required Func<MetadataImage> Committed { get; init; }
+    public required TieringShutoff Shutoff { get; init; }
 
     /// <summary>Called when an image has unfenced this broker.</summary>
     public required Action Unfenced { get; init; }
@@ -250,22 +249,9 @@ internal sealed class MetadataApplier(
 
         foreach (LocalTopic topic in brokerChanged ? topics.All() : changed)
         {
-            if (!IsTieredAgain(image, topic))
-            {
-                replicas.Configure(topic);
-            }
+            Shutoff.Configure(image, topic);
         }
     }
-
-    /// <summary>
-    /// True if an image turns remote storage off, and a later one turns it on again. Records may have moved there
-    /// since, and would be given up too.
-    /// </summary>
-    private bool IsTieredAgain(MetadataImage image, LocalTopic topic) =>
-        !TieredTopics.Contains(image, topic.Name)
-        && TieredTopics.Contains(Committed(), topic.Name)
-        && Enumerable.Range(0, topic.PartitionCount)
-            .Any(number => topic.Find(number) is { IsOnline: true, Log.Config.Tiering: not null });
 
     private void InformCoordinators(MetadataDelta delta)
     {

@@ -66,7 +66,7 @@ internal sealed class DiscardedLogs(
 
             watch.TurnedOff = (context.Now, metadata.PositionOf(log.Partition));
             watch.HasFollowed |= state.Leader != context.Cluster.Self;
-            return state.Leader == context.Cluster.Self
+            return state.Leader == context.Cluster.Self && local.Log.Config.Tiering is null
                 ? FindMarked(log, watch, state.LeaderEpoch, local.Log.LogStartOffset)
                 : null;
         }
@@ -117,7 +117,7 @@ internal sealed class DiscardedLogs(
         !TieredTopics.Contains(image, log.Topic)
         && TieredTopics.IsOn(
             image.ConfigsOf(ConfigResource.Topic(log.Topic)).GetValueOrDefault(TopicKeys.RemoteDeleteOnDisable.Name))
-        && topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true, Log.Config.Tiering: null } local
+        && topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true } local
         && local.TopicId == log.Partition.TopicId
         && local.IsConfirmed(context.Now)
             ? local

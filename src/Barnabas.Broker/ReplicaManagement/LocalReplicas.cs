@@ -128,7 +128,8 @@ internal sealed class LocalReplicas(
     }
 
     /// <summary>Applies the current configuration of a topic to its replicas.</summary>
-    public void Configure(LocalTopic topic)
+    /// <param name="keepsRemote">See <see cref="TieredTopics.KeepRemote"/>.</param>
+    public void Configure(LocalTopic topic, bool keepsRemote = false)
     {
         TopicInForce inForce = metadata.ConfigOf(topic.Name);
         bool lacksStore = inForce.LacksStore;
@@ -147,7 +148,8 @@ internal sealed class LocalReplicas(
                 inForce.ApplyTo(partition, metadata.Self);
                 if (partition.IsOnline)
                 {
-                    partition.Configure(inForce.Config);
+                    partition.Configure(
+                        keepsRemote ? TieredTopics.KeepRemote(inForce.Config, partition.Log.Config) : inForce.Config);
                 }
             }
         }

@@ -236,12 +236,41 @@ public sealed class RemoteRetentionTests
         TieredRig rig = new();
         rig.Produce(3);
         rig.AwaitTiered();
-        rig.Nodes[3].Node.BlockAll("metadata", TimeSpan.FromSeconds(8));
+        rig.Nodes[3].Node.BlockAll("metadata", TimeSpan.FromSeconds(15));
         rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Await(() => rig.RemoteSegments == 0);
         rig.Alter("remote.storage.enable=true");
         rig.Produce(6);
         rig.Await(() => rig.Log(3).Local.Start.Value == 9);
-        rig.Pass(10);
+        rig.Pass(20);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.FailOver();
+
+        Assert.Equal(TieredRig.Range(3, 9), rig.ReadAll());
+    }
+
+    [Fact]
+    public void So_does_a_broker_that_was_cut_off_and_receives_the_two_changes_separately()
+    {
+        TieredRig rig = new("controller.quorum.fetch.max.bytes=1\nbroker.session.timeout.ms=30000");
+        AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
+        move.Topics.Add(new()
+        {
+            Name = "__remote_log_metadata",
+            Partitions = [new() { Replicas = [2] }, new() { PartitionIndex = 1, Replicas = [2] }],
+        });
+        rig.Nodes.Ask<AlterPartitionReassignmentsResponse>(1, move, 0);
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Pass(5);
+        rig.Nodes.World.Links.Cut(rig.Nodes[1].Node, rig.Nodes[3].Node);
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Await(() => rig.RemoteSegments == 0);
+        rig.Alter("remote.storage.enable=true");
+        rig.Produce(6);
+        rig.Await(() => rig.Log(3).Local.Start.Value == 9);
+        rig.Nodes.World.Links.HealAll();
+        rig.Pass(20);
         rig.Await(() => rig.State.Isr.Length == 2);
         rig.FailOver();
 
