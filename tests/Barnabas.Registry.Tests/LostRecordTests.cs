@@ -83,6 +83,32 @@ public class LostRecordTests
         Assert.Equal("4", late.Register("orders", 9).Field("id"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_topic_that_was_taken_over_takes_no_change_while_its_leader_has_a_gap(bool repairs)
+    {
+        Produce(Key, Value);
+        List<long> lost = [End()];
+        Produce(Key.Replace("old", "orders"), Value.Replace("old", "orders").Replace("'id':1", "'id':2"));
+        Produce(Key.Replace("old", "last"), Value.Replace("old", "last").Replace("'id':1", "'id':3"));
+        Restart(lost, away: true);
+        SimulatedRegistry late = StartLate();
+        Assert.Contains(Refusal, late.Register("orders", 9).Field("message"));
+
+        if (repairs)
+        {
+            Restart(lost, away: false);
+        }
+        else
+        {
+            Produce("{'keytype':'NOOP'}", null);
+        }
+
+        Assert.Equal(200, late.Call("PUT /config", "{'compatibility':'NONE'}").Status);
+        Assert.Equal(repairs ? "2" : "1", late.Register("orders", 9).Field("version"));
+    }
+
     [Fact]
     public void A_tombstone_with_other_key_bytes_blocks_no_broker()
     {

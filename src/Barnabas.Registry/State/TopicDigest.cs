@@ -48,7 +48,10 @@ internal sealed class TopicDigest
     /// Compaction may have removed an earlier record for one that follows the marker, so a difference that is first
     /// seen then proves nothing.
     /// </summary>
-    public bool Differs(long end) => _differs && (_isConfirmed || end == _comparableEnd);
+    public bool Differs(long end) => _differs && (_isConfirmed || IsComparable(end));
+
+    /// <summary>False if another program has written since the last marker, or there is none.</summary>
+    public bool IsComparable(long end) => end == _comparableEnd;
 
     /// <summary>From now on only <see cref="Mark"/> ends the difference.</summary>
     public void Confirm() => _isConfirmed = true;

@@ -12,6 +12,10 @@ internal sealed class SchemasTopic(ClusterGateway cluster)
     public const long Latest = -1;
     public const long Earliest = -2;
 
+    public const string LossRemedy =
+        "Make a complete replica the leader; 'barnabas cluster health' and 'barnabas fsck' help to find one. To give "
+        + "them up, restart all brokers, and produce a tombstone with the key {\"keytype\":\"NOOP\"} to the topic";
+
     private const int FetchBytes = 1 << 20;
     private const sbyte ReadCommitted = 1;
 
@@ -77,6 +81,22 @@ internal sealed class SchemasTopic(ClusterGateway cluster)
                 { ErrorCode: (short)ErrorCode.GroupIdNotFound } => null,
                 var group => TopicProblem.Of($"describing the group {_group}", group?.ErrorCode),
             }));
+    }
+
+    /// <summary>Succeeds unless the broker knows that its log lacks records. Apache Kafka never does.</summary>
+    public void ConfirmNoGap(BrokerId broker, Action<TopicProblem?> done)
+    {
+        DescribeClusterRequest request = new() { IncludeReasons = true, EventsOfTopic = Name, EventsOfPartition = 0 };
+        cluster.Send<DescribeClusterResponse>(broker, request, response => done(response switch
+        {
+            not null when response.Reasons.Exists(IsGap) => new TopicProblem(
+                $"records are missing from {Name} on its leader, broker {broker}. {LossRemedy}", RegistryError.Store),
+            { ReasonsAreIncomplete: true } => new($"broker {broker} has not told whether {Name} is complete"),
+            _ => TopicProblem.Of($"checking the leader of {Name}", response?.ErrorCode),
+        }));
+
+        bool IsGap(DescribeClusterResponse.Reason reason) =>
+            reason.Code == ReasonCodes.ReplicaIncomplete && reason.Topic == Name;
     }
 
     public void ListOffset(

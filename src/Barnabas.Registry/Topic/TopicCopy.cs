@@ -31,6 +31,9 @@ internal sealed class TopicCopy(Uuid topicId, long startOffset)
     /// <summary>The epoch of the latest leader that is known to have this prefix.</summary>
     public LeaderEpoch ConfirmedEpoch { get; set; } = LeaderEpoch.None;
 
+    /// <summary>The epoch of the leader from which it was first read.</summary>
+    public LeaderEpoch FirstEpoch { get; init; } = LeaderEpoch.None;
+
     /// <summary>The last writer had other records. Before the end of the topic, compaction can cause that.</summary>
     public bool DiffersFromWriter => State.Digest.Differs(NextOffset);
 

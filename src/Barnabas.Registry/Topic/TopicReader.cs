@@ -27,6 +27,9 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
 
     /// <summary>That of the leader from which the topic was read again because of the present difference.</summary>
     private LeaderEpoch _rereadEpoch = LeaderEpoch.None;
+
+    /// <summary>The last leader that has reported no gap in its log.</summary>
+    private (Uuid TopicId, LeaderEpoch Epoch) _withoutGap;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
@@ -35,6 +38,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
 
     /// <summary>Reading the topic again has not ended what <see cref="FindLoss"/> finds.</summary>
     public bool IsLossConfirmed => _isLossReported && _reading == _published;
+
+    /// <summary>True if neither a checksum nor the leader shows that <see cref="Copy"/> lacks no record.</summary>
+    public bool IsUnverified => _published is { NextOffset: > 0 } copy
+        && !copy.State.Digest.IsComparable(copy.NextOffset)
+        && (_withoutGap != (copy.TopicId, copy.FirstEpoch) || copy.ConfirmedEpoch != copy.FirstEpoch);
 
     /// <summary>
     /// True if <see cref="Copy"/>, when read after this call, has every write that was acknowledged that long ago. From
@@ -47,9 +55,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     public TopicProblem? FindLoss() => _published.DiffersFromWriter
         ? new(
             (_published.State.MissingVersions is > 0 and int missing ? $"{missing} versions of schemas" : "records")
-            + $" are missing from {topic.Name} as this broker or the last writer has read it. Make a complete "
-            + "replica the leader; 'barnabas cluster health' and 'barnabas fsck' help to find one. To give them up, "
-            + "restart all brokers, and produce a tombstone with the key {\"keytype\":\"NOOP\"} to the topic",
+            + $" are missing from {topic.Name} as this broker or the last writer has read it. {SchemasTopic.LossRemedy}",
             RegistryError.Store)
         : null;
 
@@ -58,6 +64,29 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         _waiting.Add(done);
         BeginRound();
+    }
+
+    /// <summary>Like <see cref="CatchUp"/>, but reads all from one leader, and fails if its log has a gap.</summary>
+    public void Verify(Action<TopicProblem?> done)
+    {
+        if (topic.Image is not { } image || SchemasTopic.PartitionOf(image) is not { } partition)
+        {
+            done(new TopicProblem($"{topic.Name} has no leader"));
+            return;
+        }
+
+        topic.ConfirmNoGap(partition.Leader, problem =>
+        {
+            if (problem is null)
+            {
+                _withoutGap = (image.Id, partition.LeaderEpoch);
+                CatchUp(done);
+            }
+            else
+            {
+                done(problem);
+            }
+        });
     }
 
     /// <summary>
@@ -109,11 +138,13 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         TimeSpan absence = cluster.Mailbox.Now - _readAt;
         bool mayMissTombstones = absence > AbsenceMin && absence > topic.Settings.DeleteRetention / 2;
+        bool verifies =
+            _withoutGap == (topicId, partition.LeaderEpoch) && _reading?.FirstEpoch != partition.LeaderEpoch;
         if (problem is not null)
         {
             EndRound(problem);
         }
-        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones)
+        else if (_reading is { } copy && copy.TopicId == topicId && !mayMissTombstones && !verifies)
         {
             ReadTo(copy, partition, end);
         }
@@ -127,7 +158,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
                     return;
                 }
 
-                _reading = new TopicCopy(topicId, start!.Offset);
+                _reading = new TopicCopy(topicId, start!.Offset) { FirstEpoch = partition.LeaderEpoch };
                 ReadTo(_reading, partition, end);
             });
         }

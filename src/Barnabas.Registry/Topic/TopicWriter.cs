@@ -77,6 +77,10 @@ internal sealed class TopicWriter(ClusterGateway cluster, SchemasTopic topic, To
                 Again();
             }
         }
+        else if (reader.IsUnverified)
+        {
+            request.Run(reader.Verify, () => Decide(request));
+        }
         else if (request.Decide(copy, cluster.Seams.Time) is { } decision)
         {
             Send(request, Prepare(copy, decision));
