@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Globalization;
+using System.Security.Cryptography;
 using Barnabas.Kernel;
 
 namespace Barnabas.Registry;
@@ -9,7 +11,8 @@ namespace Barnabas.Registry;
 /// </summary>
 internal sealed class TopicDigest
 {
-    private readonly Dictionary<byte[], ulong> _terms = new(new KeyComparer());
+    /// <summary>By the hash of the key, which takes less memory than the key.</summary>
+    private readonly Dictionary<UInt128, ulong> _terms = [];
     private ulong _sum;
     private bool _differs;
     private bool _isConfirmed;
@@ -25,19 +28,21 @@ internal sealed class TopicDigest
             return;
         }
 
-        _terms.Remove(record.Key, out ulong former);
+        UInt128 key = HashOf(record.Key);
+        _terms.Remove(key, out ulong former);
         ulong term = TermOf(record);
         _sum = unchecked(_sum - former + term);
         if (record.Value is not null)
         {
-            _terms[record.Key] = term;
+            _terms[key] = term;
         }
     }
 
     /// <summary>What the checksum would be after these records.</summary>
     public string After(IEnumerable<RegistryRecord> records) => records.Reverse()
-        .DistinctBy(static record => record.Key, _terms.Comparer)
-        .Aggregate(_sum, (sum, record) => unchecked(sum - _terms.GetValueOrDefault(record.Key) + TermOf(record)))
+        .Select(static record => (Key: HashOf(record.Key), Term: TermOf(record)))
+        .DistinctBy(static last => last.Key)
+        .Aggregate(_sum, (sum, last) => unchecked(sum - _terms.GetValueOrDefault(last.Key) + last.Term))
         .ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>Notes whether the writer of the record at this offset had other records before it.</summary>
@@ -69,15 +74,10 @@ internal sealed class TopicDigest
         return term ^ (term >> 29);
     }
 
-    private sealed class KeyComparer : IEqualityComparer<byte[]>
+    private static UInt128 HashOf(byte[] key)
     {
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public int GetHashCode(byte[] obj)
-        {
-            HashCode hash = default;
-            hash.AddBytes(obj);
-            return hash.ToHashCode();
-        }
+        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
+        SHA256.HashData(key, hash);
+        return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
 }
