@@ -58,7 +58,9 @@ internal sealed class DiscardedLogs(
         if (image.FindPartition(log.Partition) is { } state)
         {
             (watch.Leader, watch.SeenAt) = (state.Leader, context.Now);
-            if (FindTurnedOff(image, log) is not { } local)
+            watch.IsDeletionWanted = !TieredTopics.Contains(image, log.Topic)
+                && (watch.IsDeletionWanted || DeletesOnDisable(image, log.Topic));
+            if (!watch.IsDeletionWanted || FindReplica(log) is not { } local)
             {
                 watch.Marked.Clear();
                 return null;
@@ -112,12 +114,11 @@ internal sealed class DiscardedLogs(
             && segment.State != RemoteSegmentState.DeleteStarted && !watch.Marked.Contains(segment.Id);
     }
 
-    /// <summary>The local replica, if remote storage is off and its segments are to be deleted.</summary>
-    private Partition? FindTurnedOff(MetadataImage image, RemoteSegments log) =>
-        !TieredTopics.Contains(image, log.Topic)
-        && TieredTopics.IsOn(
-            image.ConfigsOf(ConfigResource.Topic(log.Topic)).GetValueOrDefault(TopicKeys.RemoteDeleteOnDisable.Name))
-        && topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true } local
+    private static bool DeletesOnDisable(MetadataImage image, string topic) => TieredTopics.IsOn(
+        image.ConfigsOf(ConfigResource.Topic(topic)).GetValueOrDefault(TopicKeys.RemoteDeleteOnDisable.Name));
+
+    private Partition? FindReplica(RemoteSegments log) =>
+        topics.Find(new(log.Topic, log.Partition.Partition)) is { IsOnline: true } local
         && local.TopicId == log.Partition.TopicId
         && local.IsConfirmed(context.Now)
             ? local
@@ -129,6 +130,9 @@ internal sealed class DiscardedLogs(
         public BrokerId? Leader { get; set; }
 
         public MonotonicTime SeenAt { get; set; }
+
+        /// <summary>Remote storage is off, and has had the key that deletes its segments since.</summary>
+        public bool IsDeletionWanted { get; set; }
 
         /// <summary>When remote storage was last found to be off, and how far the metadata were read.</summary>
         public (MonotonicTime Time, long? Position)? TurnedOff { get; set; }

@@ -278,6 +278,19 @@ public sealed class RemoteRetentionTests
     }
 
     [Fact]
+    public void The_objects_are_deleted_although_the_key_that_allows_it_is_reset_at_once()
+    {
+        TieredRig rig = new();
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Alter("remote.log.delete.on.disable=false");
+
+        rig.Await(() => rig.Objects is []);
+        Assert.Equal(3, rig.List(-2));
+    }
+
+    [Fact]
     public void A_copy_waits_for_its_lag()
     {
         TieredRig rig = new("", 1, ("local.retention.ms", "-2"), ("remote.copy.lag.ms", "10000"));
