@@ -56,14 +56,7 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             _segments.Insert(0, OpenUnread(start));
         }
 
-        foreach (Segment segment in _segments)
-        {
-            if (segment.Size == 0 && !opening.IsNew)
-            {
-                SegmentIndexes.DeleteFiles(segment.Files);
-            }
-        }
-
+        DeleteIndexesOfEmptySegments();
         Offset logStart = ChooseLogStart();
         if (files.HasTruncationMark)
         {
@@ -99,6 +92,17 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
             opening.IsNew,
             opening.CleanShutdown && !opening.IsNew,
             missing is null ? report : report with { MissingSegments = missing, HasLostStart = hasLostStart });
+    }
+
+    private void DeleteIndexesOfEmptySegments()
+    {
+        foreach (Segment segment in _segments)
+        {
+            if (segment.Size == 0 && !opening.IsNew)
+            {
+                SegmentIndexes.DeleteFiles(segment.Files);
+            }
+        }
     }
 
     private void RequireEndOfClosedLog()
