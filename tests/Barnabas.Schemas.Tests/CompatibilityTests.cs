@@ -31,6 +31,21 @@ public class CompatibilityTests
         Record + "{'name':'b','type':'int','aliases':['a']}]}",
         Record + "{'name':'a','type':'int'}]}",
         null)]
+    [InlineData(
+        AvroFormat,
+        Record + "{'name':'b','type':'string','aliases':['a']}]}",
+        Record + "{'name':'a','type':'int'},{'name':'b','type':'string'}]}",
+        "ambiguous")]
+    [InlineData(
+        AvroFormat,
+        Record + "{'name':'a','type':'int'},{'name':'b','type':'long','aliases':['a']}]}",
+        Record + "{'name':'a','type':'int'}]}",
+        "no default")]
+    [InlineData(
+        AvroFormat,
+        Record + "{'name':'b','type':'int','aliases':['a']},{'name':'c','type':'int','aliases':['a']}]}",
+        Record + "{'name':'a','type':'int'}]}",
+        "ambiguous")]
     [InlineData(AvroFormat, Amount + "'precision':9,'scale':3}", Amount + "'precision':9,'scale':2}", "scale 3")]
     [InlineData(AvroFormat, Amount + "'precision':8}", Amount + "'precision':9}", "precision 8")]
     [InlineData(AvroFormat, Amount + "'precision':9,'scale':0}", Amount + "'precision':8}", null)]

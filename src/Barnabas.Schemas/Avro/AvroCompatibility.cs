@@ -88,21 +88,30 @@ internal sealed class AvroCompatibility(Comparison comparison)
 
                 break;
             case "record":
+                HashSet<string> taken = [];
                 foreach (AvroType.Field field in reader.FieldList)
                 {
-                    CheckField(field, writer);
+                    CheckField(field, reader, writer, taken);
                 }
 
                 break;
         }
     }
 
-    private void CheckField(AvroType.Field field, AvroType writer)
+    /// <param name="taken">The writer's fields that other fields read. Libraries read each only once.</param>
+    private void CheckField(AvroType.Field field, AvroType reader, AvroType writer, HashSet<string> taken)
     {
         comparison.Budget.Spend((field.Aliases.Count + 1L) * WorkBudget.NodeSteps);
-        string? name =
-            writer.Fields.ContainsKey(field.Name) ? field.Name : field.Aliases.Find(writer.Fields.ContainsKey);
-        if (name is not null)
+        string[] names =
+        [
+            .. field.Aliases.Where(alias => !reader.Fields.ContainsKey(alias)).Append(field.Name).Distinct()
+                .Where(writer.Fields.ContainsKey),
+        ];
+        if (names.Length > 1 || !Array.TrueForAll(names, taken.Add))
+        {
+            comparison.Report($"the aliases of the reader's field {field.Name} are ambiguous for the writer's fields");
+        }
+        else if (names is [var name])
         {
             Check(field.Name, field.Type, writer.Fields[name].Type);
         }
