@@ -67,6 +67,18 @@ public class LostRecordTests
     }
 
     [Fact]
+    public void The_NOOP_of_another_registry_gives_nothing_up()
+    {
+        Produce(Key, Value);
+        List<long> lost = [End()];
+        Produce(Key.Replace("old", "orders"), Value.Replace("old", "orders").Replace("'id':1", "'id':2"));
+        Produce(Key.Replace("old", "last"), Value.Replace("old", "last").Replace("'id':1", "'id':3"));
+        Produce("{'keytype':'NOOP','magic':0}", null);
+        Restart(lost, away: true);
+        Assert.Contains(Refusal, StartLate().Register("orders", 9).Field("message"));
+    }
+
+    [Fact]
     public void Records_of_other_programs_do_not_end_the_refusal()
     {
         Register("first", 1);
@@ -107,6 +119,32 @@ public class LostRecordTests
 
         Assert.Equal(200, late.Call("PUT /config", "{'compatibility':'NONE'}").Status);
         Assert.Equal(repairs ? "2" : "1", late.Register("orders", 9).Field("version"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_keeps_what_a_leader_with_an_unknown_gap_lacks(bool hasOlderValue)
+    {
+        Produce(Key, Value);
+        if (hasOlderValue)
+        {
+            Produce(Key.Replace("old", "orders"), Value.Replace("old", "orders").Replace("false", "true"));
+        }
+
+        List<long> lost = [End()];
+        Produce(Key.Replace("old", "orders"), Value.Replace("old", "orders").Replace("'id':1", "'id':2"));
+        Produce(Key.Replace("old", "last"), Value.Replace("old", "last").Replace("'id':1", "'id':3"));
+        Restart(lost, away: true);
+        Leader.Machine.Stop(SimulatedEnd.Kill);
+        Leader.Machine.Disk.Rename($"/data/_schemas-0/{lost[0] + 1:D20}.gap", "/mark");
+        Restart([], away: true);
+        Assert.Contains("or as this broker has read it", _nodes[0].Register("orders", 9).Field("message"));
+        Assert.Equal("[1]", _nodes[0].Call("GET /subjects/orders/versions").Text());
+
+        Restart(lost, away: false);
+        Assert.Equal(200, _nodes[0].Call("PUT /config", "{'compatibility':'NONE'}").Status);
+        Assert.Equal("2", _nodes[0].Register("orders", 9).Field("version"));
     }
 
     [Fact]

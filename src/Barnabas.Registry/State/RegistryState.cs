@@ -164,8 +164,8 @@ internal sealed class RegistryState
             case RegistryRecord.NoopType when record.Value is not null && subject.Name == RegistryRecord.MarkerSubject:
                 ReplayMarker(subject.Context, record, offset);
                 break;
-            case RegistryRecord.NoopType when record.Value is null && subject.Name == "":
-                // The operator gives up what is missing.
+            case RegistryRecord.NoopType when record.Value is null && subject.Name == "" && key["magic"] is null:
+                // The operator gives up what is missing. Confluent's registry writes it with a magic at each start.
                 Digest.Mark(offset, differs: false);
                 break;
         }

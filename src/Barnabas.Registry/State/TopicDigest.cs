@@ -12,7 +12,7 @@ namespace Barnabas.Registry;
 internal sealed class TopicDigest
 {
     /// <summary>By the hash of the key, which takes less memory than the key.</summary>
-    private readonly Dictionary<UInt128, ulong> _terms = [];
+    private readonly Dictionary<UInt128, (ulong Term, long Offset)> _terms = [];
     private ulong _sum;
     private bool _differs;
     private bool _isConfirmed;
@@ -29,12 +29,12 @@ internal sealed class TopicDigest
         }
 
         UInt128 key = HashOf(record.Key);
-        _terms.Remove(key, out ulong former);
+        _terms.Remove(key, out (ulong Term, long Offset) former);
         ulong term = TermOf(record);
-        _sum = unchecked(_sum - former + term);
+        _sum = unchecked(_sum - former.Term + term);
         if (record.Value is not null)
         {
-            _terms[key] = term;
+            _terms[key] = (term, offset);
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class TopicDigest
     public string After(IEnumerable<RegistryRecord> records) => records.Reverse()
         .Select(static record => (Key: HashOf(record.Key), Term: TermOf(record)))
         .DistinctBy(static last => last.Key)
-        .Aggregate(_sum, (sum, last) => unchecked(sum - _terms.GetValueOrDefault(last.Key) + last.Term))
+        .Aggregate(_sum, (sum, last) => unchecked(sum - _terms.GetValueOrDefault(last.Key).Term + last.Term))
         .ToString("x16", CultureInfo.InvariantCulture);
 
     /// <summary>Notes whether the writer of the record at this offset had other records before it.</summary>
@@ -57,6 +57,10 @@ internal sealed class TopicDigest
 
     /// <summary>False if another program has written since the last marker, or there is none.</summary>
     public bool IsComparable(long end) => end == _comparableEnd;
+
+    /// <summary>True if the other has an older value of one of these keys, or none.</summary>
+    public bool HasValueMissingIn(TopicDigest other) =>
+        _terms.Any(own => !other._terms.TryGetValue(own.Key, out var found) || found.Offset < own.Value.Offset);
 
     /// <summary>From now on only <see cref="Mark"/> ends the difference.</summary>
     public void Confirm() => _isConfirmed = true;

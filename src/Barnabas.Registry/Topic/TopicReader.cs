@@ -30,6 +30,9 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
 
     /// <summary>The last leader that has reported no gap in its log.</summary>
     private (Uuid TopicId, LeaderEpoch Epoch) _withoutGap;
+
+    /// <summary>The last leader that has reported no gap, but lacks records of <see cref="Copy"/>.</summary>
+    private (Uuid TopicId, LeaderEpoch Epoch) _incomplete;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
@@ -55,7 +58,8 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     public TopicProblem? FindLoss() => _published.DiffersFromWriter
         ? new(
             (_published.State.MissingVersions is > 0 and int missing ? $"{missing} versions of schemas" : "records")
-            + $" are missing from {topic.Name} as this broker or the last writer has read it. {SchemasTopic.LossRemedy}",
+            + $" are missing from {topic.Name} as this broker or the last writer has read it. "
+            + SchemasTopic.LossRemedy,
             RegistryError.Store)
         : null;
 
@@ -72,6 +76,15 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         if (topic.Image is not { } image || SchemasTopic.PartitionOf(image) is not { } partition)
         {
             done(new TopicProblem($"{topic.Name} has no leader"));
+            return;
+        }
+
+        if (_incomplete == (image.Id, partition.LeaderEpoch))
+        {
+            done(new TopicProblem(
+                $"records are missing from {topic.Name} on its leader, broker {partition.Leader}, or as this broker "
+                + $"has read it. {SchemasTopic.LossRemedy}",
+                RegistryError.Store));
             return;
         }
 
@@ -192,6 +205,15 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     /// </summary>
     private void Conclude(TopicCopy copy, LeaderEpoch epoch)
     {
+        if (_withoutGap == (copy.TopicId, epoch) && LacksPublishedRecords(copy))
+        {
+            // Otherwise a tombstone in between may explain it, and both are compared again.
+            _incomplete = copy.NextOffset == _published.NextOffset ? _withoutGap : default;
+            _withoutGap = default;
+            RepeatRound(_published);
+            return;
+        }
+
         bool rereads = copy.DiffersFromWriter && _rereadEpoch != epoch;
         _rereadEpoch = copy.DiffersFromWriter ? epoch : LeaderEpoch.None;
         if (!rereads)
@@ -207,8 +229,20 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             warn($"The last writer of {topic.Name} had other records than this broker, which reads the topic again.");
         }
 
+        RepeatRound(null);
+    }
+
+    /// <summary>Without a checksum, the earlier copy is the only evidence of a gap that the leader overlooks.</summary>
+    private bool LacksPublishedRecords(TopicCopy copy) => copy != _published
+        && copy.TopicId == _published.TopicId
+        && copy.NextOffset >= _published.NextOffset
+        && !copy.State.Digest.IsComparable(copy.NextOffset)
+        && _published.State.Digest.HasValueMissingIn(copy.State.Digest);
+
+    private void RepeatRound(TopicCopy? reading)
+    {
         _waiting.InsertRange(0, _round!);
-        (_reading, _round) = (null, null);
+        (_reading, _round) = (reading, null);
         BeginRound();
     }
 
