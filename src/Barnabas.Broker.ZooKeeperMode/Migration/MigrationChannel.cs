@@ -47,7 +47,8 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
             });
             quorum.Submit(command, remember, mailbox, client);
         }
-        else if (command is CreateTopicsCommand or DeleteTopicsCommand && MayHaveZooKeeperBrokers)
+        else if (command is CreateTopicsCommand or CreatePartitionsCommand or DeleteTopicsCommand
+            && MayHaveZooKeeperBrokers)
         {
             SubmitThroughGate(command, () => mailbox.Post(whenDone));
         }
@@ -80,6 +81,10 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         else if (command is CreateTopicsCommand creation)
         {
             driver.Create(creation, done);
+        }
+        else if (command is CreatePartitionsCommand extension)
+        {
+            driver.Extend(extension, done);
         }
         else
         {

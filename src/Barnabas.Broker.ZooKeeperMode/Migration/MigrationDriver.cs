@@ -70,17 +70,11 @@ internal sealed class MigrationDriver : IMetadataSubscriber
     /// Passes a creation through the <see cref="TopicNameGate"/>, and calls back with its result. From any thread.
     /// </summary>
     public void Create(CreateTopicsCommand creation, Action done) => WithGate(creation, done, gate =>
-        gate.Admit(creation, isActive =>
-        {
-            if (isActive)
-            {
-                _context.Submit(creation, done);
-            }
-            else
-            {
-                Refuse(creation, done);
-            }
-        }));
+        gate.Admit(creation, isActive => SubmitIf(isActive, creation, done)));
+
+    /// <summary>The same for new partitions.</summary>
+    public void Extend(CreatePartitionsCommand extension, Action done) => WithGate(extension, done, gate =>
+        gate.Admit(extension, isActive => SubmitIf(isActive, extension, done)));
 
     /// <summary>The same for a deletion.</summary>
     public void Delete(DeleteTopicsCommand deletion, Action done) => WithGate(deletion, done, gate =>
@@ -103,6 +97,18 @@ internal sealed class MigrationDriver : IMetadataSubscriber
     {
         command.Fail(ErrorCode.NotController, "This node is not the active controller.");
         done();
+    }
+
+    private void SubmitIf(bool isActive, ControllerCommand command, Action done)
+    {
+        if (isActive)
+        {
+            _context.Submit(command, done);
+        }
+        else
+        {
+            Refuse(command, done);
+        }
     }
 
     private void WithGate(ControllerCommand command, Action done, Action<TopicNameGate> then) => Look(image =>

@@ -36,10 +36,15 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     private Hold _earlier = Hold.BeforeCopy;
 
     /// <summary>Why the brokers must not get the controller back: it would not know of these deletions.</summary>
-    public List<Finding> Obstacles() => _deleted.Count == 0
-        ? []
-        : _brokers.Behind(_image, _deleted.Values.Max(static hold => hold.Offset)).ConvertAll(static broker =>
-            new Finding($"broker {broker}", "it has not confirmed the deletion of a topic; wait for it, or stop it"));
+    public List<Finding> Obstacles()
+    {
+        long offset = _deleted.Values.Select(static hold => hold.Offset)
+            .Append(_earlier == Hold.BeforeCopy ? -1 : _earlier.Offset)
+            .Max();
+        return _brokers.Behind(_image, offset).ConvertAll(static broker => new Finding(
+            $"broker {broker}",
+            "it has not confirmed the deletion of a topic, or this controller's topics; wait for it, or stop it"));
+    }
 
     /// <param name="image">The latest that is committed.</param>
     public void Advance(MetadataImage image, DualWriter? writer)
@@ -75,7 +80,20 @@ internal sealed class TopicNameGate(IMailbox mailbox)
             () => names.Exists(name => IsDeleting(name) || (!_image.Topics.TryGet(name, out _) && IsAwaited(name))),
             isActive =>
             {
-                creation.Postponement = PostponementOf(names);
+                creation.Postponement = PostponementOf(names, "created");
+                then(isActive);
+            });
+    }
+
+    /// <summary>A broker that was away when the name was used again may still lead its further partitions.</summary>
+    public void Admit(CreatePartitionsCommand extension, Action<bool> then)
+    {
+        List<string> names = ((CreatePartitionsRequest)extension.Message).Topics.ConvertAll(static topic => topic.Name);
+        Wait(
+            () => names.Exists(IsAwaited),
+            isActive =>
+            {
+                extension.Postponement = PostponementOf(names, "extended");
                 then(isActive);
             });
     }
@@ -132,13 +150,13 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     private Hold HoldOf(string name) => _deleted.GetValueOrDefault(name) ?? _earlier;
 
     /// <summary>It takes the controller's image, in which a broker may be unfenced that is still fenced here.</summary>
-    private Func<string, MetadataImage, string?> PostponementOf(List<string> names)
+    private Func<string, MetadataImage, string?> PostponementOf(List<string> names, string verb)
     {
         BrokerProgress brokers = _brokers;
         Dictionary<string, long> offsets = new(StringComparer.Ordinal);
         names.ForEach(name => offsets[name] = IsDeleting(name) ? long.MaxValue : HoldOf(name).Offset);
         return (name, image) => !image.Migration.IsFrozen && brokers.Behind(image, offsets[name]) is [_, ..] behind
-            ? $"Topic '{name}' was not created, because broker {string.Join(", ", behind)} may still serve a deleted "
+            ? $"Topic '{name}' was not {verb}, because broker {string.Join(", ", behind)} may still serve a deleted "
                 + "topic of this name. Try again when 'barnabas migration status' shows it as active, or stop it."
             : null;
     }

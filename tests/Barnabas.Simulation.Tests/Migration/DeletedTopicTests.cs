@@ -156,14 +156,57 @@ public sealed class DeletedTopicTests
     }
 
     [Fact]
-    public void A_rollback_is_refused_while_it_is_taken()
+    public void Its_successor_gets_no_partitions_until_a_returning_broker_has_seen_the_deletion()
+    {
+        Cluster.World.Links.Isolate(Cluster[2].Node);
+        Cluster.World.RunFor(Long);
+        Delete();
+        Assert.Equal([ErrorCode.None], Create(Topic));
+        Cluster.World.Links.HealAll();
+        CutOff(Ensemble);
+        Cluster.Await(() => !_rig.Quorum.Image.Brokers[new BrokerId(2)].Fenced);
+        CreatePartitionsRequest request = new();
+        request.Topics.Add(new() { Name = Topic, Count = 9, Assignments = null });
+
+        CreatePartitionsResponse response = _rig.Quorum.AskOnce<CreatePartitionsResponse>(request, 3)!;
+
+        Assert.Equal(ErrorCode.RequestTimedOut, (ErrorCode)response.Results[0].ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rollback_is_refused_while_it_is_taken(bool failsOver)
     {
         CutOff(Cluster[2].Node);
         Delete();
+        if (failsOver)
+        {
+            _rig.Quorum.Restart();
+            _rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        }
 
         _rig.Quorum.Ask(MigrationAction.Rollback);
 
         _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "broker 2: it has not confirmed the deletion");
+    }
+
+    [Fact]
+    public void An_old_leader_that_returns_after_a_rollback_stops_when_it_hears_of_the_successor()
+    {
+        Cluster.World.Links.Isolate(Cluster[2].Node);
+        Cluster.World.RunFor(Long);
+        Delete();
+        _rig.Quorum.Ask(MigrationAction.Rollback);
+        _rig.Quorum.WaitFor(MigrationPhases.RolledBack);
+        Cluster.World.RunFor(Long);
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [1]));
+
+        Cluster.World.Links.HealAll();
+        Cluster.World.RunFor(Long);
+
+        Assert.NotEqual(ErrorCode.None, Cluster.Produce(2));
+        Assert.Equal(ErrorCode.None, Cluster.Produce(1));
     }
 
     [Fact]
@@ -186,6 +229,19 @@ public sealed class DeletedTopicTests
         Delete();
 
         Cluster.Await(() => Cluster.Tree.Get(ZnodePaths.Topic(Topic)) is null);
+        _rig.Quorum.AssertSameMetadata();
+    }
+
+    [Fact]
+    public void A_new_controller_leaves_an_emptied_configuration_alone()
+    {
+        Cluster.Tree.Put("/config/topics/emptied", """{"version":1,"config":{}}""");
+        Cluster.Tree.Put("/config/topics/other", """{"version":1,"config":{"retention.ms":"1"}}""");
+
+        _rig.Quorum.Restart();
+
+        Cluster.Await(() => Cluster.Tree.Get("/config/topics/other") is null);
+        Assert.NotNull(Cluster.Tree.Get("/config/topics/emptied"));
         _rig.Quorum.AssertSameMetadata();
     }
 

@@ -55,6 +55,11 @@ internal sealed class CachedTopics(
             replicas.SetEarlierTopicAside(topic, current?.Id ?? Uuid.Zero);
         }
 
+        if (!request.IsKRaftController)
+        {
+            request.TopicStates.ForEach(topic => replicas.SuspendEarlierTopic(topic.TopicName, topic.TopicId));
+        }
+
         List<string> deleted = TopicCache.DeletedTopics(request, before);
         if (deleted.Count > 0)
         {

@@ -221,6 +221,13 @@ internal sealed class OrderedReplicas(
         }
     }
 
+    /// <summary>After a rollback no controller stops the replicas of a topic that the quorum has deleted.</summary>
+    public void SuspendEarlierTopic(string topic, Uuid current) => logs.ReplicasOf(topic)
+        .FindAll(partition => !current.IsZero
+            && orders.Given.GetValueOrDefault(partition.Id) is { IsFromKRaft: true, IsStopped: false } order
+            && order.TopicId != current)
+        .ForEach(partition => Suspend(partition.Id));
+
     /// <summary>The replica neither leads nor follows until its next order. Its files are kept.</summary>
     public void Suspend(TopicPartition id)
     {

@@ -7,6 +7,9 @@ namespace Barnabas.Metadata;
 public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
     : ControllerCommand<CreatePartitionsRequest, CreatePartitionsResponse>(request)
 {
+    /// <summary>Why a topic cannot get partitions yet; null if it can. Not forwarded.</summary>
+    public Func<string, MetadataImage, string?>? Postponement { get; set; }
+
     public override ErrorCode Error => ErrorOf(Response.Results, static topic => topic.ErrorCode);
 
     public override void Fail(ErrorCode error, string? message)
@@ -63,7 +66,7 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
         string? message = null) =>
         new() { Name = name, ErrorCode = (short)error, ErrorMessage = message };
 
-    private static void Add(ControllerStep step, CreatePartitionsRequest.CreatePartitionsTopic requested)
+    private void Add(ControllerStep step, CreatePartitionsRequest.CreatePartitionsTopic requested)
     {
         if (!step.Image.Topics.TryGet(requested.Name, out TopicImage? topic)
             || !topic.TryGetPartition(0, out PartitionImage? first))
@@ -105,6 +108,11 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
         List<PartitionImage> partitions = requested.Assignments is null
             ? NewPartitions.Place(step, additional, first.Replicas.Length)
             : FromAssignments(step, requested.Assignments, topic, additional, first.Replicas.Length);
+        if (!Request.ValidateOnly && Postponement?.Invoke(topic.Name, step.Image) is { } reason)
+        {
+            throw new ControllerException(ErrorCode.RequestTimedOut, reason);
+        }
+
         step.ChargeMutations(additional);
         for (int index = 0; index < partitions.Count; index++)
         {

@@ -154,9 +154,14 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
         }
     }
 
+    /// <summary>An earlier controller may have emptied it because it cannot be deleted.</summary>
+    private bool HasEmptyConfig(string topic) =>
+        tree.Find(ZnodePaths.TopicConfig(topic))?.Data is { } data
+        && data.AsSpan().SequenceEqual(ConfigZnode.Empty.Encode());
+
     /// <summary>Topics that the image lacks or has with another id, and what is left of deleted ones.</summary>
     private IEnumerable<string> ObsoleteTopics(MetadataImage image) => tree.Children(ZnodePaths.Topics)
-        .Union(tree.Children(ZnodePaths.TopicConfigs))
+        .Union(tree.Children(ZnodePaths.TopicConfigs).Where(name => !HasEmptyConfig(name)))
         .Union(tree.Children(ZnodePaths.DeleteTopics))
         .Where(name => !image.Topics.TryGet(name, out TopicImage? topic)
             || (tree.Find(ZnodePaths.Topic(name)) is { } node
