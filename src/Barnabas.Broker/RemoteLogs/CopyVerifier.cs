@@ -12,9 +12,19 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
 {
     private const int SegmentsPerRound = 200;
 
+    /// <summary>The time that a leader gets to upload the records of a marked segment again.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
     private readonly RemoteRetry _retry = new(context, "verify the uploads of", partition, errors: null);
+    private (Offset At, MonotonicTime Since)? _waiting;
 
     public string? Problem => _retry.Problem;
+
+    /// <summary>A leader whose local log starts after a marked segment never uploads its records again.</summary>
+    public string? MissingUpload => _waiting is { } waiting && context.Now - waiting.Since > Patience
+        ? $"the copy of offset {waiting.At} was marked for deletion and not uploaded again, so broker "
+            + $"{context.Cluster.Self} keeps its segments from there on. Let it lead until it has uploaded them"
+        : null;
 
     /// <param name="isCurrent">False once remote storage was turned off: the result is then outdated.</param>
     public void Run(PartitionLog log, RemoteLineage lineage, Func<bool> isCurrent)
@@ -37,7 +47,11 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
         }
 
         (Offset start, Offset from) = (log.Local.Start, log.Local.VerifiedEnd);
-        if (!lineage.CopiesAt(from).Any())
+        bool hasCopy = lineage.CopiesAt(from).Any();
+        _waiting = hasCopy || !AwaitsUpload(log, lineage.Segments, from) ? null
+            : _waiting?.At == from ? _waiting
+            : (from, context.Now);
+        if (!hasCopy)
         {
             _retry.End(null);
             return;
@@ -64,6 +78,10 @@ internal sealed class CopyVerifier(TieringContext context, RemoteWorkers workers
                 _retry.End((last?.End ?? from) < log.LogStartOffset ? null : problem);
             });
     }
+
+    private static bool AwaitsUpload(PartitionLog log, RemoteSegments segments, Offset offset) =>
+        log.Config.Tiering is { IsCopyDisabled: false } && offset < log.ActiveSegmentBase
+        && segments.At(offset).Any(segments.IsDiscarded);
 
     /// <summary>A copy of an offset that is in the store; null if the metadata have none.</summary>
     private RemoteSegment? Verify(RemoteLineage lineage, Offset offset) =>

@@ -189,6 +189,8 @@ public sealed class TieredStorage
             ? new("missing segments", $"{partition.Id}: {verifier.Problem}", partition.Id.Topic, StoreWatch.Interval)
         : _leaders.FirstOrDefault(static pair => pair.Value.Hidden.Hole is not null) is ({ } led, var leader)
             ? new("missing segments", $"{led.Id}: {leader.Hidden.Hole}", led.Id.Topic, StoreWatch.Interval)
+        : _verifiers.FirstOrDefault(static pair => pair.Value.MissingUpload is not null) is ({ } kept, var waiting)
+            ? new("missing uploads", $"{kept.Id}: {waiting.MissingUpload}", kept.Id.Topic, StoreWatch.Interval)
         : null;
 
     private RemoteLogFigures FiguresOf(Leader leader)

@@ -231,6 +231,38 @@ public sealed class RemoteRetentionTests
     }
 
     [Fact]
+    public void A_replica_whose_marked_segments_the_leader_cannot_upload_again_is_reported_until_it_leads()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
+        rig.Produce(7);
+        rig.Await(() => rig.Log(2).Local.VerifiedEnd.Value == 6);
+        string[] uploaded = [.. rig.Objects.Where(static key => key.EndsWith(".log", StringComparison.Ordinal))];
+        rig.FailOver();
+        rig.Alter("local.retention.ms=1");
+        rig.AwaitTiered();
+        Array.ForEach(uploaded, key => rig.Bucket.Contents[$"clusters/discarded/{key[^26..^4]}"] = []);
+        rig.Nodes.Run(2);
+        rig.Pass(100);
+        Assert.Empty(Reasons());
+
+        rig.Pass(45);
+        Assert.Equal(0, rig.Log(2).Local.Start.Value);
+        var reason = Assert.Single(Reasons());
+        Assert.Equal("missing uploads", reason.Text);
+        Assert.Contains("offset 0 was marked for deletion and not uploaded again, so broker 2 keeps", reason.Detail);
+
+        rig.FailOver();
+        rig.AwaitTiered();
+        rig.Pass(10);
+        Assert.Empty(Reasons());
+        Assert.Equal(TieredRig.Range(0, 7), rig.ReadAll());
+
+        IEnumerable<DescribeClusterResponse.Reason> Reasons() =>
+            rig.Nodes.Ask<DescribeClusterResponse>(2, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
+                .Where(static found => found.Code == ReasonCodes.RemoteStoreFailing);
+    }
+
+    [Fact]
     public void A_broker_that_learns_late_that_tiering_was_off_keeps_what_was_tiered_since()
     {
         TieredRig rig = new();
