@@ -15,6 +15,9 @@ internal sealed class ClusterBackup
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(5);
 
+    /// <summary>Retention causes at most one save of a partition in this time.</summary>
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(5);
+
     private readonly TieringContext _context;
     private readonly LocalTopics _topics;
     private readonly RemoteMetadataTopic _remote;
@@ -209,7 +212,7 @@ internal sealed class ClusterBackup
                 _led.Remove(led.Id);
             }
         }
-        else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.IsUrgent))
+        else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.IsUrgent(_context.Now)))
         {
             if (state is not null)
             {
@@ -302,8 +305,9 @@ internal sealed class ClusterBackup
         public string CompleteManifest { get; set; } = "";
 
         /// <summary>Its last save may be in another store, or names remote segments that are being deleted.</summary>
-        public bool IsUrgent => Job is { IsRunning: false, Problem: null }
-            && (MayHaveUsedOtherStore || (WasTiered && Partition.Log.Config.Tiering is null));
+        public bool IsUrgent(MonotonicTime now) => Job is { IsRunning: false, Problem: null }
+            && (MayHaveUsedOtherStore || (WasTiered && Partition.Log.Config.Tiering is null)
+                || (now - Job.CompleteAt >= ExpiryInterval && Backup.FirstRemoteEnd <= Partition.Log.LogStartOffset));
     }
 
     private sealed class Job(string subject, TimeSpan interval, MonotonicTime created)

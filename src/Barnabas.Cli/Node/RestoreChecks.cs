@@ -258,6 +258,7 @@ internal sealed class RestoreChecks
             && (nowMs - lastMs > topic.Retention?.TotalMilliseconds
                 || (topic.RetentionBytes is not null && log.Saved.Remote.Count > 0))
                 ? null
-                : $"{log.Partition} has lost {log.ExpiredSegments} remote segments that have not expired";
+                : $"{log.Partition} has lost {log.ExpiredSegments} remote segments at its start, unless retention "
+                    + "or delete-records removed them after it was last saved";
     }
 }

@@ -45,6 +45,9 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>The name of the manifest that the last complete call has left; empty before that.</summary>
     public string CompleteManifest { get; private set; } = "";
 
+    /// <summary>Where the first remote segment of the published manifest ends; null if there is none.</summary>
+    public Offset? FirstRemoteEnd => _published?.Remote is [var first, ..] ? first.End : null;
+
     /// <summary>The next call reads it again, and so names no chunk that is only in another store.</summary>
     public void ForgetManifest() => _published = null;
 

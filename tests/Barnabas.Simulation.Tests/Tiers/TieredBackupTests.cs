@@ -53,6 +53,40 @@ public sealed class TieredBackupTests
         Assert.Contains("below offset 9 that __remote_log_metadata has", Assert.Single(Delays(rig.Nodes, rig.Leader)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_partition_is_saved_soon_after_its_start_has_passed_a_saved_segment(bool bySize)
+    {
+        TieredRig rig = new(Backup + "3600000");
+        rig.Produce(9);
+        rig.AwaitTiered();
+        rig.FailOver();
+        rig.Nodes.Run(2);
+        rig.Await(() => rig.State.Isr.Length == 2 && Manifest(rig) is { Remote.Count: 3 });
+        DeleteRecords(rig, rig.Leader, "t", 0, 2);
+        rig.Pass(10);
+        Assert.Equal(0, Manifest(rig)!.Start.Value);
+
+        if (bySize)
+        {
+            rig.Alter($"retention.bytes={6 * 77}");
+        }
+        else
+        {
+            DeleteRecords(rig, rig.Leader, "t", 0, 3);
+        }
+
+        rig.Pass(2);
+        Assert.Equal((3, 2), (Manifest(rig)!.Start.Value, Manifest(rig)!.Remote.Count));
+
+        DeleteRecords(rig, rig.Leader, "t", 0, 6);
+        rig.Pass(1);
+        Assert.Equal(2, Manifest(rig)!.Remote.Count);
+        rig.Pass(5);
+        Assert.Single(Manifest(rig)!.Remote);
+    }
+
     [Fact]
     public void A_backup_that_cannot_begin_without_the_metadata_topic_is_reported()
     {
