@@ -32,6 +32,9 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     private MetadataImage _image = MetadataImage.Empty;
     private BrokerProgress _brokers = BrokerProgress.Unknown;
 
+    /// <summary>The offset of the last image that was sent to the brokers.</summary>
+    private long _sent = -1;
+
     /// <summary>For all other names: any may have been deleted before this term, or before the copy.</summary>
     private Hold _earlier = Hold.BeforeCopy;
 
@@ -50,6 +53,7 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     public void Advance(MetadataImage image, DualWriter? writer)
     {
         _image = image;
+        _sent = Math.Max(_sent, writer?.Written?.Offset ?? -1);
         if (_earlier == Hold.BeforeCopy && image.Migration.State == ZkMigrationState.Migration)
         {
             _earlier = new Hold(image.Offset, mailbox.Now + WaitMax);
@@ -73,16 +77,24 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     }
 
     /// <summary>Calls back with true when the command must be submitted, and with false if the term is over.</summary>
+    /// <remarks>
+    /// A request without a timeout asks not to wait for the brokers. As in Apache Kafka it is carried out, but only
+    /// after they have had some time to confirm the deletion.
+    /// </remarks>
     public void Admit(CreateTopicsCommand creation, Action<bool> then)
     {
-        List<string> names = ((CreateTopicsRequest)creation.Message).Topics.ConvertAll(static topic => topic.Name);
+        var request = (CreateTopicsRequest)creation.Message;
+        List<string> names = request.Topics.ConvertAll(static topic => topic.Name);
+        long waived = request.TimeoutMs > 0 ? -1 : _sent;
         Wait(
-            () => names.Exists(name => IsDeleting(name) || (!_image.Topics.TryGet(name, out _) && IsAwaited(name))),
+            () => names.Exists(name => IsDeleting(name) || (!_image.Topics.TryGet(name, out _) && MustWait(name))),
             isActive =>
             {
-                creation.Postponement = PostponementOf(names, "created");
+                creation.Postponement = PostponementOf(names, "created", waived);
                 then(isActive);
             });
+
+        bool MustWait(string name) => HoldOf(name).Offset <= waived ? IsBehind(HoldOf(name)) : IsAwaited(name);
     }
 
     /// <summary>A broker that was away when the name was used again may still lead its further partitions.</summary>
@@ -93,7 +105,7 @@ internal sealed class TopicNameGate(IMailbox mailbox)
             () => names.Exists(IsAwaited),
             isActive =>
             {
-                extension.Postponement = PostponementOf(names, "extended");
+                extension.Postponement = PostponementOf(names, "extended", waived: -1);
                 then(isActive);
             });
     }
@@ -150,12 +162,14 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     private Hold HoldOf(string name) => _deleted.GetValueOrDefault(name) ?? _earlier;
 
     /// <summary>It takes the controller's image, in which a broker may be unfenced that is still fenced here.</summary>
-    private Func<string, MetadataImage, string?> PostponementOf(List<string> names, string verb)
+    /// <param name="waived">Deletions up to this offset need no confirmation.</param>
+    private Func<string, MetadataImage, string?> PostponementOf(List<string> names, string verb, long waived)
     {
         BrokerProgress brokers = _brokers;
         Dictionary<string, long> offsets = new(StringComparer.Ordinal);
         names.ForEach(name => offsets[name] = IsDeleting(name) ? long.MaxValue : HoldOf(name).Offset);
-        return (name, image) => !image.Migration.IsFrozen && brokers.Behind(image, offsets[name]) is [_, ..] behind
+        return (name, image) => !image.Migration.IsFrozen && offsets[name] > waived
+            && brokers.Behind(image, offsets[name]) is [_, ..] behind
             ? $"Topic '{name}' was not {verb}, because broker {string.Join(", ", behind)} may still serve a deleted "
                 + "topic of this name. Try again when 'barnabas migration status' shows it as active, or stop it."
             : null;

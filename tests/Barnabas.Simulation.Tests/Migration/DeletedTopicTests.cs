@@ -62,6 +62,20 @@ public sealed class DeletedTopicTests
         Assert.True(Cluster.Offset(2, -1) <= 0);
     }
 
+    [Theory]
+    [InlineData(true, ErrorCode.BrokerNotAvailable)]
+    [InlineData(false, ErrorCode.None)]
+    public void Without_a_timeout_it_is_free_once_the_deletion_was_sent(bool isEnsembleAway, ErrorCode expected)
+    {
+        CutOff(isEnsembleAway ? Ensemble : Cluster[2].Node);
+        Delete();
+        CreateTopicsRequest request = MigrationRig.NewTopic(Topic);
+        request.TimeoutMs = 0;
+
+        Assert.Equal((short)expected, _rig.Quorum.AskOnce<CreateTopicsResponse>(request, 7)!.Topics[0].ErrorCode);
+        Assert.Equal(expected == ErrorCode.None, _rig.Quorum.Image.Topics.TryGet(Topic, out _));
+    }
+
     [Fact]
     public void The_old_leader_stops_although_a_new_controller_knows_nothing_of_the_topic()
     {
@@ -165,7 +179,7 @@ public sealed class DeletedTopicTests
         Cluster.World.Links.HealAll();
         CutOff(Ensemble);
         Cluster.Await(() => !_rig.Quorum.Image.Brokers[new BrokerId(2)].Fenced);
-        CreatePartitionsRequest request = new();
+        CreatePartitionsRequest request = new() { TimeoutMs = 5000 };
         request.Topics.Add(new() { Name = Topic, Count = 9, Assignments = null });
 
         CreatePartitionsResponse response = _rig.Quorum.AskOnce<CreatePartitionsResponse>(request, 3)!;

@@ -110,7 +110,7 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
             : FromAssignments(step, requested.Assignments, topic, additional, first.Replicas.Length);
         if (!Request.ValidateOnly && Postponement?.Invoke(topic.Name, step.Image) is { } reason)
         {
-            throw new ControllerException(ErrorCode.RequestTimedOut, reason);
+            throw ControllerException.Postponed(Request.TimeoutMs, reason);
         }
 
         step.ChargeMutations(additional);

@@ -86,7 +86,7 @@ public sealed class CreateTopicsCommand(CreateTopicsRequest request)
             : FromCounts(step, topic);
         if (!Request.ValidateOnly && Postponement?.Invoke(topic.Name, step.Image) is { } reason)
         {
-            throw new ControllerException(ErrorCode.RequestTimedOut, reason);
+            throw ControllerException.Postponed(Request.TimeoutMs, reason);
         }
 
         step.ChargeMutations(partitions.Count);
