@@ -258,6 +258,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         {
             ControllerEpoch = writer.ControllerEpoch,
         };
+        Names.OnCopying(omitsTopics: contents.TopicsToDelete.Count > 0);
         context.Submit(copy, () =>
         {
             if (_isOver)

@@ -38,16 +38,24 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     /// <summary>For all other names: any may have been deleted before this term, or before the copy.</summary>
     private Hold _earlier = Hold.BeforeCopy;
 
+    /// <summary>True if this term has made the copy, and all deletions since then have a hold of their own.</summary>
+    private bool _knowsAllDeletions;
+
     /// <summary>Why the brokers must not get the controller back: it would not know of these deletions.</summary>
     public List<Finding> Obstacles()
     {
         long offset = _deleted.Values.Select(static hold => hold.Offset)
-            .Append(_earlier == Hold.BeforeCopy ? -1 : _earlier.Offset)
+            .Append(_knowsAllDeletions || _earlier == Hold.BeforeCopy ? -1 : _earlier.Offset)
             .Max();
         return _brokers.Behind(_image, offset).ConvertAll(static broker => new Finding(
             $"broker {broker}",
-            "it has not confirmed the deletion of a topic, or this controller's topics; wait for it, or stop it"));
+            "it has not confirmed the deletion of a topic, or this controller's topics. If it hangs, stop it. If the "
+                + "controller cannot connect or log in to it, correct that, or roll back without the quorum"));
     }
+
+    /// <summary>To be called before the copy is submitted.</summary>
+    /// <param name="omitsTopics">True if it ends deletions that the brokers may not have confirmed.</param>
+    public void OnCopying(bool omitsTopics) => _knowsAllDeletions = !omitsTopics;
 
     /// <param name="image">The latest that is committed.</param>
     public void Advance(MetadataImage image, DualWriter? writer)
@@ -141,7 +149,7 @@ internal sealed class TopicNameGate(IMailbox mailbox)
         if (_deleted.Count > NamesMax)
         {
             _deleted.Clear();
-            _earlier = hold;
+            (_earlier, _knowsAllDeletions) = (hold, false);
         }
 
         Wait(() => deleted.Count > 0 && mailbox.Now < hold.Deadline && IsBehind(hold), _ => then());
