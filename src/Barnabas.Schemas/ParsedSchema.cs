@@ -84,7 +84,7 @@ public abstract class ParsedSchema
         }
         else
         {
-            comparison.Report($"the reader is a {Format} schema, the writer a {writer.Format} schema");
+            comparison.Report($"the reader's format is {Format}, the writer's {writer.Format}");
         }
 
         return comparison.Problems;

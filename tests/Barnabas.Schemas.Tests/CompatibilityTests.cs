@@ -40,7 +40,22 @@ public class CompatibilityTests
         AvroFormat,
         Record + "{'name':'a','type':'int'},{'name':'b','type':'long','aliases':['a']}]}",
         Record + "{'name':'a','type':'int'}]}",
-        "no default")]
+        "ambiguous")]
+    [InlineData(
+        AvroFormat,
+        Record + "{'name':'a','type':'int'},{'name':'b','type':'string','aliases':['a'],'default':''}]}",
+        Record + "{'name':'a','type':'int'}]}",
+        "ambiguous")]
+    [InlineData(
+        AvroFormat,
+        "[" + Time + "'timestamp-millis'},{'type':'int','logicalType':'date'},'null']",
+        "[" + Time + "'timestamp-millis'},{'type':'int','logicalType':'date'}]",
+        null)]
+    [InlineData(
+        AvroFormat,
+        "['string'," + Amount + "'precision':9,'scale':4}]",
+        "['string'," + Amount + "'precision':9,'scale':2}]",
+        "scale 4")]
     [InlineData(
         AvroFormat,
         Record + "{'name':'b','type':'int','aliases':['a']},{'name':'c','type':'int','aliases':['a']}]}",

@@ -37,7 +37,10 @@ internal sealed class AvroCompatibility(Comparison comparison)
             : IsPromotion(writer.Kind, reader.Kind);
     }
 
-    /// <summary>A reader picks its branch by the name alone, so another branch that would fit does not help.</summary>
+    /// <summary>
+    /// A reader picks its branch by the name alone, and the writer's own type before a promotion, so another branch
+    /// that would fit does not help.
+    /// </summary>
     private void CheckBranch(AvroType union, AvroType writer)
     {
         List<AvroType> matching = union.Children.FindAll(branch => Matches(branch, writer));
@@ -47,7 +50,7 @@ internal sealed class AvroCompatibility(Comparison comparison)
             return;
         }
 
-        Check("", matching.Find(branch => branch.FullName == writer.FullName) ?? matching[0], writer);
+        Check("", matching.Find(branch => branch.ToString() == writer.ToString()) ?? matching[0], writer);
     }
 
     /// <summary>Libraries give the writer's number the reader's scale or unit, without converting it.</summary>
@@ -91,7 +94,7 @@ internal sealed class AvroCompatibility(Comparison comparison)
                 HashSet<string> taken = [];
                 foreach (AvroType.Field field in reader.FieldList)
                 {
-                    CheckField(field, reader, writer, taken);
+                    CheckField(field, writer, taken);
                 }
 
                 break;
@@ -99,14 +102,10 @@ internal sealed class AvroCompatibility(Comparison comparison)
     }
 
     /// <param name="taken">The writer's fields that other fields read. Libraries read each only once.</param>
-    private void CheckField(AvroType.Field field, AvroType reader, AvroType writer, HashSet<string> taken)
+    private void CheckField(AvroType.Field field, AvroType writer, HashSet<string> taken)
     {
         comparison.Budget.Spend((field.Aliases.Count + 1L) * WorkBudget.NodeSteps);
-        string[] names =
-        [
-            .. field.Aliases.Where(alias => !reader.Fields.ContainsKey(alias)).Append(field.Name).Distinct()
-                .Where(writer.Fields.ContainsKey),
-        ];
+        string[] names = [.. field.Aliases.Append(field.Name).Distinct().Where(writer.Fields.ContainsKey)];
         if (names.Length > 1 || !Array.TrueForAll(names, taken.Add))
         {
             comparison.Report($"the aliases of the reader's field {field.Name} are ambiguous for the writer's fields");
