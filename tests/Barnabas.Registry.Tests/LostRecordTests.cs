@@ -148,6 +148,46 @@ public class LostRecordTests
     }
 
     [Fact]
+    public void A_broker_that_missed_a_tombstone_follows_the_repaired_leader()
+    {
+        Produce(Key, Value);
+        Produce(Key.Replace("old", "kept"), Value.Replace("old", "kept").Replace("'id':1", "'id':2"));
+        List<long> lost = [End()];
+        Produce(Key, null);
+        Produce(Key.Replace("old", "last"), Value.Replace("old", "last").Replace("'id':1", "'id':3"));
+        Restart(lost, away: true);
+        SimulatedRegistry late = StartLate();
+        Assert.Equal("['kept','last','old']", late.Call("GET /subjects").Text());
+
+        Restart(lost, away: false);
+        Assert.Equal(200, late.Register("new", 9).Status);
+        Assert.Equal("['kept','last','new']", late.Call("GET /subjects").Text());
+    }
+
+    [Fact]
+    public void A_broker_that_was_away_does_not_keep_what_was_deleted_meanwhile()
+    {
+        Produce(Key, Value);
+        SimulatedRegistry away = StartLate();
+        Assert.Equal(200, away.Register("a", 1).Status);
+        IncrementalAlterConfigsRequest compact = new();
+        compact.Resources.Add(new() { ResourceType = 2, ResourceName = "_schemas" });
+        compact.Resources[0].Configs.Add(new() { Name = "min.compaction.lag.ms", Value = "0" });
+        Assert.Equal(0, Leader.Send<IncrementalAlterConfigsResponse>(compact).Responses[0].ErrorCode);
+        _world.Links.Isolate(away.Machine);
+        Produce(Key, null);
+        for (int i = 0; i < 15; i++)
+        {
+            Produce("{'keytype':'NOOP','magic':0}", null);
+        }
+
+        _world.Links.HealAll();
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal("['a']", away.Call("GET /subjects").Text());
+        Assert.Equal((200, 200), (away.Register("b", 2).Status, _nodes[1].Register("c", 3).Status));
+    }
+
+    [Fact]
     public void A_tombstone_with_other_key_bytes_blocks_no_broker()
     {
         Produce("{'subject':'old','version':1,'magic':1,'keytype':'SCHEMA'}", Value);

@@ -13,6 +13,9 @@ internal sealed class TopicDigest
 {
     /// <summary>By the hash of the key, which takes less memory than the key.</summary>
     private readonly Dictionary<UInt128, (ulong Term, long Offset)> _terms = [];
+
+    /// <summary>The offset of each key's last tombstone, until <see cref="ForgetTombstones"/>.</summary>
+    private Dictionary<UInt128, long>? _tombstones = [];
     private ulong _sum;
     private bool _differs;
     private bool _isConfirmed;
@@ -36,6 +39,10 @@ internal sealed class TopicDigest
         {
             _terms[key] = (term, offset);
         }
+        else if (_tombstones is not null)
+        {
+            _tombstones[key] = offset;
+        }
     }
 
     /// <summary>What the checksum would be after these records.</summary>
@@ -58,9 +65,11 @@ internal sealed class TopicDigest
     /// <summary>False if another program has written since the last marker, or there is none.</summary>
     public bool IsComparable(long end) => end == _comparableEnd;
 
-    /// <summary>True if the other has an older value of one of these keys, or none.</summary>
-    public bool HasValueMissingIn(TopicDigest other) =>
-        _terms.Any(own => !other._terms.TryGetValue(own.Key, out var found) || found.Offset < own.Value.Offset);
+    /// <summary>True if the other has an older record of one of these keys, or none.</summary>
+    public bool HasValueMissingIn(TopicDigest other) => _terms.Any(own => other.OffsetOf(own.Key) < own.Value.Offset);
+
+    /// <summary>Only a copy that is not yet published needs them.</summary>
+    public void ForgetTombstones() => _tombstones = null;
 
     /// <summary>From now on only <see cref="Mark"/> ends the difference.</summary>
     public void Confirm() => _isConfirmed = true;
@@ -84,4 +93,8 @@ internal sealed class TopicDigest
         SHA256.HashData(key, hash);
         return BinaryPrimitives.ReadUInt128LittleEndian(hash);
     }
+
+    private long OffsetOf(UInt128 key) => _terms.TryGetValue(key, out (ulong Term, long Offset) found)
+        ? found.Offset
+        : _tombstones?.GetValueOrDefault(key, -1) ?? -1;
 }

@@ -31,8 +31,8 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     /// <summary>The last leader that has reported no gap in its log.</summary>
     private (Uuid TopicId, LeaderEpoch Epoch) _withoutGap;
 
-    /// <summary>The last leader that has reported no gap, but lacks records of <see cref="Copy"/>.</summary>
-    private (Uuid TopicId, LeaderEpoch Epoch) _incomplete;
+    /// <summary>The last leader that has reported no gap, but lacked records of <see cref="Copy"/> there.</summary>
+    private (Uuid TopicId, LeaderEpoch Epoch, long End) _incomplete;
     private long _roundBeganAt;
     private long _currentAsOf = Never;
 
@@ -79,11 +79,11 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
             return;
         }
 
-        if (_incomplete == (image.Id, partition.LeaderEpoch))
+        if (_incomplete == (image.Id, partition.LeaderEpoch, _published.NextOffset))
         {
             done(new TopicProblem(
                 $"records are missing from {topic.Name} on its leader, broker {partition.Leader}, or as this broker "
-                + $"has read it. {SchemasTopic.LossRemedy}",
+                + $"has read it. If that leader is complete, restart this broker. {SchemasTopic.LossRemedy}",
                 RegistryError.Store));
             return;
         }
@@ -151,6 +151,12 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         TimeSpan absence = cluster.Mailbox.Now - _readAt;
         bool mayMissTombstones = absence > AbsenceMin && absence > topic.Settings.DeleteRetention / 2;
+        if (mayMissTombstones)
+        {
+            // The published copy may have deleted records, so the next one is not compared with it.
+            _withoutGap = default;
+        }
+
         bool verifies =
             _withoutGap == (topicId, partition.LeaderEpoch) && _reading?.FirstEpoch != partition.LeaderEpoch;
         if (problem is not null)
@@ -207,8 +213,8 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
     {
         if (_withoutGap == (copy.TopicId, epoch) && LacksPublishedRecords(copy))
         {
-            // Otherwise a tombstone in between may explain it, and both are compared again.
-            _incomplete = copy.NextOffset == _published.NextOffset ? _withoutGap : default;
+            // Compaction for a later record may explain it, so both are compared again when the published one grows.
+            _incomplete = (copy.TopicId, epoch, _published.NextOffset);
             _withoutGap = default;
             RepeatRound(_published);
             return;
@@ -317,6 +323,7 @@ internal sealed class TopicReader(ClusterGateway cluster, SchemasTopic topic, Ac
         }
 
         copy.State.ReserveIdsOf(former.State);
+        copy.State.Digest.ForgetTombstones();
         (_published, _isLossReported) = (copy, false);
     }
 
