@@ -19,6 +19,8 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     private readonly ICoordinatorTopics _topics;
     private readonly IShareStatePersister _shareState;
     private readonly CoordinatorDrivers<GroupShard> _drivers;
+    private readonly DroppedOffsets[] _dropped;
+    private readonly TimeProvider _time;
 
     /// <summary>A coordinator on a single mailbox.</summary>
     public GroupCoordinator(
@@ -55,12 +57,15 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _log = log;
         _topics = topics;
         _shareState = shareState;
+        _time = time;
+        _dropped = [.. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(static _ => new DroppedOffsets())];
         _drivers = new(mailboxes.Select(mailbox =>
         {
             var settings = new CoordinatorSettings<GroupShard>(
                 "__consumer_offsets",
                 log,
-                context => new GroupShard(context, options, topics, entropy, Counters, events),
+                context => new GroupShard(
+                    context, options, topics, entropy, Counters, events, _dropped[context.Partition]),
                 options.Codecs,
                 options.OffsetsCommitTimeout,
                 RuntimeCounters,
@@ -102,8 +107,14 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     public void OnLeadershipGained(int partition, LeaderEpoch epoch) =>
         _drivers.Of(partition).OnLeadershipGained(partition, epoch);
 
-    public void OnLeadershipLost(int partition, LeaderEpoch epoch) =>
+    public void OnLeadershipLost(int partition, LeaderEpoch epoch)
+    {
         _drivers.Of(partition).OnLeadershipLost(partition, epoch);
+        if (!_options.StoresTopicIds)
+        {
+            _drivers.Of(partition).Submit(new LeadershipLostItem(_dropped[partition]));
+        }
+    }
 
     public void OnDeleted() => _drivers.OnDeleted();
 
@@ -124,7 +135,9 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     {
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
-            _drivers.Submit(new DropTopicsCall(i, topics));
+            DroppedOffsets dropped = _dropped[i];
+            _drivers.Submit(new DropTopicsCall(
+                i, topics, _options.StoresTopicIds ? null : () => dropped.Postpone(topics, _time.UnixMilliseconds)));
         }
     }
 
@@ -241,5 +254,10 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         var response = new TResponse();
         new DescribeEpochGroupsCall<TResponse, TDescribed>(
             _drivers, PartitionCount, groupIds, response, entries(response), describe, failed, replyTo).Submit();
+    }
+
+    private sealed class LeadershipLostItem(DroppedOffsets dropped) : WorkItem
+    {
+        public override void Run() => dropped.OnLeadershipLost();
     }
 }

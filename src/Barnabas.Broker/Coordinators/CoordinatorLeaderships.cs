@@ -1,4 +1,5 @@
 using Barnabas.Coordination;
+using Barnabas.Kernel;
 using Barnabas.Replication;
 
 namespace Barnabas.Broker;
@@ -11,6 +12,9 @@ internal sealed class CoordinatorLeaderships(LocalTopics topics)
 {
     private readonly Dictionary<string, ICoordinatorPartitions> _coordinators = new(StringComparer.Ordinal);
     private readonly Dictionary<Partition, CoordinatorPartitionWatch> _watches = [];
+
+    /// <summary>The id of each topic when this broker last began to lead one of its partitions.</summary>
+    private readonly Dictionary<string, Uuid> _ids = new(StringComparer.Ordinal);
 
     /// <summary>Adds a new coordinator, and informs it about the partitions that this broker leads already.</summary>
     public void Add(string topicName, ICoordinatorPartitions coordinator)
@@ -49,7 +53,11 @@ internal sealed class CoordinatorLeaderships(LocalTopics topics)
         }
     }
 
-    public void OnDeleted(string topicName) => _coordinators.GetValueOrDefault(topicName)?.OnDeleted();
+    public void OnDeleted(string topicName)
+    {
+        _ids.Remove(topicName);
+        _coordinators.GetValueOrDefault(topicName)?.OnDeleted();
+    }
 
     /// <summary>Only after the metadata without the topics were published.</summary>
     public void OnTopicsDeleted()
@@ -71,6 +79,13 @@ internal sealed class CoordinatorLeaderships(LocalTopics topics)
         {
             if (!_watches.TryGetValue(partition, out CoordinatorPartitionWatch? watch))
             {
+                // In ZooKeeper mode only the id shows that epochs and offsets start over.
+                if (_ids.TryGetValue(partition.Id.Topic, out Uuid known) && known != partition.TopicId)
+                {
+                    OnDeleted(partition.Id.Topic);
+                }
+
+                _ids[partition.Id.Topic] = partition.TopicId;
                 watch = new CoordinatorPartitionWatch(partition, coordinator);
                 _watches.Add(partition, watch);
                 partition.Add(watch);

@@ -5,17 +5,22 @@ namespace Barnabas.Coordination;
 /// <summary>
 /// Removes deleted topics from the offsets and share groups of one partition. If this fails, readers ignore them.
 /// </summary>
-internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics)
+/// <param name="whileLoading">Called instead if the partition is being loaded.</param>
+internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics, Action? whileLoading)
     : CoordinatorCall<GroupShard>(partition)
 {
     public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
     {
-        List<CoordinatorRecord> records = shard.Expiry.DropTopics(topics);
+        List<CoordinatorRecord> records = shard.DropOffsets(topics, now);
         shard.Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
         return CoordinatorResult.Write(records);
     }
 
     public override void Refuse(ErrorCode error)
     {
+        if (error == ErrorCode.CoordinatorLoadInProgress)
+        {
+            whileLoading?.Invoke();
+        }
     }
 }

@@ -7,6 +7,8 @@ namespace Barnabas.Coordination;
 /// <summary>One partition of <c>__consumer_offsets</c>: groups of all kinds, and their committed offsets.</summary>
 internal sealed class GroupShard : ICoordinatorShard
 {
+    private static readonly TimeSpan DropRetryInterval = TimeSpan.FromSeconds(5);
+
     private readonly GroupCoordinatorOptions _options;
     private readonly CoordinatorTimers _timers;
     private readonly GroupCounters _counters;
@@ -18,6 +20,8 @@ internal sealed class GroupShard : ICoordinatorShard
     private readonly SubscribedTopics _subscribed;
     private readonly ExpiryTimer _expiry;
     private readonly OffsetReplay _offsetReplay;
+    private readonly DroppedOffsets _dropped;
+    private readonly DropTimer _drop;
 
     public GroupShard(
         CoordinatorShardContext context,
@@ -25,7 +29,8 @@ internal sealed class GroupShard : ICoordinatorShard
         ICoordinatorTopics topics,
         IEntropy entropy,
         GroupCounters total,
-        ICoordinatorEvents events)
+        ICoordinatorEvents events,
+        DroppedOffsets? dropped = null)
     {
         _options = options;
         _timers = context.Timers;
@@ -40,6 +45,8 @@ internal sealed class GroupShard : ICoordinatorShard
         LastRebalances last = new(_groups, options.Rebalanced);
         var rebalances = new Rebalances(_groups, options, _timers, last, counters, events);
         _expiry = new ExpiryTimer(this);
+        _dropped = dropped ?? new DroppedOffsets();
+        _drop = new DropTimer(this);
         _subscribed = new SubscribedTopics(topics);
         var epochs = new GroupEpochs(_subscribed, last, counters, events);
         Kinds = new GroupKinds(
@@ -49,7 +56,7 @@ internal sealed class GroupShard : ICoordinatorShard
         Memberships = new GroupMemberships(_groups, rebalances, Kinds.Consumers.ClassicRequests);
         Commits = new OffsetCommits(_groups, _offsets, _transactional, rebalances, options, counters);
         TransactionalCommits = new TransactionalCommits(_groups, options, counters);
-        Fetches = new OffsetFetches(_groups, _offsets, _transactional, topics);
+        Fetches = new OffsetFetches(_groups, _offsets, _transactional, _dropped, topics);
         Expiry = new OffsetExpiry(_groups, _offsets, _transactional, options, counters);
         Queries = new GroupQueries(_groups, _offsets, _transactional, last, counters);
     }
@@ -140,6 +147,14 @@ internal sealed class GroupShard : ICoordinatorShard
         Kinds.Consumers.OnTopicsChanged();
     }
 
+    /// <summary>Returns the tombstones. Offsets without a topic id are hidden until theirs are written.</summary>
+    public List<CoordinatorRecord> DropOffsets(IReadOnlyList<DeletedTopic> topics, CoordinatorTime now)
+    {
+        _dropped.Add(topics, _offsets, _transactional);
+        ArmDrop(now.Monotonic + DropRetryInterval);
+        return Expiry.DropTopics(topics);
+    }
+
     public void OnReplayed()
     {
         _offsetReplay.Trim();
@@ -159,11 +174,14 @@ internal sealed class GroupShard : ICoordinatorShard
         }
 
         ArmExpiry(now);
+        _dropped.OnLoaded(_offsets, _transactional);
+        ArmDrop(now.Monotonic);
     }
 
     public void OnUnloaded(ErrorCode error)
     {
         _timers.Disarm(_expiry);
+        _timers.Disarm(_drop);
         Kinds.OnUnloaded(error);
         foreach (Group group in _groups.Sorted())
         {
@@ -188,6 +206,24 @@ internal sealed class GroupShard : ICoordinatorShard
 
     private void ArmExpiry(CoordinatorTime now) =>
         _timers.Arm(_expiry, now.Monotonic + _options.OffsetsRetentionCheckInterval);
+
+    private void ArmDrop(MonotonicTime deadline)
+    {
+        if (!_dropped.IsEmpty && !_drop.IsArmed)
+        {
+            _timers.Arm(_drop, deadline);
+        }
+    }
+
+    private sealed class DropTimer(GroupShard shard) : CoordinatorTimer
+    {
+        public override CoordinatorResult Expire(CoordinatorTime now)
+        {
+            List<CoordinatorRecord> records = shard._dropped.Tombstones(shard._offsets, shard._transactional);
+            shard.ArmDrop(now.Monotonic + DropRetryInterval);
+            return CoordinatorResult.Write(records);
+        }
+    }
 
     private sealed class ExpiryTimer(GroupShard shard) : CoordinatorTimer
     {

@@ -8,7 +8,11 @@ namespace Barnabas.Coordination;
 /// offset that belongs to an earlier topic of the same name is ignored.
 /// </summary>
 internal sealed class OffsetFetches(
-    GroupDirectory groups, OffsetStore offsets, TransactionalOffsets transactional, ICoordinatorTopics topics)
+    GroupDirectory groups,
+    OffsetStore offsets,
+    TransactionalOffsets transactional,
+    DroppedOffsets dropped,
+    ICoordinatorTopics topics)
 {
     private const long NoOffset = -1;
 
@@ -53,7 +57,9 @@ internal sealed class OffsetFetches(
                 CommittedOffset? committed = exists
                     ? offsets.Find(request.GroupId, topic.Name, partition, epoch)
                     : null;
-                if (committed is { } found && !IsSameTopic(found.TopicId, topicResult.TopicId))
+                if (committed is { } found
+                    && (!IsSameTopic(found.TopicId, topicResult.TopicId)
+                        || dropped.Contains(request.GroupId, topic.Name, partition, found)))
                 {
                     committed = null;
                 }
@@ -77,7 +83,8 @@ internal sealed class OffsetFetches(
                 topicResult = NewTopic(topic, IdOf(topic));
             }
 
-            if (!IsSameTopic(committed.TopicId, topicResult.TopicId))
+            if (!IsSameTopic(committed.TopicId, topicResult.TopicId)
+                || dropped.Contains(response.GroupId, topic, partition, committed))
             {
                 continue;
             }

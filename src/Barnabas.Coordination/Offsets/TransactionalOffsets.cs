@@ -99,6 +99,10 @@ internal sealed class TransactionalOffsets(OffsetStore offsets)
             .Distinct(),
     ];
 
+    public IEnumerable<(string Group, string Topic, int Partition, CommittedOffset Committed)> All() => _byProducer
+        .SelectMany(static producer => producer.Value)
+        .Select(static pending => (pending.Key.Group, pending.Key.Topic, pending.Key.Partition, pending.Committed));
+
     /// <summary>The partitions for which there is no committed offset, but one of an open transaction.</summary>
     public IEnumerable<(string Group, string Topic, int Partition, Uuid TopicId)> OnlyPending() => _byProducer.Values
         .SelectMany(static pending => pending)

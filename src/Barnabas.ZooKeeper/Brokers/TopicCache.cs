@@ -39,6 +39,28 @@ public static class TopicCache
             .Select(static topic => topic.TopicName),
     ];
 
+    /// <summary>
+    /// The topics of the image that a KRaft controller no longer has: a full request lacks them, or their name has
+    /// another id. A new controller does not know what its predecessor has deleted.
+    /// </summary>
+    public static IEnumerable<TopicImage> VanishedTopics(UpdateMetadataRequest request, MetadataImage image)
+    {
+        if (!request.IsKRaftController)
+        {
+            yield break;
+        }
+
+        HashSet<string> replaced = [.. NewTopics(request, image)];
+        HashSet<string> named = [.. request.TopicStates.Select(static topic => topic.TopicName)];
+        foreach (string name in request.Type == Full ? image.Topics.All.Select(static topic => topic.Name) : replaced)
+        {
+            if ((replaced.Contains(name) || !named.Contains(name)) && image.Topics.TryGet(name, out TopicImage? topic))
+            {
+                yield return topic;
+            }
+        }
+    }
+
     /// <summary>Throws <see cref="MetadataFaultException"/> if the request contradicts itself.</summary>
     /// <param name="ordered">The state of a replica of this broker according to LeaderAndIsr.</param>
     public static void Apply(

@@ -18,10 +18,13 @@ internal sealed class CachedTopics(
     BrokerId self,
     IBrokerEvents events)
 {
+    /// <summary>The ids that controllers have sent. Other topics are from the tree, which can lag a quorum.</summary>
+    private readonly HashSet<Uuid> _announced = [];
+
     /// <summary>Called after each request.</summary>
     public required Action Updated { get; init; }
 
-    /// <summary>Called with topics that the controller says are deleted, not with missing ones.</summary>
+    /// <summary>Called with topics that the controller says are deleted, or that a quorum no longer has.</summary>
     public required Action<List<DeletedTopic>> Deleted { get; init; }
 
     /// <summary>Called with each topic that is neither in the image nor on this broker any more.</summary>
@@ -60,12 +63,17 @@ internal sealed class CachedTopics(
             request.TopicStates.ForEach(topic => replicas.SuspendEarlierTopic(topic.TopicName, topic.TopicId));
         }
 
-        List<string> deleted = TopicCache.DeletedTopics(request, before);
+        List<string> deleted = [.. TopicCache.DeletedTopics(request, before).Union(
+            TopicCache.VanishedTopics(request, before)
+                .Where(topic => _announced.Contains(topic.Id))
+                .Select(static topic => topic.Name))];
+        _announced.UnionWith(request.TopicStates.Select(static topic => topic.TopicId));
         if (deleted.Count > 0)
         {
             Deleted(deleted.ConvertAll(name =>
                 new DeletedTopic(name, before.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero)));
             ForgetUnused(deleted);
+            _announced.RemoveWhere(id => !images.Image.Topics.TryGet(id, out _));
         }
 
         Updated();

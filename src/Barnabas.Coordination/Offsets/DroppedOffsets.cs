@@ -1,0 +1,105 @@
+namespace Barnabas.Coordination;
+
+/// <summary>
+/// The offsets of deleted topics, until their tombstones are written. Only those without a topic id, which a reader
+/// would take for offsets of the next topic with that name. One for each partition of <c>__consumer_offsets</c>; it
+/// outlives the shards, since every new leader epoch reloads them. Only from that partition's mailbox.
+/// </summary>
+internal sealed class DroppedOffsets
+{
+    /// <summary>Single records, so that no later commit is ever affected.</summary>
+    private readonly HashSet<Entry> _entries = [];
+
+    /// <summary>The times of deletions that were reported while the partition was loading.</summary>
+    private readonly Dictionary<string, long> _postponed = new(StringComparer.Ordinal);
+
+    public bool IsEmpty => _entries.Count == 0;
+
+    public bool Contains(string groupId, string topic, int partition, in CommittedOffset committed) =>
+        !IsEmpty && _entries.Contains(Entry.Of(groupId, topic, partition, committed));
+
+    public void Add(IReadOnlyList<DeletedTopic> topics, OffsetStore offsets, TransactionalOffsets transactional)
+    {
+        HashSet<string> names = [.. topics.Select(static topic => topic.Name)];
+        _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional));
+    }
+
+    public void Postpone(IReadOnlyList<DeletedTopic> topics, long nowMs)
+    {
+        foreach (DeletedTopic topic in topics)
+        {
+            _postponed[topic.Name] = nowMs;
+        }
+    }
+
+    /// <summary>The next leader may accept commits for new topics with these names.</summary>
+    public void OnLeadershipLost() => _postponed.Clear();
+
+    /// <summary>Before the shard accepts its first commit.</summary>
+    public void OnLoaded(OffsetStore offsets, TransactionalOffsets transactional)
+    {
+        if (_postponed.Count > 0)
+        {
+            _entries.UnionWith(WithoutTopicId(_postponed.ContainsKey, offsets, transactional)
+                .Where(entry => entry.CommitTimestampMs <= _postponed[entry.Topic]));
+            _postponed.Clear();
+        }
+    }
+
+    /// <summary>Forgets the offsets that are gone or replaced, and returns tombstones for the others.</summary>
+    public List<CoordinatorRecord> Tombstones(OffsetStore offsets, TransactionalOffsets transactional)
+    {
+        List<CoordinatorRecord> records = [];
+        // A tombstone would also delete what an open transaction has committed for a new topic.
+        foreach (Entry entry in _entries
+            .Where(entry => !transactional.IsPending(entry.Group, entry.Topic, entry.Partition))
+            .ToList())
+        {
+            if (offsets.Find(entry.Group, entry.Topic, entry.Partition) is { } present
+                && entry == Entry.Of(entry.Group, entry.Topic, entry.Partition, present))
+            {
+                records.Add(GroupRecords.OffsetTombstone(entry.Group, entry.Topic, entry.Partition));
+            }
+            else
+            {
+                _entries.Remove(entry);
+            }
+        }
+
+        return records;
+    }
+
+    private static IEnumerable<Entry> WithoutTopicId(
+        Func<string, bool> isDeleted, OffsetStore offsets, TransactionalOffsets transactional)
+    {
+        foreach (string groupId in offsets.Groups())
+        {
+            foreach (TopicOffsets topic in offsets.OfGroup(groupId).Where(topic => isDeleted(topic.Topic)))
+            {
+                foreach ((int partition, CommittedOffset committed) in topic.Partitions)
+                {
+                    if (committed.TopicId.IsZero)
+                    {
+                        yield return Entry.Of(groupId, topic.Topic, partition, committed);
+                    }
+                }
+            }
+        }
+
+        foreach ((string groupId, string topic, int partition, CommittedOffset committed) in transactional.All())
+        {
+            if (isDeleted(topic) && committed.TopicId.IsZero)
+            {
+                yield return Entry.Of(groupId, topic, partition, committed);
+            }
+        }
+    }
+
+    /// <param name="CommitTimestampMs">After a truncation, another record can have the same offset.</param>
+    private readonly record struct Entry(
+        string Group, string Topic, int Partition, long RecordOffset, long CommitTimestampMs)
+    {
+        public static Entry Of(string groupId, string topic, int partition, in CommittedOffset committed) =>
+            new(groupId, topic, partition, committed.RecordOffset, committed.CommitTimestampMs);
+    }
+}
