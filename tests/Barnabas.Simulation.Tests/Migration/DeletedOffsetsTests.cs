@@ -1,0 +1,91 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>A group does not start on a new topic where it left a deleted one of the same name.</summary>
+public sealed class DeletedOffsetsTests
+{
+    private const string Topic = BrokerRig.Topic;
+
+    private readonly DualWriteRig _rig = new DualWriteRig().Migrate();
+
+    private BrokerRig Cluster => _rig.Cluster;
+
+    [Fact]
+    public void A_deletion_before_a_failover_removes_the_offsets()
+    {
+        Prepare();
+        Cluster.World.Links.Cut(_rig.Quorum.Controllers[0].Node, Cluster.Ensemble.Machines[0]);
+        Delete(Topic);
+        _rig.Quorum.Restart();
+        Cluster.World.Links.HealAll();
+        _rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        _rig.Pause();
+
+        Assert.Equal(-1, Committed());
+    }
+
+    [Fact]
+    public void They_are_ignored_if_too_few_replicas_were_in_sync_to_remove_them()
+    {
+        Prepare();
+        _rig.Stop(2);
+        Delete(Topic);
+        _rig.Start(2);
+        _rig.Pause();
+
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [1]));
+
+        Assert.Equal(-1, Committed());
+    }
+
+    private void Prepare()
+    {
+        _rig.Pause();
+        CreateOffsetsTopic(minInSync: 2, 1, 2);
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [1]));
+        Commit();
+        Assert.Equal(6, Committed());
+    }
+
+    private void CreateOffsetsTopic(int minInSync, params List<int> replicas)
+    {
+        CreateTopicsRequest.CreatableTopic topic =
+            new() { Name = "__consumer_offsets", NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Configs.Add(new() { Name = "min.insync.replicas", Value = $"{minInSync}" });
+        for (int number = 0; number < SimulatedBroker.OffsetsPartitions; number++)
+        {
+            topic.Assignments.Add(new() { PartitionIndex = number, BrokerIds = replicas });
+        }
+
+        CreateTopicsRequest request = new() { Topics = [topic] };
+        Assert.Equal(0, Cluster.Ask<CreateTopicsResponse>(1, request, 7).Topics[0].ErrorCode);
+        _rig.Pause();
+    }
+
+    private void Delete(string name) => Assert.Equal(
+        0,
+        _rig.Quorum.AskOnce<DeleteTopicsResponse>(new DeleteTopicsRequest { TopicNames = [name] }, 5)!
+            .Responses[0].ErrorCode);
+
+    private void Commit()
+    {
+        OffsetCommitRequest request = new()
+        {
+            GroupId = "g",
+            Topics = [new() { Name = Topic, Partitions = [new() { CommittedOffset = 6 }] }],
+        };
+        Assert.Equal(0, Cluster.Ask<OffsetCommitResponse>(1, request, 8).Topics[0].Partitions[0].ErrorCode);
+    }
+
+    private long Committed()
+    {
+        OffsetFetchRequest request = new()
+        {
+            Groups = [new() { GroupId = "g", Topics = [new() { Name = Topic, PartitionIndexes = [0] }] }],
+        };
+        return Cluster.Ask<OffsetFetchResponse>(1, request, 8).Groups[0].Topics[0].Partitions[0].CommittedOffset;
+    }
+}
