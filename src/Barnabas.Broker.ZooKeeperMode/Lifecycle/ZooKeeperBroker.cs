@@ -31,6 +31,7 @@ internal sealed class ZooKeeperBroker
     private readonly QuorumLeftovers _leftovers;
     private readonly RetentionPause _pause;
     private readonly UnwrittenIsrs _unwritten;
+    private readonly MalformedTopics _malformed;
     private readonly ActionTimer _retry;
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
@@ -65,6 +66,7 @@ internal sealed class ZooKeeperBroker
         };
         source.OlderTree.Found += OnOlderTree;
         _unwritten = new UnwrittenIsrs(source.Session, _replicas.Orders, _pause, source.Mailbox);
+        _malformed = new MalformedTopics(_shared.Cluster, source.Session, source.Mailbox);
         source.IsrAccepted = OnIsrAccepted;
         CopiedTopicIds ids = new(source.Session, _replicas.Ordered, _replicas.Services.Local.Disputed, source.Mailbox);
         UnreadTopicConfigs unread = new(source.Images, _replicas.Logs, _replicas.Services.Local.Disputed);
@@ -259,6 +261,7 @@ internal sealed class ZooKeeperBroker
             _node.Events.ClusterImpaired($"A znode is malformed: {malformed}. No log is changed because of that");
         }
 
+        _malformed.Start(tree, contents);
         _startedUnderQuorum = contents.Controller is { IsKRaft: true };
         bool isRestored = _replicas.Stamp.IsRestored(tree);
         _replicas.Stamp.ContinueSequence(tree);
@@ -450,6 +453,7 @@ internal sealed class ZooKeeperBroker
         _silence?.Stop();
         _requests.Stop();
         _unwritten.Stop();
+        _malformed.Stop();
         _replicas.Supervision.Stop();
         _replicas.Marks.Stop();
     }

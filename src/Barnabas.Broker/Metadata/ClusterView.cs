@@ -15,6 +15,7 @@ internal sealed class ClusterView(
     private const int EveryBroker = int.MinValue;
 
     private MetadataImage _image = MetadataImage.Empty;
+    private volatile string[] _unreadableTopics = [];
     private volatile Startup _startup;
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
@@ -68,6 +69,15 @@ internal sealed class ClusterView(
     /// quotas and credentials, or the tree cannot be reached. Set before the listeners open.
     /// </summary>
     public Action<Action>? RefreshEntities { get; set; }
+
+    /// <summary>
+    /// With ZooKeeper: topics that exist although <see cref="Image"/> may lack them. Read it before the image.
+    /// </summary>
+    public string[] UnreadableTopics
+    {
+        get => _unreadableTopics;
+        set => _unreadableTopics = value;
+    }
 
     /// <summary>In KRaft mode, no published image has unfenced this process yet.</summary>
     public bool IsStarting

@@ -27,6 +27,7 @@ internal sealed class TransactionMarkerChannel(
 
     private void Enqueue(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo)
     {
+        string[] unreadable = cluster.UnreadableTopics;
         MetadataImage image = cluster.Image;
         PendingCompleteTxn pending = new(transaction, replyTo);
         _indexes.Clear();
@@ -36,7 +37,8 @@ internal sealed class TransactionMarkerChannel(
             if (!image.Topics.TryGet(partition.Topic, out TopicImage? topic)
                 || !topic.TryGetPartition(partition.Partition, out PartitionImage? state))
             {
-                pending.SetResult(i, ErrorCode.None);
+                bool exists = Array.IndexOf(unreadable, partition.Topic) >= 0;
+                pending.SetResult(i, exists ? ErrorCode.LeaderNotAvailable : ErrorCode.None);
             }
             else if (!ClusterView.IsAlive(image, state.Leader))
             {

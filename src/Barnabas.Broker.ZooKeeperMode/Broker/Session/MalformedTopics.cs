@@ -1,0 +1,45 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Maintains <see cref="ClusterView.UnreadableTopics"/>: those whose znodes were malformed at the start, until the
+/// image has them or they are removed. Their transactions still need markers. On the metadata mailbox.
+/// </summary>
+internal sealed class MalformedTopics(ClusterView cluster, TreeSession session, IMailbox mailbox) : TimerItem
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    public void Start(ZnodeTree tree, TreeContents contents)
+    {
+        cluster.UnreadableTopics =
+            [.. tree.Children(ZnodePaths.Topics).Except(contents.Topics.Keys).Except(contents.TopicsToDelete)];
+        ArmIfAny();
+    }
+
+    public void Stop() => mailbox.Disarm(this);
+
+    public override void Fire()
+    {
+        Remove(name => cluster.Image.Topics.TryGet(name, out _));
+        foreach (string topic in session.Obstacle is null ? cluster.UnreadableTopics : [])
+        {
+            session.Current?.Exists(ZnodePaths.Topic(topic), found =>
+                Remove(name => name == topic && found.Error == ZooKeeperError.NoNode));
+        }
+
+        ArmIfAny();
+    }
+
+    private void Remove(Predicate<string> isSettled) =>
+        cluster.UnreadableTopics = Array.FindAll(cluster.UnreadableTopics, name => !isSettled(name));
+
+    private void ArmIfAny()
+    {
+        if (cluster.UnreadableTopics.Length > 0)
+        {
+            mailbox.Arm(this, Interval);
+        }
+    }
+}
