@@ -70,6 +70,10 @@ public class CompatibilityTests
     [InlineData(AvroFormat, "{'type':'bytes','logicalType':'big-decimal'}", Amount + "'precision':9}", "encodings")]
     [InlineData(AvroFormat, Amount + "'precision':9}", "{'type':'bytes','logicalType':'big-decimal'}", "encodings")]
     [InlineData(AvroFormat, Time + "'timestamp-millis'}", "'long'", null)]
+    public void An_Avro_reader_is_checked_against_a_writer(
+        SchemaFormat format, string reader, string writer, string? problem) => Check(format, reader, writer, problem);
+
+    [Theory]
     [InlineData(Protobuf, Edition + " [features.field_presence=LEGACY_REQUIRED]; }", Edition + "; }", "requires")]
     [InlineData(Protobuf, Edition + " [features={field_presence:LEGACY_REQUIRED}]; }", Edition + "; }", "requires")]
     [InlineData(Protobuf, Edition + "; } option features.message_encoding=DELIMITED;", Edition + "; }", "delimited")]

@@ -45,10 +45,11 @@ internal sealed class LogAppender(FlushBeforeAcknowledge flushes, TimeProvider t
 
     /// <summary>Appends state of a coordinator, unless another leader epoch has begun.</summary>
     public AppendResult AppendFromCoordinator(
-        Partition partition, Span<byte> batch, LeaderEpoch epoch, in TransactionClaim claim)
+        Partition partition, Span<byte> batch, LeaderEpoch epoch, in TransactionClaim claim, bool needsMinInSync)
     {
-        AppendResult result =
-            partition.AppendInEpoch(batch, epoch, AppendOrigin.Coordinator, time.UnixMilliseconds, claim);
+        AppendResult result = needsMinInSync
+            ? partition.AppendInEpoch(batch, epoch, AppendOrigin.Coordinator, time.UnixMilliseconds, claim)
+            : partition.AppendIgnoringMinInSync(batch, epoch, AppendOrigin.Coordinator, time.UnixMilliseconds);
         RequestFlush(partition, result.Error);
         return result;
     }

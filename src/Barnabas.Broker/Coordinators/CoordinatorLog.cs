@@ -30,24 +30,11 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
 
     public bool Leads(int partition, LeaderEpoch epoch) => Find(partition) is { } found && Leads(found, epoch);
 
-    public CoordinatorAppend Append(int partition, LeaderEpoch epoch, Span<byte> batch, in TransactionClaim claim)
-    {
-        if (Find(partition) is not { } found)
-        {
-            return CoordinatorAppend.Failed(ErrorCode.NotLeaderOrFollower);
-        }
+    public CoordinatorAppend Append(int partition, LeaderEpoch epoch, Span<byte> batch, in TransactionClaim claim) =>
+        Append(partition, epoch, batch, claim, needsMinInSync: true);
 
-        AppendResult result = appender.AppendFromCoordinator(found, batch, epoch, claim);
-        if (result.Error != ErrorCode.None)
-        {
-            return CoordinatorAppend.Failed(result.Error);
-        }
-
-        // Read first: otherwise it could be that of the next leader, which may have replaced the record.
-        Offset highWatermark = found.Log.HighWatermark;
-        return new CoordinatorAppend(
-            ErrorCode.None, result.BaseOffset, Leads(found, epoch) ? highWatermark : Offset.None);
-    }
+    public CoordinatorAppend AppendIgnoringMinInSync(int partition, LeaderEpoch epoch, Span<byte> batch) =>
+        Append(partition, epoch, batch, default, needsMinInSync: false);
 
     public CoordinatorRead Read(int partition, LeaderEpoch epoch, Offset from, Span<byte> destination)
     {
@@ -115,6 +102,26 @@ internal sealed class CoordinatorLog(string topic, LocalTopics topics, LogAppend
         }
 
         return at;
+    }
+
+    private CoordinatorAppend Append(
+        int partition, LeaderEpoch epoch, Span<byte> batch, in TransactionClaim claim, bool needsMinInSync)
+    {
+        if (Find(partition) is not { } found)
+        {
+            return CoordinatorAppend.Failed(ErrorCode.NotLeaderOrFollower);
+        }
+
+        AppendResult result = appender.AppendFromCoordinator(found, batch, epoch, claim, needsMinInSync);
+        if (result.Error != ErrorCode.None)
+        {
+            return CoordinatorAppend.Failed(result.Error);
+        }
+
+        // Read first: otherwise it could be that of the next leader, which may have replaced the record.
+        Offset highWatermark = found.Log.HighWatermark;
+        return new CoordinatorAppend(
+            ErrorCode.None, result.BaseOffset, Leads(found, epoch) ? highWatermark : Offset.None);
     }
 
     private Partition? Find(int partition) => topics.Find(new TopicPartition(topic, partition));

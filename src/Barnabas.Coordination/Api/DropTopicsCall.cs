@@ -13,7 +13,7 @@ internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> 
     {
         List<CoordinatorRecord> records = shard.DropOffsets(topics, now);
         shard.Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
-        return CoordinatorResult.Write(records);
+        return shard.WriteDrops(records);
     }
 
     public override void Refuse(ErrorCode error)

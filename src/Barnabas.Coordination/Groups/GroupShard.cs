@@ -155,6 +155,13 @@ internal sealed class GroupShard : ICoordinatorShard
         return Expiry.DropTopics(topics);
     }
 
+    /// <summary>
+    /// Without topic ids only the tombstones keep the offsets from a new topic after a restart. So, as in Kafka 3.9,
+    /// they are appended although they cannot be committed yet.
+    /// </summary>
+    public CoordinatorResult WriteDrops(List<CoordinatorRecord> tombstones) =>
+        CoordinatorResult.Write(tombstones) with { IgnoresMinInSync = !_options.StoresTopicIds };
+
     public void OnReplayed()
     {
         _offsetReplay.Trim();
@@ -221,7 +228,7 @@ internal sealed class GroupShard : ICoordinatorShard
         {
             List<CoordinatorRecord> records = shard._dropped.Tombstones(shard._offsets, shard._transactional);
             shard.ArmDrop(now.Monotonic + DropRetryInterval);
-            return CoordinatorResult.Write(records);
+            return shard.WriteDrops(records);
         }
     }
 

@@ -361,7 +361,7 @@ internal sealed class CoordinatorPartition<TShard>
         }
 
         CoordinatorTransaction? transaction = result.Transaction;
-        CoordinatorAppend append = Append(batch, transaction?.Claim ?? default);
+        CoordinatorAppend append = Append(batch, transaction?.Claim ?? default, result.IgnoresMinInSync);
         if (append.Error != ErrorCode.None)
         {
             return append.Error;
@@ -379,12 +379,14 @@ internal sealed class CoordinatorPartition<TShard>
         return ErrorCode.None;
     }
 
-    private CoordinatorAppend Append(Memory<byte> batch, in TransactionClaim claim)
+    private CoordinatorAppend Append(Memory<byte> batch, in TransactionClaim claim, bool ignoresMinInSync = false)
     {
         IsAppending = true;
         try
         {
-            return _settings.Log.Append(Index, Epoch, batch.Span, claim);
+            return ignoresMinInSync
+                ? _settings.Log.AppendIgnoringMinInSync(Index, Epoch, batch.Span)
+                : _settings.Log.Append(Index, Epoch, batch.Span, claim);
         }
         finally
         {

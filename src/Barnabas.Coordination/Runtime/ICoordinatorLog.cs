@@ -32,6 +32,10 @@ public interface ICoordinatorLog
     /// <param name="claim">Permits a batch of a transaction; ignored for others.</param>
     CoordinatorAppend Append(int partition, LeaderEpoch epoch, Span<byte> batch, in TransactionClaim claim);
 
+    /// <summary>The same, also while too few replicas are in sync.</summary>
+    CoordinatorAppend AppendIgnoringMinInSync(int partition, LeaderEpoch epoch, Span<byte> batch) =>
+        Append(partition, epoch, batch, default);
+
     /// <summary>
     /// Copies whole batches beginning with the one that contains <paramref name="from"/>, or at the log start if that
     /// is later. On the coordinator's loading mailbox; may block. Not limited by the high watermark.

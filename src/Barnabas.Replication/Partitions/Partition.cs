@@ -171,6 +171,11 @@ public sealed partial class Partition
         Span<byte> records, LeaderEpoch epoch, AppendOrigin origin, long nowMs, in TransactionClaim claim = default) =>
         Append(records, epoch, origin, needsMinInSync: true, nowMs, claim, budget: null, inspector: null, caller: null);
 
+    /// <summary>Like <see cref="AppendInEpoch"/>, also while too few replicas are in sync.</summary>
+    public AppendResult AppendIgnoringMinInSync(
+        Span<byte> records, LeaderEpoch epoch, AppendOrigin origin, long nowMs) =>
+        Append(records, epoch, origin, needsMinInSync: false, nowMs, default, null, null, null);
+
     /// <summary>
     /// A producer is about to write records of a transaction; see <see cref="PartitionLog.BeginVerification"/>.
     /// </summary>

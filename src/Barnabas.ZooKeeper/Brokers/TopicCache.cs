@@ -22,6 +22,10 @@ public static class TopicCache
         .Where(topic => !IsDeletion(topic) && IsNew(topic.TopicName, topic.TopicId, image))
         .Select(static topic => topic.TopicName);
 
+    /// <summary>True for a KRaft controller's full request.</summary>
+    public static bool HasAllTopics(UpdateMetadataRequest request) =>
+        request is { IsKRaftController: true, Type: Full };
+
     /// <summary>True unless the image has the topic with this id. A zero id matches any.</summary>
     public static bool IsNew(string name, Uuid id, MetadataImage image) =>
         !image.Topics.TryGet(name, out TopicImage? known) || (!id.IsZero && known.Id != id);
@@ -68,7 +72,7 @@ public static class TopicCache
     {
         MetadataImage before = delta.Before;
         HashSet<string> gone = [.. DeletedTopics(request, before), .. NewTopics(request, before)];
-        if (request is { IsKRaftController: true, Type: Full })
+        if (HasAllTopics(request))
         {
             gone.UnionWith(before.Topics.All
                 .Select(static topic => topic.Name)

@@ -28,13 +28,44 @@ public sealed class DeletedOffsetsTests
     }
 
     [Fact]
-    public void They_are_ignored_if_too_few_replicas_were_in_sync_to_remove_them()
+    public void So_does_one_that_the_coordinator_missed_while_it_had_no_session()
+    {
+        _rig.Pause();
+        CreateOffsetsTopic(minInSync: 1, 1);
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [2]));
+        Commit();
+        Cluster.World.Links.Isolate(Cluster[1].Node);
+        Cluster.World.RunFor(TimeSpan.FromSeconds(40));
+        Delete(Topic);
+        Cluster.World.Links.Heal(Cluster[1].Node, Cluster.Ensemble.Machines[0]);
+        Cluster.Await(() => Cluster.Tree.Get(ZnodePaths.Broker(new(1))) is not null);
+        _rig.Pause();
+        Cluster.World.Links.HealAll();
+        Cluster.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [2]));
+
+        Assert.Equal(-1, Committed());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void They_are_removed_while_too_few_replicas_are_in_sync(bool restarts)
     {
         Prepare();
         _rig.Stop(2);
         Delete(Topic);
-        _rig.Start(2);
         _rig.Pause();
+        Assert.Equal(-1, Committed());
+        if (restarts)
+        {
+            _rig.Stop(1);
+            _rig.Start(1);
+        }
+
+        _rig.Start(2);
+        Cluster.World.RunFor(TimeSpan.FromSeconds(20));
 
         Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [1]));
 

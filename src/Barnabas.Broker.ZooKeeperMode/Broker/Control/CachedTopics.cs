@@ -21,6 +21,9 @@ internal sealed class CachedTopics(
     /// <summary>The ids that controllers have sent. Other topics are from the tree, which can lag a quorum.</summary>
     private readonly HashSet<Uuid> _announced = [];
 
+    /// <summary>Announced topics that the tree lacked after a new registration, until a controller decides.</summary>
+    private readonly Dictionary<string, Uuid> _absent = new(StringComparer.Ordinal);
+
     /// <summary>Called after each request.</summary>
     public required Action Updated { get; init; }
 
@@ -76,6 +79,11 @@ internal sealed class CachedTopics(
             _announced.RemoveWhere(id => !images.Image.Topics.TryGet(id, out _));
         }
 
+        if (_absent.Count > 0)
+        {
+            SettleAbsent(request);
+        }
+
         Updated();
         return ErrorCode.None;
     }
@@ -109,10 +117,40 @@ internal sealed class CachedTopics(
                 .Except(found.IsOk ? found.Children : [])];
             if (absent.Count > 0)
             {
+                foreach (TopicImage topic in known.All.IntersectBy(absent, static topic => topic.Name)
+                    .Where(topic => _announced.Remove(topic.Id)))
+                {
+                    _absent[topic.Name] = topic.Id;
+                }
+
                 images.Update(delta => TopicCache.Remove(delta, absent));
                 ForgetUnused(absent);
             }
         });
+    }
+
+    /// <summary>The tree may be a restored one, so only a quorum can confirm that these were deleted.</summary>
+    private void SettleAbsent(UpdateMetadataRequest request)
+    {
+        List<DeletedTopic> deleted = [];
+        foreach (UpdateMetadataRequest.UpdateMetadataTopicState topic in request.TopicStates)
+        {
+            if (_absent.Remove(topic.TopicName, out Uuid id) && request.IsKRaftController && topic.TopicId != id)
+            {
+                deleted.Add(new DeletedTopic(topic.TopicName, id));
+            }
+        }
+
+        if (TopicCache.HasAllTopics(request))
+        {
+            deleted.AddRange(_absent.Select(static topic => new DeletedTopic(topic.Key, topic.Value)));
+            _absent.Clear();
+        }
+
+        if (deleted.Count > 0)
+        {
+            Deleted(deleted);
+        }
     }
 
     /// <summary>The image is about to forget that these partitions were on other brokers.</summary>
