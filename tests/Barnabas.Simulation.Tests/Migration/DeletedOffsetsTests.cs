@@ -37,6 +37,9 @@ public sealed class DeletedOffsetsTests
         Cluster.World.Links.Isolate(Cluster[1].Node);
         Cluster.World.RunFor(TimeSpan.FromSeconds(40));
         Delete(Topic);
+        _rig.Pause();
+        _rig.Quorum.Restart();
+        Cluster.World.Links.Isolate(Cluster[1].Node);
         Cluster.World.Links.Heal(Cluster[1].Node, Cluster.Ensemble.Machines[0]);
         Cluster.Await(() => Cluster.Tree.Get(ZnodePaths.Broker(new(1))) is not null);
         _rig.Pause();
