@@ -40,6 +40,17 @@ public sealed class DroppedOffsetTests
     }
 
     [Fact]
+    public void They_stay_hidden_while_the_tombstones_are_not_committed()
+    {
+        _world.Log.HoldsHighWatermark = true;
+        Delete();
+
+        _world.Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal([-1, -1, 8], Offsets(_world));
+    }
+
+    [Fact]
     public void A_deletion_during_a_load_spares_a_commit_right_after_it()
     {
         _world.LoaderIsStuck = true;
@@ -52,6 +63,16 @@ public sealed class DroppedOffsetTests
         Assert.Equal([-1, 7, 8], Offsets(_world));
         _world.Pass(TimeSpan.FromMinutes(1));
         Assert.Equal([-1, 7, 8], Offsets(_world.FailOver()));
+    }
+
+    [Fact]
+    public void Members_keep_their_sessions_while_the_tombstones_are_not_committed()
+    {
+        (List<string> members, int generation) = _group.Stabilize(1);
+        _world.Log.HoldsHighWatermark = true;
+        Delete();
+
+        Assert.Equal(ErrorCode.None, _group.Heartbeat(members[0], generation));
     }
 
     [Fact]

@@ -226,9 +226,9 @@ internal sealed class GroupShard : ICoordinatorShard
     {
         public override CoordinatorResult Expire(CoordinatorTime now)
         {
-            List<CoordinatorRecord> records = shard._dropped.Tombstones(shard._offsets, shard._transactional);
+            CoordinatorResult result = shard._dropped.Remove(shard._offsets, shard._transactional);
             shard.ArmDrop(now.Monotonic + DropRetryInterval);
-            return shard.WriteDrops(records);
+            return result with { IgnoresMinInSync = !shard._options.StoresTopicIds };
         }
     }
 

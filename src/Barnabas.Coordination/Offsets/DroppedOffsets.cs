@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Coordination;
 
 /// <summary>
@@ -46,10 +48,14 @@ internal sealed class DroppedOffsets
         }
     }
 
-    /// <summary>Forgets the offsets that are gone or replaced, and returns tombstones for the others.</summary>
-    public List<CoordinatorRecord> Tombstones(OffsetStore offsets, TransactionalOffsets transactional)
+    /// <summary>
+    /// Writes the missing tombstones. Offsets that are gone or replaced are forgotten once that is committed, since
+    /// readers of the committed state find them until then.
+    /// </summary>
+    public CoordinatorResult Remove(OffsetStore offsets, TransactionalOffsets transactional)
     {
         List<CoordinatorRecord> records = [];
+        List<Entry> gone = [];
         // A tombstone would also delete what an open transaction has committed for a new topic.
         foreach (Entry entry in _entries
             .Where(entry => !transactional.IsPending(entry.Group, entry.Topic, entry.Partition))
@@ -62,11 +68,11 @@ internal sealed class DroppedOffsets
             }
             else
             {
-                _entries.Remove(entry);
+                gone.Add(entry);
             }
         }
 
-        return records;
+        return CoordinatorResult.WriteInParts(records, new Forgetting(_entries, gone));
     }
 
     private static IEnumerable<Entry> WithoutTopicId(
@@ -91,6 +97,17 @@ internal sealed class DroppedOffsets
             if (isDeleted(topic) && committed.TopicId.IsZero)
             {
                 yield return Entry.Of(groupId, topic, partition, committed);
+            }
+        }
+    }
+
+    private sealed class Forgetting(HashSet<Entry> entries, List<Entry> gone) : ICoordinatorCompletion
+    {
+        public void Complete(ErrorCode error, CoordinatorTime now)
+        {
+            if (error == ErrorCode.None)
+            {
+                entries.ExceptWith(gone);
             }
         }
     }

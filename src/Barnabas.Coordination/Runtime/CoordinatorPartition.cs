@@ -40,6 +40,9 @@ internal sealed class CoordinatorPartition<TShard>
     // How many shards there have been. Several can follow each other in one epoch.
     private int _shardNumber;
     private long _lastWritten;
+
+    /// <summary>The same without later records that ignore the minimum of replicas.</summary>
+    private long _lastAwaited;
     private long _lastCommitted;
     private long _committedEpoch;
     private long _loadedTo;
@@ -246,7 +249,7 @@ internal sealed class CoordinatorPartition<TShard>
         _registry = load.Registry;
         // Compaction may have removed the last records, so the log can end after the last batch.
         _lastWritten = Offset.Max(load.Position, load.Read.LogEndOffset).Value;
-        _loadedTo = _lastWritten;
+        _loadedTo = _lastAwaited = _lastWritten;
         _lastCommitted = Math.Clamp(Math.Max(_lastCommitted, load.Read.HighWatermark.Value), 0, _lastWritten);
         if (_registry.Count == 0)
         {
@@ -292,13 +295,13 @@ internal sealed class CoordinatorPartition<TShard>
     {
         if (result.Transaction is { Marker: not null } ended)
         {
-            Finish(AppendMarker(ended), result.Completion);
+            Finish(AppendMarker(ended), result);
             return;
         }
 
         if (result.Records.Count == 0)
         {
-            Park(result.Completion);
+            Park(result);
             return;
         }
 
@@ -308,26 +311,26 @@ internal sealed class CoordinatorPartition<TShard>
             ErrorCode error = AppendBatch(result, ref next);
             if (error != ErrorCode.None || State != CoordinatorPartitionState.Active || next == result.Records.Count)
             {
-                Finish(error, result.Completion);
+                Finish(error, result);
                 return;
             }
         }
     }
 
-    private void Finish(ErrorCode error, ICoordinatorCompletion? completion)
+    private void Finish(ErrorCode error, CoordinatorResult result)
     {
         if (State != CoordinatorPartitionState.Active)
         {
-            Complete(completion, ErrorCode.NotCoordinator);
+            Complete(result.Completion, ErrorCode.NotCoordinator);
         }
         else if (error != ErrorCode.None)
         {
             _registry.RevertTo(_lastWritten);
-            Complete(completion, CoordinatorErrors.FromLog(error));
+            Complete(result.Completion, CoordinatorErrors.FromLog(error));
         }
         else
         {
-            Park(completion);
+            Park(result);
         }
     }
 
@@ -344,7 +347,7 @@ internal sealed class CoordinatorPartition<TShard>
         if (append.Error == ErrorCode.None)
         {
             _shard!.ReplayEndOfTransaction(ended.Producer.ProducerId, ended.Marker == ControlRecordType.Commit);
-            Advance(append, records: 1);
+            Advance(append, records: 1, isAwaited: true);
         }
 
         return append.Error;
@@ -375,7 +378,7 @@ internal sealed class CoordinatorPartition<TShard>
             }
         }
 
-        Advance(append, next - first);
+        Advance(append, next - first, isAwaited: !result.IgnoresMinInSync);
         return ErrorCode.None;
     }
 
@@ -406,22 +409,24 @@ internal sealed class CoordinatorPartition<TShard>
         }
     }
 
-    private void Advance(CoordinatorAppend append, int records)
+    private void Advance(CoordinatorAppend append, int records, bool isAwaited)
     {
         Invariant.That(append.BaseOffset.Value >= _lastWritten);
         _lastWritten = append.BaseOffset.Value + records;
+        _lastAwaited = isAwaited ? _lastWritten : _lastAwaited;
         _registry.Take(_lastWritten);
         Commit(append.HighWatermark.Value);
     }
 
-    private void Park(ICoordinatorCompletion? completion)
+    private void Park(CoordinatorResult result)
     {
-        if (completion is null)
+        if (result.Completion is not { } completion)
         {
             return;
         }
 
-        if (_lastWritten <= _lastCommitted)
+        long awaited = result.IgnoresMinInSync ? _lastWritten : _lastAwaited;
+        if (awaited <= _lastCommitted)
         {
             Complete(completion, ErrorCode.None);
             return;
@@ -433,7 +438,7 @@ internal sealed class CoordinatorPartition<TShard>
             deadline = earlier;
         }
 
-        _parked.Enqueue(new Parked(_lastWritten, completion, deadline));
+        _parked.Enqueue(new Parked(awaited, completion, deadline));
         if (_parked.Count == 1 || deadline < _replicationTimer.Deadline)
         {
             _wheel.Arm(_replicationTimer, deadline);

@@ -39,7 +39,10 @@ internal readonly record struct CoordinatorResult
     /// <summary>The transaction to which the records belong, or which ends here; otherwise null.</summary>
     public CoordinatorTransaction? Transaction { get; }
 
-    /// <summary>True if the records are appended even while too few replicas are in sync to commit them.</summary>
+    /// <summary>
+    /// True if the records are appended even while too few replicas are in sync to commit them. Other steps do not wait
+    /// for them.
+    /// </summary>
     public bool IgnoresMinInSync { get; init; }
 
     /// <summary>No records: the completion is called when everything written before is committed.</summary>
