@@ -16,8 +16,8 @@ namespace Barnabas.Coordination;
 /// Loading, Active, Failed --leadership lost--> Closing --pending requests answered--> NotOwned
 /// </code>
 /// Offsets: <c>lastCommitted &lt;= lastWritten</c>; each pending completion has <c>lastCommitted &lt; offset &lt;=
-/// lastWritten</c>, and they are ordered by offset. While Active the registry has a snapshot at <c>lastWritten</c>
-/// and one at <c>committedEpoch &lt;= lastCommitted</c>.
+/// lastWritten</c> when it is parked, and they complete in that order. While Active the registry has a snapshot at
+/// <c>lastWritten</c> and one at <c>committedEpoch &lt;= lastCommitted</c>.
 /// </remarks>
 internal sealed class CoordinatorPartition<TShard>
     where TShard : class, ICoordinatorShard
