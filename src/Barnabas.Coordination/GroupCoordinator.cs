@@ -110,10 +110,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     public void OnLeadershipLost(int partition, LeaderEpoch epoch)
     {
         _drivers.Of(partition).OnLeadershipLost(partition, epoch);
-        if (!_options.StoresTopicIds)
-        {
-            _drivers.Of(partition).Submit(new LeadershipLostItem(_dropped[partition]));
-        }
+        _drivers.Of(partition).Submit(new LeadershipLostItem(_dropped[partition]));
     }
 
     public void OnDeleted() => _drivers.OnDeleted();
@@ -136,8 +133,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
             DroppedOffsets dropped = _dropped[i];
-            _drivers.Submit(new DropTopicsCall(
-                i, topics, _options.StoresTopicIds ? null : () => dropped.Postpone(topics, _time.UnixMilliseconds)));
+            _drivers.Submit(new DropTopicsCall(i, topics, () => dropped.Postpone(topics, _time.UnixMilliseconds)));
         }
     }
 

@@ -67,6 +67,9 @@ public abstract class GroupExchange
     private protected abstract CoordinatorResult Execute(
         GroupShard shard, ICoordinatorCompletion completion, CoordinatorTime now);
 
+    /// <summary>True if the response depends on no record that may still be lost.</summary>
+    private protected virtual bool IsSettled => false;
+
     /// <summary>The error of the response when the written records are committed or have failed.</summary>
     private protected abstract ErrorCode Conclude(ErrorCode fate);
 
@@ -95,6 +98,8 @@ public abstract class GroupExchange
             exchange.Execute(shard, this, now);
 
         public override void Refuse(ErrorCode error) => exchange.Respond(exchange.Refuse(error));
+
+        public bool HoldsAt(long committed) => exchange.IsSettled;
 
         public void Complete(ErrorCode error, CoordinatorTime now) => exchange.Respond(exchange.Conclude(error));
     }

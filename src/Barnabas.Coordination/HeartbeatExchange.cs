@@ -9,6 +9,9 @@ public sealed class HeartbeatExchange : GroupExchange
     private readonly HeartbeatResponse _response = new();
     private ErrorCode _result;
 
+    // Success only lets a member keep what SyncGroup has given it, which was committed then.
+    private protected override bool IsSettled => _result == ErrorCode.None;
+
     public override void WriteReply(ReplyBuffer buffer, ErrorCode error)
     {
         _response.ErrorCode = (short)error;

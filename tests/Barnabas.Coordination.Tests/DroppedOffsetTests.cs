@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 
 namespace Barnabas.Coordination.Tests;
 
@@ -50,19 +51,96 @@ public sealed class DroppedOffsetTests
         Assert.Equal([-1, -1, 8], Offsets(_world));
     }
 
-    [Fact]
-    public void A_deletion_during_a_load_spares_a_commit_right_after_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_offset_stays_hidden_while_its_successor_is_not_committed(bool isMigrated)
     {
-        _world.LoaderIsStuck = true;
-        _world.GainAll(new LeaderEpoch(2));
-        Delete();
-        _world.LoaderIsStuck = false;
-        _world.Run();
-        Assert.Equal(ErrorCode.None, _group.Commit("orders", 1, 7));
+        GroupWorld world = isMigrated ? Migrated() : _world;
+        TestGroup group = world.Group("g");
+        world.Log.HoldsHighWatermark = true;
+        group.CommitAsync("orders", 0, 9);
+        Delete(world);
 
-        Assert.Equal([-1, 7, 8], Offsets(_world));
-        _world.Pass(TimeSpan.FromMinutes(1));
-        Assert.Equal([-1, 7, 8], Offsets(_world.FailOver()));
+        Assert.Equal([-1, -1, 8], Offsets(world));
+        world.Pass(TimeSpan.FromMinutes(1));
+        Assert.Equal([-1, -1, 8], Offsets(world));
+
+        group.CommitAsync("orders", 1, 2);
+        world.Commit(group.Partition);
+        Assert.Equal([-1, 2, 8], Offsets(world));
+    }
+
+    [Fact]
+    public void A_request_does_not_queue_behind_the_wait_for_the_tombstones()
+    {
+        _world.Log.HoldsHighWatermark = true;
+        _group.CommitAsync("payments", 0, 9);
+        Offset beforeTombstones = _world.Log.LogEnd(_group.Partition);
+        Delete();
+        _world.Pass(TimeSpan.FromSeconds(6));
+        Inbox<OffsetFetchResponse> stable = _group.FetchAsync("payments", 0, requireStable: true);
+        Assert.False(stable.HasReply);
+
+        _world.Coordinator.OnHighWatermark(_group.Partition, new LeaderEpoch(1), beforeTombstones);
+        _world.Run();
+
+        Assert.True(stable.HasReply);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_migration_they_are_still_removed_below_the_minimum_of_replicas(bool isLoading)
+    {
+        GroupWorld world = Migrated();
+        (world.Log.AppendError, world.Log.IsOnlyBelowMinInSync) = (ErrorCode.NotEnoughReplicas, true);
+        if (isLoading)
+        {
+            world.LoaderIsStuck = true;
+            world.GainAll(new LeaderEpoch(2));
+        }
+
+        Delete(world);
+        world.LoaderIsStuck = false;
+        world.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([-1, -1, 8], Offsets(world.FailOver()));
+    }
+
+    [Fact]
+    public void Offsets_with_a_topic_id_get_no_tombstone_below_the_minimum_of_replicas()
+    {
+        var world = new GroupWorld();
+        TestGroup group = world.Group("g");
+        group.Commit("orders", 0, 7);
+        Offset end = world.Log.LogEnd(group.Partition);
+        (world.Log.AppendError, world.Log.IsOnlyBelowMinInSync) = (ErrorCode.NotEnoughReplicas, true);
+
+        Delete(world);
+        world.Topics.Ids["orders"] = new Uuid(2, 100);
+        world.Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(end, world.Log.LogEnd(group.Partition));
+        Assert.Equal(-1, group.Fetch("orders", 0));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_deletion_during_a_load_spares_a_commit_right_after_it(bool isMigrated)
+    {
+        GroupWorld world = isMigrated ? Migrated() : _world;
+        world.LoaderIsStuck = true;
+        world.GainAll(new LeaderEpoch(2));
+        Delete(world);
+        world.LoaderIsStuck = false;
+        world.Run();
+        Assert.Equal(ErrorCode.None, world.Group("g").Commit("orders", 1, 7));
+
+        Assert.Equal([-1, 7, 8], Offsets(world));
+        world.Pass(TimeSpan.FromMinutes(1));
+        Assert.Equal([-1, 7, 8], Offsets(world.FailOver()));
     }
 
     [Fact]
@@ -75,21 +153,24 @@ public sealed class DroppedOffsetTests
         Assert.Equal(ErrorCode.None, _group.Heartbeat(members[0], generation));
     }
 
-    [Fact]
-    public void What_another_leader_has_accepted_meanwhile_is_kept()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void What_another_leader_has_accepted_meanwhile_is_kept(bool isMigrated)
     {
-        _world.LoaderIsStuck = true;
-        _world.GainAll(new LeaderEpoch(2));
-        Delete();
-        _world.Coordinator.OnLeadershipLost(_group.Partition, new LeaderEpoch(3));
-        _world.LoaderIsStuck = false;
-        _world.Run();
+        GroupWorld world = isMigrated ? Migrated() : _world;
+        world.LoaderIsStuck = true;
+        world.GainAll(new LeaderEpoch(2));
+        Delete(world);
+        world.Coordinator.OnLeadershipLost(_group.Partition, new LeaderEpoch(3));
+        world.LoaderIsStuck = false;
+        world.Run();
         Assert.Equal(ErrorCode.None, _world.FailOver().Group("g").Commit("orders", 1, 2));
 
-        _world.GainAll(new LeaderEpoch(4));
-        _world.Pass(TimeSpan.FromMinutes(1));
+        world.GainAll(new LeaderEpoch(4));
+        world.Pass(TimeSpan.FromMinutes(1));
 
-        Assert.Equal(2, _group.Fetch("orders", 1));
+        Assert.Equal(2, world.Group("g").Fetch("orders", 1));
     }
 
     private static List<long> Offsets(GroupWorld world)
@@ -98,9 +179,14 @@ public sealed class DroppedOffsetTests
         return [group.Fetch("orders", 0), group.Fetch("orders", 1), group.Fetch("payments", 0)];
     }
 
-    private void Delete()
+    private static void Delete(GroupWorld world)
     {
-        _world.Coordinator.OnTopicsDeleted([new DeletedTopic("orders", TestTopics.Orders)]);
-        _world.Run();
+        world.Coordinator.OnTopicsDeleted([new DeletedTopic("orders", TestTopics.Orders)]);
+        world.Run();
     }
+
+    private void Delete() => Delete(_world);
+
+    /// <summary>A coordinator in KRaft mode on the same log.</summary>
+    private GroupWorld Migrated() => new(new GroupCoordinatorOptions(), _world.Log, _world.Clock);
 }

@@ -6,21 +6,17 @@ namespace Barnabas.Coordination;
 /// Removes deleted topics from the offsets and share groups of one partition. If this fails, readers ignore them.
 /// </summary>
 /// <param name="whileLoading">Called instead if the partition is being loaded.</param>
-internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics, Action? whileLoading)
+internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics, Action whileLoading)
     : CoordinatorCall<GroupShard>(partition)
 {
-    public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed)
-    {
-        List<CoordinatorRecord> records = shard.DropOffsets(topics, now);
-        shard.Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
-        return shard.WriteDrops(records);
-    }
+    public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed) =>
+        shard.DropTopics(topics, now, committed);
 
     public override void Refuse(ErrorCode error)
     {
         if (error == ErrorCode.CoordinatorLoadInProgress)
         {
-            whileLoading?.Invoke();
+            whileLoading();
         }
     }
 }

@@ -109,6 +109,8 @@ internal abstract class GatheringCall<TShard, TResponse>(
             }
         }
 
+        public virtual bool HoldsAt(long committed) => false;
+
         void ICoordinatorCompletion.Complete(ErrorCode error, CoordinatorTime now) => Complete(error);
 
         /// <inheritdoc cref="CoordinatorCall{TShard}.Execute"/>

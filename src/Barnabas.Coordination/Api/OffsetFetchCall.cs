@@ -240,9 +240,17 @@ internal sealed class OffsetFetchCall(
         OffsetWalk? all = null)
         : Part(whole, GroupPartition.Of(group.GroupId, partitions))
     {
+        private OffsetFetches? _fetches;
+
+        /// <summary>What was read from the latest state; null after an error.</summary>
+        private List<OffsetFetchResponse.OffsetFetchResponseTopics>? _read;
+
+        public override bool HoldsAt(long committed) =>
+            _read is not null && _fetches!.AreSettled(group.GroupId, _read, isAll: all is not null, committed);
+
         protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {
-            // With RequireStable the response waits until everything written is committed; otherwise the committed
+            // With RequireStable the response waits until the latest offsets are committed; otherwise the committed
             // offsets are returned immediately.
             bool requireStable = whole.Request.RequireStable;
             bool isConfirmed = whole.Log.IsConfirmed(Partition, now.Monotonic);
@@ -251,6 +259,11 @@ internal sealed class OffsetFetchCall(
             OffsetFetchResponse.OffsetFetchResponseGroup fetched =
                 shard.Fetches.Fetch(group, requireStable, epoch, all);
             Weight = Math.Max(Weight, all?.Count ?? 0);
+            if (epoch == SnapshotRegistry.Latest && fetched.ErrorCode == 0)
+            {
+                (_fetches, _read) = (shard.Fetches, [.. fetched.Topics]);
+            }
+
             whole.RemoveDeletedTopics(fetched);
             fetched.Topics.AddRange(unknown);
             whole.Add(place, fetched);

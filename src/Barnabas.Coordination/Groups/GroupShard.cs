@@ -10,6 +10,7 @@ internal sealed class GroupShard : ICoordinatorShard
     private static readonly TimeSpan DropRetryInterval = TimeSpan.FromSeconds(5);
 
     private readonly GroupCoordinatorOptions _options;
+    private readonly SnapshotRegistry _registry;
     private readonly CoordinatorTimers _timers;
     private readonly GroupCounters _counters;
     private readonly GroupCounters _total;
@@ -33,6 +34,7 @@ internal sealed class GroupShard : ICoordinatorShard
         DroppedOffsets? dropped = null)
     {
         _options = options;
+        _registry = context.Registry;
         _timers = context.Timers;
         _total = total;
         _events = events;
@@ -97,7 +99,7 @@ internal sealed class GroupShard : ICoordinatorShard
         switch (record.Key)
         {
             case OffsetCommitKey key:
-                ReplayOffset(key.Group, key.Topic, key.Partition, record.Value?.Message switch
+                ReplayOffset(offset, key.Group, key.Topic, key.Partition, record.Value?.Message switch
                 {
                     OffsetCommitValue value => CommittedOffset.From(
                         offset, value, _offsets.Find(key.Group, key.Topic, key.Partition)),
@@ -105,7 +107,7 @@ internal sealed class GroupShard : ICoordinatorShard
                 });
                 break;
             case LegacyOffsetCommitKey key:
-                ReplayOffset(key.Group, key.Topic, key.Partition, record.Value?.Message switch
+                ReplayOffset(offset, key.Group, key.Topic, key.Partition, record.Value?.Message switch
                 {
                     LegacyOffsetCommitValue value => CommittedOffset.From(offset, value),
                     _ => null,
@@ -147,20 +149,24 @@ internal sealed class GroupShard : ICoordinatorShard
         Kinds.Consumers.OnTopicsChanged();
     }
 
-    /// <summary>Returns the tombstones. Offsets without a topic id are hidden until theirs are written.</summary>
-    public List<CoordinatorRecord> DropOffsets(IReadOnlyList<DeletedTopic> topics, CoordinatorTime now)
+    /// <summary>Offsets without a topic id are hidden until their tombstones are committed.</summary>
+    /// <param name="committed">The snapshot that readers see.</param>
+    public CoordinatorResult DropTopics(IReadOnlyList<DeletedTopic> topics, CoordinatorTime now, long committed)
     {
-        _dropped.Add(topics, _offsets, _transactional);
-        ArmDrop(now.Monotonic + DropRetryInterval);
-        return Expiry.DropTopics(topics);
-    }
+        bool lacksIds = _dropped.Add(topics, _offsets, _transactional);
+        long logEnd = _registry.NewestUpTo(SnapshotRegistry.Latest);
+        if (committed != logEnd)
+        {
+            _dropped.HideBefore(logEnd, topics);
+        }
 
-    /// <summary>
-    /// Without topic ids only the tombstones keep the offsets from a new topic after a restart. So, as in Kafka 3.9,
-    /// they are appended although they cannot be committed yet.
-    /// </summary>
-    public CoordinatorResult WriteDrops(List<CoordinatorRecord> tombstones) =>
-        CoordinatorResult.Write(tombstones) with { IgnoresMinInSync = !_options.StoresTopicIds };
+        ArmDrop(now.Monotonic + DropRetryInterval);
+        List<CoordinatorRecord> records = Expiry.DropTopics(topics);
+        Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
+        // Without ids only the tombstones keep the offsets from a new topic after a restart. So, as in Kafka 3.9, they
+        // are appended although they cannot be committed yet. In ZooKeeper mode the next reader may ignore ids.
+        return CoordinatorResult.Write(records) with { IgnoresMinInSync = lacksIds || !_options.StoresTopicIds };
+    }
 
     public void OnReplayed()
     {
@@ -198,10 +204,11 @@ internal sealed class GroupShard : ICoordinatorShard
         _counters.CountOffset(-_offsets.Count);
     }
 
-    private void ReplayOffset(string groupId, string topic, int partition, CommittedOffset? committed)
+    private void ReplayOffset(Offset offset, string groupId, string topic, int partition, CommittedOffset? committed)
     {
         if (committed is not { } present)
         {
+            Fetches.OnTombstone(offset, groupId, topic, partition);
             _offsets.Remove(groupId, topic, partition);
             _transactional.Forget(groupId, topic, partition);
             return;
@@ -228,7 +235,7 @@ internal sealed class GroupShard : ICoordinatorShard
         {
             CoordinatorResult result = shard._dropped.Remove(shard._offsets, shard._transactional);
             shard.ArmDrop(now.Monotonic + DropRetryInterval);
-            return result with { IgnoresMinInSync = !shard._options.StoresTopicIds };
+            return result with { IgnoresMinInSync = true };
         }
     }
 

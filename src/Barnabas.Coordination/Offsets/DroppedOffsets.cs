@@ -3,7 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Coordination;
 
 /// <summary>
-/// The offsets of deleted topics, until their tombstones are written. Only those without a topic id, which a reader
+/// The offsets of deleted topics, until their tombstones are committed. Only those without a topic id, which a reader
 /// would take for offsets of the next topic with that name. One for each partition of <c>__consumer_offsets</c>; it
 /// outlives the shards, since every new leader epoch reloads them. Only from that partition's mailbox.
 /// </summary>
@@ -15,15 +15,36 @@ internal sealed class DroppedOffsets
     /// <summary>The times of deletions that were reported while the partition was loading.</summary>
     private readonly Dictionary<string, long> _postponed = new(StringComparer.Ordinal);
 
-    public bool IsEmpty => _entries.Count == 0;
+    /// <summary>
+    /// The end of the log at the deletion of each topic. Snapshots before that have earlier versions of the entries.
+    /// Only for one shard, whose log is never truncated; the next one shows no snapshot before what it has loaded.
+    /// </summary>
+    private readonly Dictionary<string, long> _logEnds = new(StringComparer.Ordinal);
+
+    public bool IsEmpty => _entries.Count == 0 && _logEnds.Count == 0;
 
     public bool Contains(string groupId, string topic, int partition, in CommittedOffset committed) =>
-        !IsEmpty && _entries.Contains(Entry.Of(groupId, topic, partition, committed));
+        !IsEmpty
+        && committed.TopicId.IsZero
+        && (committed.RecordOffset < _logEnds.GetValueOrDefault(topic)
+            || _entries.Contains(Entry.Of(groupId, topic, partition, committed)));
 
-    public void Add(IReadOnlyList<DeletedTopic> topics, OffsetStore offsets, TransactionalOffsets transactional)
+    /// <summary>Returns false if all offsets of these topics have ids.</summary>
+    public bool Add(IReadOnlyList<DeletedTopic> topics, OffsetStore offsets, TransactionalOffsets transactional)
     {
         HashSet<string> names = [.. topics.Select(static topic => topic.Name)];
-        _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional));
+        List<Entry> found = [.. WithoutTopicId(names.Contains, offsets, transactional)];
+        _entries.UnionWith(found);
+        return found.Count > 0;
+    }
+
+    /// <summary>Also hides the offsets that uncommitted records have replaced.</summary>
+    public void HideBefore(long logEnd, IReadOnlyList<DeletedTopic> topics)
+    {
+        foreach (DeletedTopic topic in topics)
+        {
+            _logEnds[topic.Name] = logEnd;
+        }
     }
 
     public void Postpone(IReadOnlyList<DeletedTopic> topics, long nowMs)
@@ -40,6 +61,7 @@ internal sealed class DroppedOffsets
     /// <summary>Before the shard accepts its first commit.</summary>
     public void OnLoaded(OffsetStore offsets, TransactionalOffsets transactional)
     {
+        _logEnds.Clear();
         if (_postponed.Count > 0)
         {
             _entries.UnionWith(WithoutTopicId(_postponed.ContainsKey, offsets, transactional)
@@ -72,7 +94,7 @@ internal sealed class DroppedOffsets
             }
         }
 
-        return CoordinatorResult.WriteInParts(records, new Forgetting(_entries, gone));
+        return CoordinatorResult.WriteInParts(records, new Forgetting(this, gone, [.. _logEnds]));
     }
 
     private static IEnumerable<Entry> WithoutTopicId(
@@ -101,13 +123,24 @@ internal sealed class DroppedOffsets
         }
     }
 
-    private sealed class Forgetting(HashSet<Entry> entries, List<Entry> gone) : ICoordinatorCompletion
+    private sealed class Forgetting(DroppedOffsets owner, List<Entry> gone, List<KeyValuePair<string, long>> logEnds)
+        : ICoordinatorCompletion
     {
         public void Complete(ErrorCode error, CoordinatorTime now)
         {
-            if (error == ErrorCode.None)
+            if (error != ErrorCode.None)
             {
-                entries.ExceptWith(gone);
+                return;
+            }
+
+            owner._entries.ExceptWith(gone);
+            foreach ((string topic, long logEnd) in logEnds)
+            {
+                // The next topic with that name may have been deleted meanwhile.
+                if (owner._logEnds.GetValueOrDefault(topic) == logEnd)
+                {
+                    owner._logEnds.Remove(topic);
+                }
             }
         }
     }

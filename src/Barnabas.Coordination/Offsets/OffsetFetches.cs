@@ -16,6 +16,48 @@ internal sealed class OffsetFetches(
 {
     private const long NoOffset = -1;
 
+    /// <summary>The log offset of the last tombstone that has removed a committed or pending offset.</summary>
+    private long _lastRemoval = -1;
+
+    /// <summary>Before a tombstone is applied.</summary>
+    public void OnTombstone(Offset recordOffset, string groupId, string topic, int partition)
+    {
+        if (offsets.Find(groupId, topic, partition) is not null || transactional.IsPending(groupId, topic, partition))
+        {
+            _lastRemoval = recordOffset.Value;
+        }
+    }
+
+    /// <summary>
+    /// True if no record after the snapshot has changed what was just read from the latest state. A missing offset may
+    /// have been added and removed since, so that any later removal makes it uncertain.
+    /// </summary>
+    /// <param name="isAll">The response also says that the group has no other offsets.</param>
+    public bool AreSettled(
+        string groupId, List<OffsetFetchResponse.OffsetFetchResponseTopics> read, bool isAll, long committed)
+    {
+        bool hasRemovals = _lastRemoval >= committed;
+        if ((isAll && hasRemovals) || (groups.Find(groupId) is null) != (groups.Find(groupId, committed) is null))
+        {
+            return false;
+        }
+
+        foreach (OffsetFetchResponse.OffsetFetchResponseTopics topic in read)
+        {
+            foreach (OffsetFetchResponse.OffsetFetchResponsePartitions partition in topic.Partitions)
+            {
+                long? latest = offsets.Find(groupId, topic.Name, partition.PartitionIndex)?.RecordOffset;
+                long? safe = offsets.Find(groupId, topic.Name, partition.PartitionIndex, committed)?.RecordOffset;
+                if (latest != safe || (latest is null && hasRemovals))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+    }
+
     /// <param name="epoch">
     /// The snapshot to read: the committed state, or the latest if the response waits until that is committed.
     /// </param>

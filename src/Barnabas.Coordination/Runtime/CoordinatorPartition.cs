@@ -16,8 +16,8 @@ namespace Barnabas.Coordination;
 /// Loading, Active, Failed --leadership lost--> Closing --pending requests answered--> NotOwned
 /// </code>
 /// Offsets: <c>lastCommitted &lt;= lastWritten</c>; each pending completion has <c>lastCommitted &lt; offset &lt;=
-/// lastWritten</c> when it is parked, and they complete in that order. While Active the registry has a snapshot at
-/// <c>lastWritten</c> and one at <c>committedEpoch &lt;= lastCommitted</c>.
+/// lastWritten</c> when it is parked, and they complete by offset, then by arrival. While Active the registry has a
+/// snapshot at <c>lastWritten</c> and one at <c>committedEpoch &lt;= lastCommitted</c>.
 /// </remarks>
 internal sealed class CoordinatorPartition<TShard>
     where TShard : class, ICoordinatorShard
@@ -30,7 +30,7 @@ internal sealed class CoordinatorPartition<TShard>
 
     private readonly CoordinatorSettings<TShard> _settings;
     private readonly CoordinatorWheel _wheel;
-    private readonly Queue<Parked> _parked = new();
+    private readonly PriorityQueue<Parked, (long Offset, long Number)> _parked = new();
     private readonly ReplicationTimer _replicationTimer;
     private readonly ReloadTimer _reloadTimer;
     private CoordinatorLoad<TShard>? _load;
@@ -46,6 +46,7 @@ internal sealed class CoordinatorPartition<TShard>
     private long _lastCommitted;
     private long _committedEpoch;
     private long _loadedTo;
+    private long _parkedTotal;
 
     public CoordinatorPartition(int index, CoordinatorSettings<TShard> settings, CoordinatorWheel wheel)
     {
@@ -91,7 +92,7 @@ internal sealed class CoordinatorPartition<TShard>
     /// <summary>
     /// The state that readers see. The high watermark of a new leader may be lower than that of the previous one, which
     /// may already have returned later state to clients (I-40). So until the high watermark has passed everything that
-    /// was loaded, readers get the latest state, and their responses wait until it is committed.
+    /// was loaded, readers get the latest state, and their responses wait until what they have read is committed.
     /// </summary>
     private long ReadableEpoch => _lastCommitted < _loadedTo ? SnapshotRegistry.Latest : _committedEpoch;
 
@@ -426,7 +427,7 @@ internal sealed class CoordinatorPartition<TShard>
         }
 
         long awaited = result.IgnoresMinInSync ? _lastWritten : _lastAwaited;
-        if (awaited <= _lastCommitted)
+        if (awaited <= _lastCommitted || NeedNotWait(result, completion))
         {
             Complete(completion, ErrorCode.None);
             return;
@@ -438,12 +439,18 @@ internal sealed class CoordinatorPartition<TShard>
             deadline = earlier;
         }
 
-        _parked.Enqueue(new Parked(awaited, completion, deadline));
+        _parked.Enqueue(new Parked(completion, deadline), (awaited, _parkedTotal++));
         if (_parked.Count == 1 || deadline < _replicationTimer.Deadline)
         {
             _wheel.Arm(_replicationTimer, deadline);
         }
     }
+
+    /// <summary>If another node may lead already, only the wait shows that this one still does.</summary>
+    private bool NeedNotWait(CoordinatorResult result, ICoordinatorCompletion completion) =>
+        result is { Records.Count: 0, Transaction: null }
+        && completion.HoldsAt(_committedEpoch)
+        && _settings.Log.IsConfirmed(Index, Now.Monotonic);
 
     private void Commit(long highWatermark)
     {
@@ -460,7 +467,7 @@ internal sealed class CoordinatorPartition<TShard>
             _registry.ForgetBefore(epoch);
         }
 
-        while (_parked.TryPeek(out Parked parked) && parked.Offset <= _lastCommitted)
+        while (_parked.TryPeek(out Parked parked, out (long Offset, long) place) && place.Offset <= _lastCommitted)
         {
             _parked.Dequeue();
             Complete(parked.Completion, ErrorCode.None);
@@ -476,20 +483,21 @@ internal sealed class CoordinatorPartition<TShard>
     private void GiveUpWaiting()
     {
         var late = new List<ICoordinatorCompletion>();
+        var waiting = new List<(Parked, (long, long))>();
         MonotonicTime next = MonotonicTime.Never;
-        for (int left = _parked.Count; left > 0; left--)
+        while (_parked.TryDequeue(out Parked parked, out (long, long) place))
         {
-            Parked parked = _parked.Dequeue();
             if (parked.Deadline <= Now.Monotonic)
             {
                 late.Add(parked.Completion);
                 continue;
             }
 
-            _parked.Enqueue(parked);
+            waiting.Add((parked, place));
             next = parked.Deadline < next ? parked.Deadline : next;
         }
 
+        _parked.EnqueueRange(waiting);
         if (_parked.Count > 0)
         {
             _wheel.Arm(_replicationTimer, next);
@@ -549,7 +557,7 @@ internal sealed class CoordinatorPartition<TShard>
         TShard? shard = _shard;
         _shard = null;
         shard?.OnUnloaded(error);
-        while (_parked.TryDequeue(out Parked parked))
+        while (_parked.TryDequeue(out Parked parked, out _))
         {
             Complete(parked.Completion, error);
         }
@@ -570,7 +578,7 @@ internal sealed class CoordinatorPartition<TShard>
         _settings.Events.PartitionMoved(Id, Epoch, from, to, why);
     }
 
-    private readonly record struct Parked(long Offset, ICoordinatorCompletion Completion, MonotonicTime Deadline);
+    private readonly record struct Parked(ICoordinatorCompletion Completion, MonotonicTime Deadline);
 
     private sealed class ReplicationTimer(CoordinatorPartition<TShard> owner) : TimerItem
     {

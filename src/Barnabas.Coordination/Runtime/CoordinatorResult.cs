@@ -2,7 +2,8 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// The result of a step of a shard: records to append, and a completion to be called when they are committed or have
-/// failed. Without records, the completion waits for everything written before, because the response may depend on it.
+/// failed. Without records, the completion waits for everything written before, because the response may depend on it
+/// (but see <see cref="ICoordinatorCompletion.HoldsAt"/>).
 /// </summary>
 internal readonly record struct CoordinatorResult
 {

@@ -12,6 +12,12 @@ internal interface ICoordinatorCompletion
     /// </summary>
     MonotonicTime? CommitDeadline => null;
 
+    /// <summary>
+    /// For a step without records, right after it: true if its response holds whether or not the records after this
+    /// snapshot are ever committed. Then it does not wait for them, which below the minimum of replicas can take long.
+    /// </summary>
+    bool HoldsAt(long committed) => false;
+
     /// <param name="error">
     /// <see cref="ErrorCode.None"/> when the records are below the high watermark, otherwise an error for clients (see
     /// <see cref="CoordinatorErrors"/>). After <see cref="ErrorCode.CoordinatorNotAvailable"/> the records may be in

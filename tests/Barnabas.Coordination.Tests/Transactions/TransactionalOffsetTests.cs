@@ -102,13 +102,14 @@ public sealed class TransactionalOffsetTests
         return (ErrorCode)reply.Topics[0].Partitions[0].ErrorCode;
     }
 
-    private static ErrorCode End(GroupWorld world, TestGroup group, bool commit)
+    /// <summary>Null if the marker is not committed yet.</summary>
+    internal static ErrorCode? End(GroupWorld world, TestGroup group, bool commit)
     {
         var inbox = new ErrorInbox();
         world.Coordinator.EndTransaction(
             group.Partition, Producer with { Epoch = 4 }, commit, coordinatorEpoch: 1, raisesEpoch: true, inbox);
         world.Run();
-        return inbox.Reply!.Value;
+        return inbox.Reply;
     }
 
     private static ErrorCode StableError(TestGroup group) => (ErrorCode)group

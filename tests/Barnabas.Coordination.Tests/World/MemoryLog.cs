@@ -16,6 +16,9 @@ internal sealed class MemoryLog(int partitions) : ICoordinatorLog
     /// <summary>The error the next appends fail with.</summary>
     public ErrorCode AppendError { get; set; } = ErrorCode.None;
 
+    /// <summary>Appends that ignore the minimum of replicas are spared <see cref="AppendError"/>.</summary>
+    public bool IsOnlyBelowMinInSync { get; set; }
+
     /// <summary>The error reads fail with.</summary>
     public ErrorCode ReadError { get; set; } = ErrorCode.None;
 
@@ -56,6 +59,15 @@ internal sealed class MemoryLog(int partitions) : ICoordinatorLog
         }
 
         return new CoordinatorAppend(ErrorCode.None, baseOffset, new Offset(log.HighWatermark));
+    }
+
+    public CoordinatorAppend AppendIgnoringMinInSync(int partition, LeaderEpoch epoch, Span<byte> batch)
+    {
+        ErrorCode error = AppendError;
+        AppendError = IsOnlyBelowMinInSync ? ErrorCode.None : error;
+        CoordinatorAppend append = Append(partition, epoch, batch, default);
+        AppendError = error;
+        return append;
     }
 
     public CoordinatorRead Read(int partition, LeaderEpoch epoch, Offset from, Span<byte> destination)
