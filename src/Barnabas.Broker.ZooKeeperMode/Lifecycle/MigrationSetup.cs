@@ -29,6 +29,7 @@ internal sealed class MigrationSetup(NodeServices node, KRaftMetadataSource sour
             clusterId,
             configuration.InterBrokerListenerName,
             source.Quorum,
+            _commands.Lineage,
             new ZooKeeperClient(options, node.Seams),
             new PasswordEncoder(PasswordEncoderOptions.From(configuration.Values), node.Seams.Entropy),
             node.Peers,

@@ -28,6 +28,7 @@ internal sealed class ZooKeeperBroker
     private readonly ControlRequestQueue _requests;
     private readonly CachedTopics _topics;
     private readonly LastQuorum _lastQuorum;
+    private readonly SeenMigration _seen;
     private readonly QuorumLeftovers _leftovers;
     private readonly RetentionPause _pause;
     private readonly UnwrittenIsrs _unwritten;
@@ -51,6 +52,7 @@ internal sealed class ZooKeeperBroker
         _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
         _lastQuorum = new LastQuorum(_directories);
         source.LastQuorum = _lastQuorum;
+        _seen = new SeenMigration(_directories, node.Seams.Disk, source.Session, source.Mailbox);
         _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
         _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
         {
@@ -63,6 +65,7 @@ internal sealed class ZooKeeperBroker
                     _replicas.Stamp.Release();
                 }
             },
+            MayResume = () => !_seen.IsUnchecked,
         };
         source.OlderTree.Found += OnOlderTree;
         _unwritten = new UnwrittenIsrs(source.Session, _replicas.Orders, _pause, source.Mailbox);
@@ -109,6 +112,7 @@ internal sealed class ZooKeeperBroker
     {
         // First, so that a retention pause takes effect before any configuration from this session.
         _pause.Watch();
+        _seen.Watch();
         _source.Start(OnEntities);
     }
 
@@ -397,7 +401,8 @@ internal sealed class ZooKeeperBroker
     {
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
         UnwritableDirectories unwritable = _replicas.Services.Unwritable;
-        QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, mailbox);
+        QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
+        quorum?.FoundOutdated = OnOutdatedQuorum;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)
         {
             Reports = _node.ReportsUnwritable,
@@ -410,6 +415,14 @@ internal sealed class ZooKeeperBroker
             _node.Configuration.LogUpkeep.DiskHangTimeout,
             () => _source.Brokers.HasOthers);
         return quorum;
+    }
+
+    private void OnOutdatedQuorum()
+    {
+        if (_seen.IsUnchecked)
+        {
+            _pause.Renew();
+        }
     }
 
     private void OnRegistered(long sessionId)
@@ -439,6 +452,7 @@ internal sealed class ZooKeeperBroker
     {
         ControlOrigin controller = _source.Brokers.Controller;
         _shared.Cluster.ControllerBroker = controller.IsKRaft ? null : controller.Controller;
+        _seen.OnController(controller);
         _source.Brokers.Publish();
         _silence?.ReportNow();
     }
@@ -452,6 +466,7 @@ internal sealed class ZooKeeperBroker
 
         _silence?.Stop();
         _requests.Stop();
+        _seen.Stop();
         _unwritten.Stop();
         _malformed.Stop();
         _replicas.Supervision.Stop();

@@ -145,7 +145,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     /// <summary>Null unless the broker takes part in a migration.</summary>
     /// <param name="heartbeats">Never blocks on a disk.</param>
     public QuorumMembership? CreateQuorumMembership(
-        BrokerRegistrationRequest request, UnwritableDirectories unwritable, IMailbox heartbeats)
+        BrokerRegistrationRequest request, UnwritableDirectories unwritable, SeenMigration seen, IMailbox heartbeats)
     {
         if (_voters is null)
         {
@@ -164,6 +164,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             Images.Version,
             settings.BrokerHeartbeatInterval,
             unwritable,
+            seen,
             Problems);
     }
 

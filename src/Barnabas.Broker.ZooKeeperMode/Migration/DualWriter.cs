@@ -188,7 +188,12 @@ internal sealed class DualWriter : IDisposable
         writes.Delete(ZnodePaths.RetentionPaused);
         if (!writes.IsEmpty || Written is null)
         {
-            MigrationZnode progress = _progress with { MetadataOffset = image.Offset, MetadataEpoch = image.Epoch };
+            MigrationZnode progress = _progress with
+            {
+                MetadataOffset = image.Offset,
+                MetadataEpoch = image.Epoch,
+                MetadataTimestampMs = image.TimestampMs,
+            };
             writes.Put(ZnodePaths.Migration, progress.Encode());
             if (Written is null)
             {

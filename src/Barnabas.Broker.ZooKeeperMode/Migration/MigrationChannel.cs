@@ -6,7 +6,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Passes a controller's requests to its quorum. Intercepts those of <c>barnabas migration</c>, remembers why brokers
-/// were refused, so that the status can report it, and takes topics through the <see cref="TopicNameGate"/>.
+/// were refused, so that the status can report it, and takes topics through the <see cref="TopicNameGate"/> and
+/// heartbeats through the <see cref="QuorumLineage"/>.
 /// </summary>
 /// <param name="migrates">The controller will get a <see cref="Driver"/>.</param>
 internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : IControllerChannel
@@ -22,6 +23,8 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         get => Volatile.Read(ref _driver);
         set => Volatile.Write(ref _driver, value);
     }
+
+    public QuorumLineage Lineage { get; } = new(quorum);
 
     public BrokerId Leader => quorum.Leader;
 
@@ -47,6 +50,15 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
             });
             quorum.Submit(command, remember, mailbox, client);
         }
+        else if (command is BrokerHeartbeatCommand { Message: BrokerHeartbeatRequest heartbeat } && migrates)
+        {
+            Lineage.Check(heartbeat, mailbox, SubmitIf);
+        }
+        else if (command is AllocateProducerIdsCommand && MayHaveZooKeeperBrokers)
+        {
+            // A log from an older copy would hand out ids again, and their records would count as duplicates.
+            SubmitIf(Lineage.IsChecked);
+        }
         else if (command is CreateTopicsCommand or CreatePartitionsCommand or DeleteTopicsCommand
             && MayHaveZooKeeperBrokers)
         {
@@ -55,6 +67,19 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         else
         {
             quorum.Submit(command, whenDone, mailbox, client);
+        }
+
+        void SubmitIf(bool isReady)
+        {
+            if (isReady)
+            {
+                quorum.Submit(command, whenDone, mailbox, client);
+            }
+            else
+            {
+                command.Fail(ErrorCode.NotController, "This node is not the active controller.");
+                mailbox.Post(whenDone);
+            }
         }
     }
 

@@ -13,6 +13,7 @@ internal sealed record MigrationContext(
     string ClusterId,
     string ListenerName,
     MetadataQuorum Quorum,
+    QuorumLineage Lineage,
     ZooKeeperClient ZooKeeper,
     PasswordEncoder Passwords,
     PeerNetwork Peers,

@@ -213,6 +213,10 @@ internal sealed class MigrationDriver : IMetadataSubscriber
                     done();
                 });
                 break;
+            case MigrationAction.Rollback when image.Migration.IsOutdated:
+                report.Fail(ErrorCode.InvalidRequest, $"{MigrationRules.OutdatedReason}.");
+                done();
+                break;
             case MigrationAction.Rollback when _term is { Progress.Phase: MigrationPhases.Blocked }:
                 // The metadata would be frozen for as long as ZooKeeper cannot be written.
                 report.Fail(ErrorCode.InvalidRequest, "The quorum cannot write its last changes to ZooKeeper.");

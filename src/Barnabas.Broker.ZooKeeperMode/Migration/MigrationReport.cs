@@ -30,6 +30,7 @@ internal sealed class MigrationReport(UpdateFeaturesResponse response)
         response.MigrationPhase = image.Migration switch
         {
             { State: ZkMigrationState.PostMigration } => MigrationPhases.Finalized,
+            { IsOutdated: true } => MigrationPhases.Blocked,
             { Rollback: RollbackState.Done } => MigrationPhases.RolledBack,
             { Rollback: RollbackState.Draining } => MigrationPhases.RollingBack,
             { State: ZkMigrationState.None } => MigrationPhases.NotMigrating,

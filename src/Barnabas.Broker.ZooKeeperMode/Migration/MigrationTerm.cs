@@ -17,6 +17,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// migration       restored from a backup   claim
 /// migration       claimed                  write each image
 /// migration       taken back by a broker   freeze the log for good
+/// migration       ahead of the log         freeze the log for good
 /// rolling back    claimed                  write, compare, release; if they differ, end the rollback
 /// </code>
 /// After any failure the tree is read again.
@@ -28,6 +29,8 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
 
     /// <summary>While waiting, a large tree is read for at most one part in this many of the time.</summary>
     private const int PausePerRead = 10;
+
+    private static readonly Finding Outdated = new("the quorum", MigrationRules.OutdatedReason);
 
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
     private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
@@ -56,6 +59,10 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
 
     private bool IsCopied => _image.Migration.State == ZkMigrationState.Migration;
 
+    /// <summary>A frozen log fences no broker, so that wait might not end.</summary>
+    private bool AwaitsBrokers =>
+        _writer is null && IsCopied && !_image.Migration.IsFrozen && context.Lineage.AwaitsBrokers(_image);
+
     /// <summary>Takes the next step, if there is one. The image must be the latest that is committed.</summary>
     public void Advance(MetadataImage image)
     {
@@ -76,6 +83,11 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         {
             Compare();
         }
+        else if (image.Migration.IsOutdated)
+        {
+            DropClaim();
+            Progress.Enter(MigrationPhases.Blocked, Outdated);
+        }
         else if (image.Migration.Rollback == RollbackState.Done)
         {
             DropClaim();
@@ -83,7 +95,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         }
         else if (_writer is not { Tree: not null } writer)
         {
-            if (isDue)
+            if (isDue && !AwaitsBrokers)
             {
                 Read(Survey);
             }
@@ -100,7 +112,8 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         else if (isDue && IsCopied && image.Migration.ControllerEpoch < writer.ControllerEpoch)
         {
             (_isBusy, _due) = (true, context.Mailbox.Now + PauseMin);
-            context.Submit(new RecordClaimCommand(writer.ControllerEpoch), Continue);
+            context.Submit(
+                new RecordClaimCommand(writer.ControllerEpoch) { MigrationId = writer.MigrationId }, Continue);
         }
         else if (isDue)
         {
@@ -144,12 +157,41 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private void Survey(ZnodeTree tree)
     {
         var contents = TreeContents.Of(tree, context.Passwords);
+        if (_writer?.Owns(tree) == true
+            || TreeOwnership.WrittenPosition(contents, _image, context.ClusterId) is not { } written)
+        {
+            Decide(tree, contents, isOutdated: false);
+            return;
+        }
+
+        context.Lineage.Lacks(written, epoch, lacks => context.Post(() =>
+        {
+            if (!_isOver && lacks is { } isOutdated)
+            {
+                Decide(tree, contents, isOutdated);
+            }
+            else if (!_isOver)
+            {
+                Wait([]);
+            }
+        }));
+    }
+
+    private void Decide(ZnodeTree tree, TreeContents contents, bool isOutdated)
+    {
         var ownership = TreeOwnership.Of(tree, contents, _image, context.ClusterId, epoch);
-        if (ownership.Refusal is not null || _writer?.Owns(tree) != true)
+        if (isOutdated || ownership.Refusal is not null || _writer?.Owns(tree) != true)
         {
             DropClaim();
         }
 
+        if (isOutdated && !ownership.IsTakenBack)
+        {
+            OnOutdated();
+            return;
+        }
+
+        context.Lineage.OnChecked(epoch);
         if (ownership.Refusal is { } refusal)
         {
             OnRefused(refusal, ownership.IsTakenBack);
@@ -167,6 +209,22 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             _writer.Reset(tree);
             Continue();
         }
+    }
+
+    /// <summary>Brokers in KRaft mode compare the log themselves, and their operator may decide to keep it.</summary>
+    private void OnOutdated()
+    {
+        if (MigrationRules.ZooKeeperBrokers(_image).Count == 0)
+        {
+            Wait([new Finding(ZnodePaths.Migration, "it has changes that this quorum's log lacks, and is kept")]);
+            return;
+        }
+
+        context.Submit(new MarkOutdatedCommand(epoch), () =>
+        {
+            (_isBusy, _due) = (false, context.Mailbox.Now + PauseMin);
+            wake();
+        });
     }
 
     private void OnRefused(Finding refusal, bool isTakenBack)
@@ -229,7 +287,12 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         {
             ControllerId = context.Self.Value,
             ControllerEpoch = epoch,
-            Id = IsCopied ? _image.Migration.Id : Uuid.Random(context.Seams.Entropy),
+            Id = (_image.Migration.Id, contents.Migration?.Id) switch
+            {
+                ({ IsZero: false } recorded, _) when IsCopied => recorded,
+                (_, { IsZero: false } claimed) when IsCopied => claimed,
+                _ => Uuid.Random(context.Seams.Entropy),
+            },
         };
         var controller = new ControllerZnode(context.Self, context.Seams.Time.UnixMilliseconds, epoch);
         _atClaim = _image;
@@ -405,6 +468,8 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             }
             else
             {
+                // The brokers have reported what they have seen of the tree, and need producer ids without it.
+                context.Lineage.OnChecked(epoch);
                 Wait([new Finding("ZooKeeper", context.ZooKeeper.State.Problem ?? $"a read has failed: {problem}")]);
             }
         });

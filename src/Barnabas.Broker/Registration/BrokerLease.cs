@@ -84,7 +84,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// <summary>The controller has agreed to the shutdown.</summary>
     public bool MayStop { get; private set; }
 
-    /// <summary>The controller refuses to register the broker. The registration is retried.</summary>
+    /// <summary>The controller refuses the broker. The request is retried.</summary>
     public Action<ErrorCode>? Refused { get; set; }
 
     /// <summary>Called when the epoch, the fencing or the consent to the shutdown has changed.</summary>
@@ -144,6 +144,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
 
     /// <summary>The log directories that are full or hang; evaluated for each heartbeat.</summary>
     public Func<IEnumerable<Uuid>> Unwritable { get; init; } = static () => [];
+
+    /// <summary>See <see cref="BrokerHeartbeatRequest.SeenMigration"/>; evaluated for each heartbeat.</summary>
+    public Func<string?> SeenMigration { get; init; } = static () => null;
 
     /// <summary>True if the broker cannot follow the metadata; evaluated for each heartbeat.</summary>
     public Func<bool> IsStalled { get; init; } = static () => false;
@@ -282,6 +285,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 CordonedLogDirs = [.. cordonsUnwritable ? Cordoned().Union(unwritable) : Cordoned()],
                 UnwritableLogDirs = ReportsUnwritable ? unwritable : [],
                 ReplicaLogs = _logs.Take(),
+                SeenMigration = SeenMigration(),
             };
             Witness?.AddReport(request);
             _hadSilent = request.SilentBrokers.Count > 0;
@@ -316,8 +320,14 @@ internal sealed class BrokerLease : IMetadataSubscriber
             // The broker was unregistered, or replaced by a newer incarnation: register again, with a new epoch.
             Epoch = -1;
         }
+        else if ((ErrorCode)response.ErrorCode == MigrationRules.OutdatedError)
+        {
+            _refusals++;
+            Refused?.Invoke(MigrationRules.OutdatedError);
+        }
         else if ((ErrorCode)response.ErrorCode == ErrorCode.None)
         {
+            _refusals = 0;
             if (_confirmation.OnHeartbeat(_sentAt, response.IsFenced) is { } until)
             {
                 Confirmed?.Invoke(until);

@@ -1,5 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.Replication;
 using Barnabas.Storage;
@@ -116,6 +117,12 @@ internal sealed class KRaftRegistration : IBrokerRegistration
 
     private void OnRefused(ErrorCode error)
     {
+        if (error == MigrationRules.OutdatedError)
+        {
+            Failed($"{MigrationRules.OutdatedReason}.");
+            return;
+        }
+
         (string? message, bool isFinal) = _refusals.On(error, _quorum.Mailbox.Now, _quorum.Image);
         if (isFinal)
         {

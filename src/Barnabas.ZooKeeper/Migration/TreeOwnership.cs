@@ -74,6 +74,19 @@ public sealed record TreeOwnership(Finding? Refusal, bool IsTakenBack = false)
         && !contents.Topics.Values.Any(topic => topic.Partitions.Index().Any(stored =>
             stored.Item.LeaderEpoch > image.FindPartition(new TopicIdPartition(topic.Id, stored.Index))?.LeaderEpoch));
 
+    /// <summary>The position that the quorum's log must contain (I-89); null if the tree is of another one.</summary>
+    public static MigrationZnode? WrittenPosition(TreeContents contents, MetadataImage image, string clusterId) =>
+        image.Migration.State == ZkMigrationState.Migration
+        && contents.ClusterId == clusterId
+        && contents.Migration is { IsCopied: true } migration
+        && !IsOfOtherAttempt(migration, image)
+        && !IsFromBackup(contents, image)
+            ? migration
+            : null;
+
+    private static bool IsOfOtherAttempt(MigrationZnode migration, MetadataImage image) =>
+        !migration.Id.IsZero && !image.Migration.Id.IsZero && migration.Id != image.Migration.Id;
+
     // Each controller writes the epoch when it takes over, and a quorum writes /migration with it or later.
     private static bool WasBrokerController(ZnodeTree tree, TreeContents contents) => contents.Controller is { } owner
         ? !owner.IsKRaft
@@ -82,8 +95,7 @@ public sealed record TreeOwnership(Finding? Refusal, bool IsTakenBack = false)
 
     private static Finding? OfOtherLog(TreeContents contents, MetadataImage image) =>
         contents.Migration is { } migration
-        && (migration.MetadataOffset > image.Offset
-            || (!migration.Id.IsZero && !image.Migration.Id.IsZero && migration.Id != image.Migration.Id))
+        && (migration.MetadataOffset > image.Offset || IsOfOtherAttempt(migration, image))
             ? new Finding(
                 ZnodePaths.Migration,
                 $"it was written from another metadata log than this quorum's, by controller {migration.ControllerId}")

@@ -73,6 +73,7 @@ public sealed class DeletedTopicTests
         request.TimeoutMs = 0;
 
         Assert.Equal((short)expected, _rig.Quorum.AskOnce<CreateTopicsResponse>(request, 7)!.Topics[0].ErrorCode);
+        _rig.Pause();
         Assert.Equal(expected == ErrorCode.None, _rig.Quorum.Image.Topics.TryGet(Topic, out _));
     }
 

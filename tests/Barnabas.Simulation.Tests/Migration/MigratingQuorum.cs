@@ -162,6 +162,21 @@ internal class MigratingQuorum
         _reactor.Post(new Turn(() => client.Send(request, version, then)));
     }
 
+    /// <summary>Sets a key, or removes it with null.</summary>
+    public void Configure(ConfigResourceType type, string name, string key, string? value)
+    {
+        IncrementalAlterConfigsRequest.AlterableConfig change =
+            new() { Name = key, Value = value, ConfigOperation = (sbyte)(value is null ? 1 : 0) };
+        IncrementalAlterConfigsRequest request = new()
+        {
+            Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = [change] }],
+        };
+        Assert.Equal(
+            0,
+            Ask<IncrementalAlterConfigsResponse>(request, 1, static told => told.Responses[0].ErrorCode)
+                .Responses[0].ErrorCode);
+    }
+
     public void AssertSameMetadata()
     {
         WaitFor(MigrationPhases.DualWrite);

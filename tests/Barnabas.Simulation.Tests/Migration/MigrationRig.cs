@@ -78,19 +78,4 @@ internal sealed class MigrationRig : MigratingQuorum
         (ErrorCode)Ask<CreateTopicsResponse>(NewTopic(name), 7, static told => told.Topics[0].ErrorCode)
             .Topics[0].ErrorCode,
         (ErrorCode[])[ErrorCode.None, ErrorCode.TopicAlreadyExists]);
-
-    /// <summary>Sets a key, or removes it with null.</summary>
-    public void Configure(ConfigResourceType type, string name, string key, string? value)
-    {
-        IncrementalAlterConfigsRequest.AlterableConfig change =
-            new() { Name = key, Value = value, ConfigOperation = (sbyte)(value is null ? 1 : 0) };
-        IncrementalAlterConfigsRequest request = new()
-        {
-            Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = [change] }],
-        };
-        Assert.Equal(
-            0,
-            Ask<IncrementalAlterConfigsResponse>(request, 1, static told => told.Responses[0].ErrorCode)
-                .Responses[0].ErrorCode);
-    }
 }

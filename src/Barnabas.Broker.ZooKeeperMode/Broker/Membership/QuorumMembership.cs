@@ -29,6 +29,7 @@ internal sealed class QuorumMembership
         MetadataVersion version,
         TimeSpan interval,
         UnwritableDirectories unwritable,
+        SeenMigration seen,
         ZooKeeperProblems problems)
     {
         _version = version;
@@ -48,11 +49,12 @@ internal sealed class QuorumMembership
         // It gets its metadata by control requests, so the controller must not wait for it to read the log.
         _lease = new BrokerLease(controller, heartbeats, static () => long.MaxValue, request, interval)
         {
-            Confirmed = until => mailbox.Post(new ActionItem(() => Confirmed?.Invoke(until))),
+            Confirmed = until => mailbox.Post(new ActionItem(() => OnConfirmed(until))),
             Refused = error => mailbox.Post(new ActionItem(() => OnRefused(error))),
             // The quorum does not know in which directory a replica is.
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
             IsStalled = () => unwritable.IsStalled,
+            SeenMigration = () => seen.Text,
         };
         unwritable.Changed += _lease.ReportNow;
         _lease.Changed = () =>
@@ -72,6 +74,9 @@ internal sealed class QuorumMembership
 
     /// <summary>See <see cref="BrokerLease.Confirmed"/>.</summary>
     public Action<MonotonicTime>? Confirmed { get; set; }
+
+    /// <summary>Called each time that the quorum says that its log is from an older copy.</summary>
+    public Action? FoundOutdated { get; set; }
 
     /// <inheritdoc cref="BrokerLease.IsUnwritableIgnored"/>
     public bool IsUnwritableIgnored => _lease.IsUnwritableIgnored;
@@ -103,8 +108,21 @@ internal sealed class QuorumMembership
         }
     }
 
+    private void OnConfirmed(MonotonicTime until)
+    {
+        _problems.Clear(Subject);
+        Confirmed?.Invoke(until);
+    }
+
     private void OnRefused(ErrorCode error)
     {
+        if (error == MigrationRules.OutdatedError)
+        {
+            _problems.Set(Subject, MigrationRules.OutdatedReason);
+            FoundOutdated?.Invoke();
+            return;
+        }
+
         string reason = error switch
         {
             ErrorCode.NotController or ErrorCode.RequestTimedOut =>

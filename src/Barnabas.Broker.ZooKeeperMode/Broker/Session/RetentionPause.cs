@@ -65,6 +65,9 @@ internal sealed class RetentionPause
 
     public required Action<bool> Changed { get; init; }
 
+    /// <summary>False while the znode may have been removed by a quorum that is from a backup too.</summary>
+    public required Func<bool> MayResume { get; init; }
+
     public bool IsPaused { get; private set; }
 
     /// <summary>To be called in each session.</summary>
@@ -92,6 +95,16 @@ internal sealed class RetentionPause
         Watch();
     }
 
+    /// <summary>Creates the znode again if this broker has paused: whoever has removed it was wrong.</summary>
+    public void Renew()
+    {
+        if (IsPaused && !_mustBegin)
+        {
+            _mustBegin = true;
+            Watch();
+        }
+    }
+
     /// <summary>A tool is writing an export over the tree.</summary>
     public void OnExport()
     {
@@ -116,6 +129,10 @@ internal sealed class RetentionPause
         else if (_mustBegin)
         {
             Begin(_ => _mailbox.Arm(_retry, RetryInterval));
+        }
+        else if (IsPaused && !MayResume())
+        {
+            _mailbox.Arm(_retry, RetryInterval);
         }
         else if (IsPaused)
         {

@@ -92,6 +92,31 @@ internal sealed class MetadataLog : IQuorumLog
             : new LogPosition(end.Epoch.Value, end.EndOffset.Value);
     }
 
+    /// <summary>True if this log does not have the record. False if that is before its start.</summary>
+    /// <param name="record">With a negative timestamp, only offset and epoch are compared.</param>
+    public bool Lacks(AppliedRecord record)
+    {
+        if (record.Offset < StartOffset)
+        {
+            return false;
+        }
+
+        if (record.Offset >= EndOffset || record.Offset >= EndOfEpoch(record.End.Epoch).EndOffset)
+        {
+            return true;
+        }
+
+        foreach (RecordBatch batch in new RecordBatchIterator(Read(record.Offset, EndOffset, bytesMax: 1).Span))
+        {
+            if (batch.BaseOffset.Value <= record.Offset && record.Offset <= batch.LastOffset.Value)
+            {
+                return record.TimestampMs >= 0 && batch.IsCrcValid() && batch.MaxTimestamp != record.TimestampMs;
+            }
+        }
+
+        return false;
+    }
+
     public ElectionState? LoadState() => _stateFile.Load();
 
     public void SaveState(ElectionState state, short kraftVersion, VoterSet voters) =>

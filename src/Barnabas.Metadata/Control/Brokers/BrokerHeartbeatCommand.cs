@@ -42,6 +42,14 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
 
     internal override void Decide(ControllerStep step)
     {
+        if (step.Image.Migration.IsOutdated)
+        {
+            // Whatever epoch the broker has. No partition will be handed over, so one that stops need not wait.
+            Response.ShouldShutDown = Request.WantShutDown;
+            Fail(Request.WantShutDown ? ErrorCode.None : MigrationRules.OutdatedError, null);
+            return;
+        }
+
         BrokerRegistration broker = step.RequireBroker(Request.BrokerId, Request.BrokerEpoch);
         if (Math.Max(Request.OfflineLogDirs.Count, Request.CordonedLogDirs?.Count ?? 0)
             > RegisterBrokerCommand.DirectoriesMax

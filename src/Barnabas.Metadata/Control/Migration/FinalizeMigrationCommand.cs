@@ -14,6 +14,7 @@ public sealed class FinalizeMigrationCommand(IReadOnlyCollection<BrokerId> inZoo
             return;
         }
 
+        RefuseIf(migration.IsOutdated, $"{MigrationRules.OutdatedReason}.");
         RefuseIf(migration.IsFrozen, "The migration was rolled back.");
         RefuseIf(migration.State != ZkMigrationState.Migration, "The metadata have not been copied from ZooKeeper.");
         // The session of a killed broker can outlive its start in KRaft mode.

@@ -9,6 +9,16 @@ public static class MigrationRules
     /// <summary>The key that makes a controller migrate.</summary>
     public const string Flag = "zookeeper.metadata.migration.enable";
 
+    /// <summary>The error of heartbeats and registrations if <see cref="MigrationImage.IsOutdated"/>.</summary>
+    public const ErrorCode OutdatedError = ErrorCode.OffsetOutOfRange;
+
+    /// <summary>The cause of <see cref="OutdatedError"/>, and its remedy.</summary>
+    public const string OutdatedReason =
+        "The controllers' metadata log lacks changes that ZooKeeper or a broker has seen, so it is from an older copy. "
+        + "They change nothing. Stop them, and start them from their latest directories. If those are lost, run "
+        + "'barnabas migration rollback --without-quorum'; if ZooKeeper is from a backup too, or was not written "
+        + "before they were lost, follow 'Restore the ensemble' in the manual instead";
+
     // 3.6-IV2 is the first level that can hold all that ZooKeeper does, 3.9-IV0 the last with a ZooKeeper mode.
     private const short LevelMin = 14;
     private const short LevelMax = 21;
@@ -31,6 +41,7 @@ public static class MigrationRules
             $"The quorum has metadata.version {version}, but a migration needs the inter.broker.protocol.version of "
             + "the brokers, from 3.6 to 3.9. Empty the directories of all controllers, and format them again with "
             + "that --release-version",
+        ({ IsOutdated: true }, false) => OutdatedReason,
         ({ IsFrozen: true }, false) =>
             "The migration of this quorum was rolled back, so its metadata are outdated. Empty the directories of "
             + "all its controllers before they are used again",
@@ -56,6 +67,11 @@ public static class MigrationRules
     /// <summary>Throws unless a broker of this kind may register.</summary>
     internal static void RequireMode(ControllerStep step, bool isZooKeeperBroker)
     {
+        if (step.Image.Migration.IsOutdated)
+        {
+            throw new ControllerException(OutdatedError, $"{OutdatedReason}.");
+        }
+
         string? refusal = (step.Image.Migration, isZooKeeperBroker) switch
         {
             ({ IsFrozen: true }, _) => $"The migration was rolled back. Run the broker without {Flag}.",
@@ -101,7 +117,9 @@ public static class MigrationRules
             && step.Records.Any(
                 static record => record.Message is not (ZkMigrationStateRecord or RegisterControllerRecord)))
         {
-            throw new ControllerException(ErrorCode.NotController, "The migration to KRaft is being rolled back.");
+            throw new ControllerException(
+                ErrorCode.NotController,
+                migration.IsOutdated ? $"{OutdatedReason}." : "The migration to KRaft is being rolled back.");
         }
 
         if (migration.IsUnfinished && step.Records.Any(static record => record.Message is FeatureLevelRecord))

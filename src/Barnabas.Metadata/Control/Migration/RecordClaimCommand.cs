@@ -1,3 +1,5 @@
+using Barnabas.Kernel;
+
 namespace Barnabas.Metadata;
 
 /// <summary>
@@ -6,13 +8,17 @@ namespace Barnabas.Metadata;
 /// </summary>
 public sealed class RecordClaimCommand(int controllerEpoch) : MigrationCommand
 {
+    /// <summary>Stored if the migration has no id yet.</summary>
+    public Uuid MigrationId { get; init; }
+
     internal override void Decide(ControllerStep step)
     {
         MigrationImage migration = step.Image.Migration;
         if (migration is { State: ZkMigrationState.Migration, IsFrozen: false }
             && migration.ControllerEpoch < controllerEpoch)
         {
-            step.Add((migration with { ControllerEpoch = controllerEpoch }).ToRecord());
+            Uuid id = migration.Id.IsZero ? MigrationId : migration.Id;
+            step.Add((migration with { ControllerEpoch = controllerEpoch, Id = id }).ToRecord());
         }
     }
 }

@@ -13,6 +13,12 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
     /// <summary>Only Barnabas writes this; it is also in the metadata log. Zero if absent.</summary>
     public Uuid Id { get; init; }
 
+    /// <summary>
+    /// The timestamp of the batch at <see cref="MetadataOffset"/>; a log from an older copy reaches the same offset and
+    /// epoch with another. Only Barnabas writes this; -1 if absent.
+    /// </summary>
+    public long MetadataTimestampMs { get; init; } = -1;
+
     public bool IsCopied => MetadataOffset >= 0;
 
     /// <summary>A znode without data, which tools create to set its ACL, means that nothing has happened.</summary>
@@ -28,6 +34,7 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
                 json.Int("kraft_metadata_epoch"))
             {
                 Id = json.Has("barnabas_id") && Uuid.TryParse(json.Text("barnabas_id"), out Uuid id) ? id : default,
+                MetadataTimestampMs = json.Has("barnabas_timestamp") ? json.Long("barnabas_timestamp") : -1,
             };
         });
 
@@ -41,6 +48,11 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
         if (!Id.IsZero)
         {
             json.WriteString("barnabas_id", Id.ToString());
+        }
+
+        if (MetadataTimestampMs >= 0)
+        {
+            json.WriteNumber("barnabas_timestamp", MetadataTimestampMs);
         }
     });
 }

@@ -1,0 +1,196 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>I-89: controllers that are started from an older copy of their directories during dual write.</summary>
+public sealed class OutdatedQuorumTests
+{
+    private const string Data = SimulatedBroker.FirstDirectory;
+    private const string Reason = "is from an older copy";
+
+    private static readonly string Config = ZnodePaths.TopicConfig(BrokerRig.Topic);
+    private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(30);
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    public void They_keep_the_tree_and_the_latest_copy_continues(int controllers, bool restartsAfterCopy)
+    {
+        DualWriteRig rig = new DualWriteRig(controllers: controllers).WithTopic().Migrate();
+        Retain(rig, "3600000");
+        List<SimulatedSnapshot?> older = Copy(rig.Quorum);
+        if (restartsAfterCopy)
+        {
+            rig.Quorum.Restart();
+        }
+
+        Retain(rig, "-1");
+        List<SimulatedSnapshot?> latest = Copy(rig.Quorum);
+
+        StartFrom(rig.Quorum, older);
+        rig.Cluster.World.RunFor(AWhile);
+        rig.Quorum.Restart();
+        rig.Cluster.World.RunFor(AWhile);
+
+        rig.Quorum.WaitFor(MigrationPhases.Blocked, Reason);
+        Assert.Contains("\"-1\"", rig.Cluster.Tree.Get(Config)!.Text, StringComparison.Ordinal);
+        Assert.Contains(Reason, rig.Quorum.Ask(MigrationAction.Finalize).ErrorMessage);
+        Assert.Contains(Reason, rig.Quorum.Ask(MigrationAction.Rollback).ErrorMessage);
+        Assert.All(rig.Cluster.Brokers, static broker => Assert.Contains(Reason, string.Concat(broker.Problems)));
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
+
+        StartFrom(rig.Quorum, latest);
+        rig.Quorum.AssertSameMetadata();
+        Assert.Equal(2, rig.AwaitInSync(2));
+        Assert.All(rig.Cluster.Brokers, static broker => Assert.Empty(broker.Problems));
+    }
+
+    /// <summary>These brokers report nothing, like Apache Kafka's.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_log_that_has_grown_past_the_tree_with_the_same_epochs_is_noticed(bool restartsAfterCopy)
+    {
+        MigrationRig rig = new MigrationRig().InDualWrite();
+        List<SimulatedSnapshot?> older = Copy(rig);
+        if (restartsAfterCopy)
+        {
+            rig.Restart();
+        }
+
+        rig.Configure(ConfigResourceType.Topic, "prices", "retention.ms", "-1");
+        rig.AssertSameMetadata();
+        rig.Ensemble.Stop(0);
+        StartFrom(rig, older);
+        for (int i = 0; i < 100; i++)
+        {
+            rig.Configure(ConfigResourceType.Topic, "prices", "segment.ms", $"{100_000 + i}");
+        }
+
+        rig.Restart();
+        rig.Ensemble.Heal();
+
+        rig.WaitFor(MigrationPhases.Blocked, Reason);
+        Assert.Contains("\"-1\"", rig.Store.Get("/config/topics/prices")!.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void They_hand_out_no_producer_ids_again()
+    {
+        MigrationRig rig = new MigrationRig().InDualWrite();
+        List<SimulatedSnapshot?> older = Copy(rig);
+        AllocateProducerIdsRequest request = new() { BrokerId = 11, BrokerEpoch = rig.Brokers[0].Epoch };
+        Assert.Equal(0, rig.AskOnce<AllocateProducerIdsResponse>(request, 0)!.ErrorCode);
+        rig.AssertSameMetadata();
+
+        StartFrom(rig, older);
+
+        for (MonotonicTime end = rig.World.Now + TimeSpan.FromSeconds(5); rig.World.Now < end;)
+        {
+            Assert.NotEqual((short)0, rig.AskOnce<AllocateProducerIdsResponse>(request, 0)?.ErrorCode);
+            rig.World.RunFor(TimeSpan.FromMilliseconds(2));
+        }
+    }
+
+    [Fact]
+    public void A_new_controller_hands_out_producer_ids_without_ZooKeeper()
+    {
+        MigrationRig rig = new MigrationRig().InDualWrite();
+        rig.Ensemble.Stop(0);
+        rig.Restart();
+
+        AllocateProducerIdsRequest request = new() { BrokerId = 11, BrokerEpoch = rig.Brokers[0].Epoch };
+        Assert.Equal(0, rig.Ask<AllocateProducerIdsResponse>(request, 0, static told => told.ErrorCode).ErrorCode);
+    }
+
+    [Fact]
+    public void Running_brokers_reveal_a_quorum_that_is_as_old_as_the_tree()
+    {
+        DualWriteRig rig = new DualWriteRig().Migrate();
+        rig.Pause();
+        (List<SimulatedSnapshot?> older, EnsembleBackup backup) = (Copy(rig.Quorum), rig.Cluster.Tree.Backup());
+        rig.WithTopic().Pause();
+
+        rig.Quorum.Stop();
+        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
+        StartFrom(rig.Quorum, older);
+
+        rig.Quorum.WaitFor(MigrationPhases.Blocked, Reason);
+        Assert.Equal(1, rig.Cluster.Offset(1, -1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_that_starts_later_reveals_it_too_and_keeps_retention_paused(bool wasInKRaftMode)
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        Retain(rig, "1000000");
+        if (wasInKRaftMode)
+        {
+            rig.Stop(2);
+            rig.Stop(1);
+            rig.Start(1, inKRaftMode: true);
+        }
+
+        (List<SimulatedSnapshot?> older, EnsembleBackup backup) = (Copy(rig.Quorum), rig.Cluster.Tree.Backup());
+        Retain(rig, "-1");
+        Array.ForEach(rig.Cluster.Brokers, static broker => broker.Stop(SimulatedEnd.Kill));
+        rig.Quorum.Stop();
+        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
+        rig.Cluster.Tree.Sessions.ToList().ForEach(rig.Cluster.Tree.Expire);
+        StartFrom(rig.Quorum, older);
+        rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        rig.Cluster.World.RunFor(TimeSpan.FromMinutes(20));
+
+        rig.Configure(1, inKRaftMode: false);
+        rig.Cluster[1].Start();
+        rig.Quorum.WaitFor(MigrationPhases.Blocked, Reason);
+        rig.Cluster.World.RunFor(TimeSpan.FromMinutes(6));
+
+        Assert.NotNull(rig.Cluster.Tree.Get(ZnodePaths.RetentionPaused));
+        Assert.NotEqual(0, rig.Cluster.LogBytes(1));
+    }
+
+    [Fact]
+    public void A_rollback_without_them_continues_with_the_tree()
+    {
+        DualWriteRig rig = new DualWriteRig().Migrate();
+        List<SimulatedSnapshot?> older = Copy(rig.Quorum);
+        rig.WithTopic().Pause();
+        StartFrom(rig.Quorum, older);
+        rig.Quorum.WaitFor(MigrationPhases.Blocked, Reason);
+
+        rig.Quorum.Stop();
+        rig.Quorum.ReleaseTree();
+        rig.Cluster.World.RunFor(AWhile);
+
+        Assert.Equal(1, rig.Cluster.Offset(rig.Cluster.Leader, -1));
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(rig.Cluster.Leader));
+    }
+
+    private static List<SimulatedSnapshot?> Copy(MigratingQuorum quorum) =>
+        quorum.Controllers.ConvertAll(static node => node.Node.Disk.TakeSnapshot(Data));
+
+    private static void StartFrom(MigratingQuorum quorum, List<SimulatedSnapshot?> copies)
+    {
+        quorum.Stop();
+        foreach ((SimulatedBroker node, SimulatedSnapshot? copy) in quorum.Controllers.Zip(copies))
+        {
+            node.Node.Disk.Restore(Data, copy);
+            node.Start();
+        }
+    }
+
+    private static void Retain(DualWriteRig rig, string milliseconds)
+    {
+        rig.Quorum.Configure(ConfigResourceType.Topic, BrokerRig.Topic, "retention.ms", milliseconds);
+        rig.Quorum.AssertSameMetadata();
+        rig.Pause();
+    }
+}
