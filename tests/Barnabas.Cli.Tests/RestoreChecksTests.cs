@@ -190,6 +190,38 @@ public sealed class RestoreChecksTests : IDisposable
     }
 
     [Fact]
+    public void A_gap_of_the_leader_is_refused_and_printed_unless_remote_segments_have_its_records()
+    {
+        SaveTiered(offsets: 10, gapEnd: 30);
+        Assert.Empty(Check("").Refusals);
+        Assert.DoesNotContain("MISSING", Print(), StringComparison.Ordinal);
+
+        SaveTiered(offsets: 10, gapEnd: 35);
+        Assert.Contains("lost records below offset 35", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Empty(Check("", new("first", AllowMissingRecords: true)).Refusals);
+        Assert.Contains("records MISSING below offset 35, ", Print(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_remote_segment_that_was_uploaded_with_a_gap_is_refused_and_printed()
+    {
+        SaveTiered(offsets: 10);
+        string markers = $"{_folder}/store/kafka-tiered-storage/clusters/incomplete";
+        Directory.CreateDirectory(markers);
+        File.WriteAllText($"{markers}/{new Uuid(1, 1)}", "");
+
+        Assert.Contains("lost records below offset 20", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
+        Assert.Contains("records MISSING below offset 20, ", Print(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_hole_between_remote_segments_is_printed()
+    {
+        SaveTiered(offsets: 8);
+        Assert.Contains("records MISSING below offset 20, ", Print(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_unmounted_store_is_not_created()
     {
         Assert.Contains("Mount", Assert.ThrowsAny<Exception>(() => Check("")).Message, StringComparison.Ordinal);
@@ -219,7 +251,7 @@ public sealed class RestoreChecksTests : IDisposable
     }
 
     /// <summary>Of remote segments that begin at multiples of ten, with one byte each, and without chunks.</summary>
-    private static byte[] Manifest(int segments, int offsets)
+    private static byte[] Manifest(int segments, int offsets, long? gapEnd)
     {
         using MemoryStream bytes = new();
         using BinaryWriter writer = new(bytes);
@@ -237,11 +269,16 @@ public sealed class RestoreChecksTests : IDisposable
         // The chunks, the last epoch, and how far it is compacted; then when it was complete.
         writer.Write(new byte[4 + 4 + 8]);
         writer.Write(1L);
+        if (gapEnd is { } end)
+        {
+            writer.Write(end);
+        }
+
         writer.Write(Crc32C.Compute(bytes.ToArray()));
         return bytes.ToArray();
     }
 
-    private void SaveTiered(int offsets)
+    private void SaveTiered(int offsets, long? gapEnd = null)
     {
         const string Tiered = "remote.storage.enable";
         Uuid id = new(7, 7);
@@ -253,7 +290,8 @@ public sealed class RestoreChecksTests : IDisposable
         string root = $"{_folder}/store/kafka-tiered-storage";
         Directory.CreateDirectory($"{root}/t-0-{id}");
         Directory.CreateDirectory($"{root}/backups/first/logs/{id}/0");
-        File.WriteAllBytes($"{root}/backups/first/logs/{id}/0/0000000000-0000000001.manifest", Manifest(3, offsets));
+        File.WriteAllBytes(
+            $"{root}/backups/first/logs/{id}/0/0000000000-0000000001.manifest", Manifest(3, offsets, gapEnd));
         string[] suffixes = [".log", ".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint"];
         for (int number = 0; number < 3; number++)
         {
@@ -276,6 +314,13 @@ public sealed class RestoreChecksTests : IDisposable
     private (IReadOnlyList<string> Refusals, string Warnings) Check(string lines, RestoreRequest? request = null) =>
         Restorer.With(
             Node(lines), request ?? new("first"), static item => (item.Refusals, string.Join('\n', item.Warnings)));
+
+    private string Print() => Restorer.With(Node(""), new("first"), static restorer =>
+    {
+        using StringWriter output = new();
+        RestorePrinter.Print(restorer.Plan, output);
+        return $"{output}";
+    });
 
     private void Save(string lines, params MessageAndVersion[] records)
     {

@@ -41,7 +41,7 @@ internal sealed class ReplicaServices
             IsEnabled = !configuration.IsZooKeeperMode,
         };
         TopicIds = new TopicIdSyncs(seams.Scheduler, Directories);
-        Tiering = TieringSetup.Make(node, shared, source.Controller, Topics);
+        Tiering = TieringSetup.Make(node, shared, source, Topics);
         Brokers.RemoteReads = Tiering?.Reads;
         ReplicaFetchers fetchers = new(
             node.Peers,

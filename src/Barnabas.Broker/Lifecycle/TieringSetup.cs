@@ -23,8 +23,7 @@ internal static class TieringSetup
         }
     }
 
-    public static TieredStorage? Make(
-        NodeServices node, SharedState shared, IControllerChannel controller, LocalTopics topics)
+    public static TieredStorage? Make(NodeServices node, SharedState shared, IMetadataSource source, LocalTopics topics)
     {
         if (node.RemoteStore is not { } store || TieringSettings.From(node.Configuration) is not { } settings)
         {
@@ -34,7 +33,7 @@ internal static class TieringSetup
         MonitoredStore monitored = new(store, node.Seams.Time);
         TieringContext context =
             new(monitored, settings, shared.Cluster, shared.Configs, node.Seams, node.Codecs, node.Events, node.Java);
-        return new TieredStorage(context, topics, node.Peers, controller);
+        return new TieredStorage(context, topics, node.Peers, source);
     }
 
     private static StoreSettings StoreOf(TieringSettings settings, NodeConfiguration node) =>

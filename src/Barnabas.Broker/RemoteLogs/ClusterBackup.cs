@@ -21,6 +21,7 @@ internal sealed class ClusterBackup
     private readonly TieringContext _context;
     private readonly LocalTopics _topics;
     private readonly RemoteMetadataTopic _remote;
+    private readonly ConfirmedTime _confirmed;
     private readonly BackupFolder _folder;
     private readonly MetadataBackup _metadata;
     private readonly RemoteWorkers _metadataWorker;
@@ -37,9 +38,9 @@ internal sealed class ClusterBackup
     private MonotonicTime _rereadDue;
     private volatile NodeReason? _delay;
 
-    public ClusterBackup(TieringContext context, LocalTopics topics, RemoteMetadataTopic remote)
+    public ClusterBackup(TieringContext context, LocalTopics topics, RemoteMetadataTopic remote, IMetadataSource source)
     {
-        (_context, _topics, _remote) = (context, topics, remote);
+        (_context, _topics, _remote, _confirmed) = (context, topics, remote, new(context, source));
         StoreSettings store = new(context.Settings.StoreClass, context.Settings.StoreOptions);
         _folder = new(context.Store.Objects, store, context.Value(BackupKeys.Name));
         _metadata = new(context, _folder);
@@ -72,6 +73,7 @@ internal sealed class ClusterBackup
 
     public void Run()
     {
+        _confirmed.Update();
         if (MayWrite)
         {
             StartJobs();
@@ -81,8 +83,9 @@ internal sealed class ClusterBackup
             DoubtLogs();
         }
 
-        FindDelay();
-        CompleteAtMs = _led.Values.Where(static led => led.IsCurrent).Select(static led => led.Job.CompleteAtMs)
+        _delay = FindDelay() ?? FindDoubt();
+        CompleteAtMs = ListLeaderships(_context.Cluster.Image)
+            .Select(own => _led.GetValueOrDefault(own.Id) is { IsCurrent: true } led ? led.CompleteAtMs : 0)
             .Append(_metadataJob.CompleteAtMs).Min();
     }
 
@@ -97,7 +100,7 @@ internal sealed class ClusterBackup
     private void StartJobs()
     {
         MetadataImage image = _context.Cluster.Image;
-        if (_context.Cluster is { IsStarting: false, IsCutOff: false, IsStalled: false }
+        if (_context.Cluster is { IsStarting: false, IsCutOff: false, IsStalled: false } && _confirmed.At is not null
             && image.Topics.TryGet(RemoteLogRecords.Topic, out TopicImage? identity))
         {
             SaveMetadata(image, owner: $"{_context.Cluster.ClusterId} {identity.Id}\n");
@@ -110,7 +113,7 @@ internal sealed class ClusterBackup
         }
     }
 
-    private void FindDelay()
+    private NodeReason? FindDelay()
     {
         // Read once, so that of equally old jobs the metadata come first, whose problem explains the others.
         MonotonicTime now = _context.Now;
@@ -118,13 +121,23 @@ internal sealed class ClusterBackup
             .Prepend(_peerJob).Prepend(_metadataJob).MaxBy(job => now - job.CompleteAt)!;
         TimeSpan lag = now - oldest.CompleteAt;
         string otherwise = MayWrite ? "the backup is behind" : "the store is unavailable or not confirmed";
-        _delay = lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
+        return lag <= _lagMax ? null : new(ReasonCodes.RemoteStoreFailing, "missing backups")
         {
             Detail = $"{oldest.Subject}: {oldest.Problem ?? _remote.FindProblem() ?? otherwise}",
             OtherTopic = oldest.Topic,
             AgeMs = (long)lag.TotalMilliseconds,
         };
     }
+
+    /// <summary>All that this broker has may be saved, and yet not be all that the cluster has.</summary>
+    private NodeReason? FindDoubt() => _context.Now - _confirmed.At is { } age && age > _lagMax + _confirmed.UsualDelay
+        ? new(ReasonCodes.RemoteStoreFailing, "holding a backup of unknown age")
+        {
+            Detail = $"broker {_context.Cluster.Self} saves what it has, but no controller has confirmed that its "
+                + "metadata are current and that it still leads its partitions",
+            AgeMs = (long)age.TotalMilliseconds,
+        }
+        : null;
 
     private void SaveMetadata(MetadataImage image, string owner)
     {
@@ -137,10 +150,10 @@ internal sealed class ClusterBackup
             string? ofPeer = null;
             Start(_metadataJob, _metadataWorker, Save, () => OnMetadataSaved(image, ofPeer));
 
-            bool Save(long nowMs)
+            bool Save(long confirmedMs)
             {
                 _folder.Claim(owner);
-                _metadata.Save(image, nowMs, logs, manifests);
+                _metadata.Save(image, confirmedMs, logs, manifests);
                 ofPeer = _metadata.FindProblemOfPeer(image);
                 return true;
             }
@@ -180,14 +193,20 @@ internal sealed class ClusterBackup
         }
     }
 
+    private IEnumerable<(TopicIdPartition Id, Partition Partition, LeaderEpoch Epoch)> ListLeaderships(
+        MetadataImage image) =>
+        from partition in _topics.Partitions()
+        let id = new TopicIdPartition(partition.TopicId, partition.Id.Partition)
+        let epoch = partition.Leadership.Epoch
+        where Leads(partition, epoch) && RestorePlan.NeedsRecordsOf(partition.Id.Topic)
+            && image.FindPartition(id) is not null
+        select (id, partition, epoch);
+
     private void AddLeaderships(MetadataImage image)
     {
-        foreach (Partition partition in _topics.Partitions())
+        foreach ((TopicIdPartition id, Partition partition, LeaderEpoch epoch) in ListLeaderships(image))
         {
-            (TopicIdPartition id, LeaderEpoch epoch) =
-                (new(partition.TopicId, partition.Id.Partition), partition.Leadership.Epoch);
-            if (!_led.ContainsKey(id) && Leads(partition, epoch) && RestorePlan.NeedsRecordsOf(partition.Id.Topic)
-                && image.FindPartition(id) is not null)
+            if (!_led.ContainsKey(id))
             {
                 Job job = new($"{partition.Id}", _lagMax / 2, _context.Now) { Topic = partition.Id.Topic };
                 _led[id] = new(id, partition, epoch, image.Offset, job, NewBackup(id, partition, epoch));
@@ -196,7 +215,7 @@ internal sealed class ClusterBackup
     }
 
     private LogBackup NewBackup(TopicIdPartition id, Partition partition, LeaderEpoch epoch) =>
-        new(_folder.Of(id), _context.Store, epoch, () => Leads(partition, epoch));
+        new(_folder.Of(id), _context.Store, epoch, () => Leads(partition, epoch)) { Incomplete = _folder.Incomplete };
 
     private static bool Leads(Partition partition, LeaderEpoch epoch) =>
         partition is { IsOnline: true, HasFailed: false } && partition.Leadership.Check(epoch) == ErrorCode.None;
@@ -214,11 +233,12 @@ internal sealed class ClusterBackup
         }
         else if (_saved is not null && MayWrite && (led.Job.Due <= _context.Now || led.IsUrgent(_context.Now)))
         {
-            if (state is not null)
+            // The confirmed time counts only if the image has no later leader.
+            if (state?.LeaderEpoch <= led.Epoch)
             {
                 SaveLog(led, _saved);
             }
-            else if (_saved.Offset > led.KnownAt && _saved.FindPartition(led.Id) is null)
+            else if (state is null && _saved.Offset > led.KnownAt && _saved.FindPartition(led.Id) is null)
             {
                 DeleteLog(led);
             }
@@ -243,7 +263,8 @@ internal sealed class ClusterBackup
             }
 
             led.WasTiered = isTiered;
-            Start(led.Job, _logWorkers, now => led.Backup.Save(led.Partition.Log, segments, now), () =>
+            long nowMs = _context.NowMs;
+            Start(led.Job, _logWorkers, time => led.Backup.Save(led.Partition.Log, segments, nowMs, time), () =>
             {
                 led.CompleteManifest = led.Backup.CompleteManifest;
                 Advance(led);
@@ -267,12 +288,12 @@ internal sealed class ClusterBackup
             }
         });
 
-    /// <param name="work">Gets the time at which it was queued, and returns false if there is more to do.</param>
+    /// <param name="work">Gets the time for which it can vouch, and returns false if there is more to do.</param>
     private void Start(Job job, RemoteWorkers workers, Func<long, bool> work, Action done)
     {
-        (MonotonicTime began, long beganMs, bool isComplete) = (_context.Now, _context.NowMs, false);
+        (MonotonicTime began, long confirmedMs, bool isComplete) = (_context.Now, _confirmed.AtMs, false);
         job.Due = MonotonicTime.Never;
-        workers.Run(() => isComplete = work(beganMs), problem =>
+        workers.Run(() => isComplete = work(confirmedMs), problem =>
         {
             (job.Problem, job.Due) = (problem, began);
             if (problem is not null)
@@ -282,7 +303,7 @@ internal sealed class ClusterBackup
             }
             else if (isComplete)
             {
-                (job.Due, job.CompleteAt, job.CompleteAtMs) = (began + job.Interval, began, beganMs);
+                (job.Due, job.CompleteAt, job.CompleteAtMs) = (began + job.Interval, began, confirmedMs);
             }
 
             done();
@@ -294,6 +315,10 @@ internal sealed class ClusterBackup
         TopicIdPartition Id, Partition Partition, LeaderEpoch Epoch, long KnownAt, Job Job, LogBackup Backup)
     {
         public bool IsCurrent => Leads(Partition, Epoch);
+
+        /// <summary>0 while its manifest names remote segments that were given up.</summary>
+        public long CompleteAtMs =>
+            Backup.FirstRemoteEnd is not null && Partition.Log.Config.Tiering is null ? 0 : Job.CompleteAtMs;
 
         /// <summary>The store was doubted after the last save had begun.</summary>
         public bool MayHaveUsedOtherStore { get; set; }
@@ -322,8 +347,10 @@ internal sealed class ClusterBackup
 
         public bool IsRunning => Due == MonotonicTime.Never;
 
+        /// <summary>When its last complete run began.</summary>
         public MonotonicTime CompleteAt { get; set; } = created;
 
+        /// <summary>The confirmed time of that run.</summary>
         public long CompleteAtMs { get; set; }
 
         public string? Problem { get; set; }

@@ -1,6 +1,7 @@
 using Barnabas.Configuration;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
+using Barnabas.Protocol;
 using Barnabas.Replication;
 using Barnabas.Tiering;
 
@@ -24,6 +25,12 @@ internal sealed class DiscardedLogs(
     private Dictionary<TopicIdPartition, Watch> _watched = [];
 
     /// <summary>
+    /// Names segments that nobody deletes, because this process has not seen the key that allows it. Without the key,
+    /// the controllers may just have lost the topic's configuration.
+    /// </summary>
+    public NodeReason? Leftover { get; private set; }
+
+    /// <summary>
     /// True while segments that are still listed may be about to be deleted. If remote storage is on again by now, they
     /// must not count as copies. A record that another broker may have written can still be committed until a later one
     /// is read. This covers a leader that writes <see cref="DiscardMarkers"/> late, or that runs Apache Kafka and
@@ -38,6 +45,7 @@ internal sealed class DiscardedLogs(
     {
         MetadataImage image = context.Cluster.Image;
         Dictionary<TopicIdPartition, Watch> watched = [];
+        NodeReason? leftover = null;
         foreach (RemoteSegments log in metadata.Logs.OrderBy(static log => log.Partition))
         {
             Watch watch = watched[log.Partition] =
@@ -48,10 +56,27 @@ internal sealed class DiscardedLogs(
                 watch.Deleter ??= new(context, metadata, workers, new(log.Topic, log.Partition.Partition));
                 watch.Deleter.Run(log, discarded);
             }
+
+            watch.UnusedSince = IsUnused(image, log, watch) ? watch.UnusedSince ?? context.Now : null;
+            leftover ??= context.Now - watch.UnusedSince is { } age && age > Patience ? LeftoverOf(log, age) : null;
         }
 
-        _watched = watched;
+        (_watched, Leftover) = (watched, leftover);
     }
+
+    private static NodeReason LeftoverOf(RemoteSegments log, TimeSpan age) =>
+        new(ReasonCodes.RemoteStoreFailing, "keeping unused segments")
+        {
+            Detail = $"{log.Topic}-{log.Partition.Partition} has segments in the store, although its remote storage is "
+                + $"off. To delete them, set {TopicKeys.RemoteDeleteOnDisable.Name}=true on the topic",
+            OtherTopic = log.Topic,
+            AgeMs = (long)age.TotalMilliseconds,
+        };
+
+    private bool IsUnused(MetadataImage image, RemoteSegments log, Watch watch) =>
+        !watch.IsDeletionWanted && image.FindPartition(log.Partition)?.Leader == context.Cluster.Self
+        && !TieredTopics.Contains(image, log.Topic) && log.Finished.Concat(log.Unfinished).Any()
+        && FindReplica(log) is not null;
 
     private IEnumerable<RemoteSegment>? FindDiscarded(MetadataImage image, RemoteSegments log, Watch watch)
     {
@@ -136,6 +161,9 @@ internal sealed class DiscardedLogs(
 
         /// <summary>When remote storage was last found to be off, and how far the metadata were read.</summary>
         public (MonotonicTime Time, long? Position)? TurnedOff { get; set; }
+
+        /// <summary>Since when this broker leads it with remote storage off, and may not delete its segments.</summary>
+        public MonotonicTime? UnusedSince { get; set; }
 
         /// <summary>True if another broker has led while remote storage was off.</summary>
         public bool HasFollowed { get; set; }

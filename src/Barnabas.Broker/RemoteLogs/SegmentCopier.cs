@@ -105,7 +105,7 @@ internal sealed class SegmentCopier(
         switch (reached)
         {
             case Stage.Chosen:
-                workers.Run(() => Check(local), next);
+                workers.Run(() => Check(local, segment), next);
                 break;
             case Stage.Checked:
                 metadata.Publish(segments, [segment], RemoteSegmentState.CopyStarted, next);
@@ -139,7 +139,7 @@ internal sealed class SegmentCopier(
         (_segment, _stage) = (null, Stage.Chosen);
     }
 
-    private void Check(SealedSegment local)
+    private void Check(SealedSegment local, RemoteSegment segment)
     {
         if (_retry.Problem is not null)
         {
@@ -151,6 +151,12 @@ internal sealed class SegmentCopier(
         {
             throw new StoreException(
                 StoreError.SourceUnreadable, $"{damage}. Let another replica lead, or skip it with delete-records");
+        }
+
+        if (local.EndsWithGap)
+        {
+            StoreSettings settings = new(context.Settings.StoreClass, context.Settings.StoreOptions);
+            new IncompleteSegments(context.Store.Objects, settings).Mark(segment, $"{leadership.Partition.Id}");
         }
     }
 

@@ -30,8 +30,8 @@ internal sealed class StoreWatch
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>See <see cref="HiddenRecords"/>. From any thread.</summary>
-    public NodeReason[] Hidden
+    /// <summary>Those of <see cref="HiddenRecords"/> and <see cref="DiscardedLogs"/>. From any thread.</summary>
+    public NodeReason[] Findings
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
@@ -53,8 +53,8 @@ internal sealed class StoreWatch
     /// <summary>A source for <see cref="NodeReasons"/>. From any thread.</summary>
     public IEnumerable<NodeReason> Find(ReasonQuery query) =>
         query.Group is not null ? []
-        : Current() is { } reason ? [reason with { Count = _secondsLeft }, .. Hidden]
-        : Hidden;
+        : Current() is { } reason ? [reason with { Count = _secondsLeft }, .. Findings]
+        : Findings;
 
     private static string StateOf(StoreCall call) => call switch
     {

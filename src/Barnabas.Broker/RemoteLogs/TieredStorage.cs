@@ -33,12 +33,11 @@ public sealed class TieredStorage
     private volatile RemoteLogFigures[] _figures = [];
     private volatile bool _isStopped;
 
-    internal TieredStorage(
-        TieringContext context, LocalTopics topics, PeerNetwork peers, IControllerChannel controller)
+    internal TieredStorage(TieringContext context, LocalTopics topics, PeerNetwork peers, IMetadataSource source)
     {
         (_context, _topics) = (context, topics);
         _channels = new(context.Cluster, peers, context.Configs.Node.InterBrokerListenerName);
-        _metadata = new(context, _channels, controller);
+        _metadata = new(context, _channels, source.Controller);
         _copiers = context.CreateWorkers("remote-copy", TieringKeys.CopierThreads);
         _deleters = context.CreateWorkers("remote-delete", TieringKeys.ExpirationThreads);
         _followers = context.CreateWorkers("remote-follow", TieringKeys.FollowerThreads);
@@ -48,7 +47,7 @@ public sealed class TieredStorage
         _timer = new(Run);
         Watch = new(context, Figures);
         Reads = new(context, _metadata);
-        Backup = context.Value(BackupKeys.Name).Length > 0 ? new(context, topics, _metadata) : null;
+        Backup = context.Value(BackupKeys.Name).Length > 0 ? new(context, topics, _metadata, source) : null;
     }
 
     public ISegmentStore Store => _context.Store;
@@ -139,7 +138,11 @@ public sealed class TieredStorage
         _discarded.Run();
         Backup?.Run();
         Watch.Doubt = FindDoubt();
-        Watch.Hidden = [.. _leaders.Values.Select(static leader => leader.Hidden.Reason).OfType<NodeReason>()];
+        Watch.Findings =
+        [
+            .. _leaders.Values.Select(static leader => leader.Hidden.Reason).Append(_discarded.Leftover)
+                .OfType<NodeReason>()
+        ];
         _figures = [.. _leaders.Values.Select(FiguresOf)];
         Counters.Keep(topic => _topics.TryFind(topic, out _));
         _context.Mailbox.Arm(_timer, new(Math.Clamp(_context.TaskInterval.Ticks, RoundMin.Ticks, RoundMax.Ticks)));

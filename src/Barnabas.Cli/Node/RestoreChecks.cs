@@ -231,6 +231,11 @@ internal sealed class RestoreChecks
             return $"{log.Partition} has no remote segment with offsets {hole.From} to {hole.End + -1}";
         }
 
+        if (log.GapEnd is { } gapEnd)
+        {
+            return $"{log.Partition} was saved by a leader that had lost records below offset {gapEnd}";
+        }
+
         if (log.MissingSegments is [var first, ..])
         {
             return $"{log.Partition} has lost objects of {log.MissingSegments.Count} remote segments, the first with "

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Tiering;
 
@@ -24,6 +25,8 @@ internal static class RestorePrinter
                 + (saved.Remote.Count > 0 ? $"{saved.Remote.Count} remote segments, " : "")
                 + (log.ExpiredSegments > 0 ? $"{log.ExpiredSegments} remote segments DELETED since, " : "")
                 + (log.MissingSegments.Count > 0 ? $"{log.MissingSegments.Count} remote segments MISSING, " : "")
+                + (saved.MissingChunks > 0 ? $"{saved.MissingChunks} objects of the backup MISSING, " : "")
+                + (FindGapEnd(log) is { } end ? $"records MISSING below offset {end}, " : "")
                 + (saved.CompleteAtMs > 0 ? $"up to {Time(saved.CompleteAtMs)}" : "INCOMPLETE: never fully saved"));
         }
     }
@@ -35,6 +38,9 @@ internal static class RestorePrinter
             output.WriteEscapedLine($"warning: {warning}");
         }
     }
+
+    private static Offset? FindGapEnd(RestoredLog log) =>
+        log.Saved.FindHoles().Select(static hole => (Offset?)hole.End).Append(log.GapEnd).Max();
 
     private static string Time(long milliseconds) => $"{DateTimeOffset.FromUnixTimeMilliseconds(milliseconds):s}Z";
 }

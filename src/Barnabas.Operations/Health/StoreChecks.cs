@@ -80,7 +80,10 @@ internal static class StoreChecks
 
     private static string AdviceFor(string? state) => state switch
     {
-        "missing backups" => "Fix that cause. Meanwhile writes go on, but a restore would lack them",
+        "missing backups" => "Fix that cause. Meanwhile writes go on, but a restore may lack them",
+        "holding a backup of unknown age" =>
+            "Check the controllers, and the connection to them. Meanwhile a restore prints the last confirmed time",
+        "keeping unused segments" => "Set that key, and keep it until the objects are gone",
         "failing reads" or "returning damaged data" or "missing segments" =>
             "Fix that cause. Put a missing or damaged object back, or give up its records with delete-records",
         "failing deletions" => "Fix that cause. Meanwhile expired segments stay in the store",

@@ -34,6 +34,9 @@ public sealed class SealedSegment
 
     public int TransactionIndexBytes => (Own.Aborted?.Count ?? 0) * TransactionIndex.EntrySize;
 
+    /// <summary>True if <see cref="FindDamage"/> has found that it ends with a gap of which the log knows.</summary>
+    public bool EndsWithGap { get; private set; }
+
     private Segment Own => _segments[^2];
 
     /// <summary>The epochs of its own records.</summary>
@@ -71,6 +74,7 @@ public sealed class SealedSegment
             next = batch.NextOffset;
         }
 
+        EndsWithGap = next < End && (End == _log.Health.GapEnd || (End < _log.Health.GapEnd && !wasCompacted));
         return scanner.End != ScanEnd.Complete ? $"segment {Start} is damaged near offset {next}"
             : next < End && hasOtherReplicas && !wasCompacted ? $"offsets {next} to {End.Value - 1} are missing"
             : null;

@@ -42,6 +42,9 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>An object was missing or damaged, so everything is saved again.</summary>
     private bool _hasLostObject;
 
+    /// <summary>If null, all remote segments count as complete.</summary>
+    public IncompleteSegments? Incomplete { get; init; }
+
     /// <summary>The name of the manifest that the last complete call has left; empty before that.</summary>
     public string CompleteManifest { get; private set; } = "";
 
@@ -51,16 +54,22 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>The next call reads it again, and so names no chunk that is only in another store.</summary>
     public void ForgetManifest() => _published = null;
 
+    /// <summary>For a leader that cannot have been replaced.</summary>
+    public bool Save(PartitionLog log, RemoteSegments? remote, long nowMs) => Save(log, remote, nowMs, nowMs);
+
     /// <summary>Returns false if there is more to upload.</summary>
     /// <param name="remote">Null unless the log is tiered.</param>
-    public bool Save(PartitionLog log, RemoteSegments? remote, long nowMs)
+    /// <param name="leadsAtMs">There was no later leader up to this time, which has passed.</param>
+    public bool Save(PartitionLog log, RemoteSegments? remote, long nowMs, long leadsAtMs)
     {
         SavedLog published = _published ??= TakeOver(log);
         Offset inherited = StartOf(log, epoch);
         Offset limit = log.HighWatermark;
         RequireSavedRecords(log, published);
         RequireSavedSegments(log, remote, published);
-        _draft = Continue(log, RemotePart(log, remote), nowMs);
+        SavedLog fresh = RemotePart(log, remote);
+        RequireWholeSegments(fresh, published);
+        _draft = WithGap(Continue(log, fresh, nowMs), log, published);
         _caughtUpAtMs = _draft.Chunks.Count == 0 ? null : _caughtUpAtMs;
         bool isComplete = false;
         for (int i = 0; i < ChunksPerCall && !isComplete; i++)
@@ -76,7 +85,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         {
             LastEpoch = log.LeaderEpochs.EpochAt(_draft.End + -1),
             CompactedTo = Offset.Min(log.CompactedTo, _draft.End),
-            CompleteAtMs = isComplete && hasInherited ? nowMs : published.CompleteAtMs,
+            CompleteAtMs = isComplete && hasInherited ? leadsAtMs : published.CompleteAtMs,
         };
         if (next.End < published.End && published.Start < published.End)
         {
@@ -90,8 +99,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             return false;
         }
 
-        if (published.CompleteAtMs == 0 || (next.Start, next.ChunksFrom) != (published.Start, published.ChunksFrom)
-            || !next.Chunks.SequenceEqual(published.Chunks) || !IdsOf(next).SequenceEqual(IdsOf(published)))
+        if (published.CompleteAtMs == 0 || Differ(next, published))
         {
             Publish(next);
         }
@@ -105,9 +113,21 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             throw Failure($"its last leader may have committed up to offset {inherited}, which replicas must confirm");
         }
 
+        if (isComplete && next.HasGap && !log.HasGap)
+        {
+            // Not saved again unasked: this log may be a copy that has the gap without knowing it.
+            throw KeepBackup(
+                $"its backup goes on, but was saved by a leader that had lost records below offset {next.GapEnd}",
+                "To save this leader's log instead");
+        }
+
         CompleteManifest = isComplete ? _manifest : CompleteManifest;
         return isComplete;
     }
+
+    private static bool Differ(SavedLog one, SavedLog other) =>
+        (one.Start, one.ChunksFrom, one.GapEnd) != (other.Start, other.ChunksFrom, other.GapEnd)
+        || !one.Chunks.SequenceEqual(other.Chunks) || !IdsOf(one).SequenceEqual(IdsOf(other));
 
     private static IEnumerable<Uuid> IdsOf(SavedLog saved) => saved.Remote.Select(static segment => segment.Id);
 
@@ -264,6 +284,19 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             && !remote.At(first).Any();
     }
 
+    /// <summary>A segment that was uploaded with a gap must not replace chunks that have its records.</summary>
+    private void RequireWholeSegments(SavedLog fresh, SavedLog saved)
+    {
+        RemoteSegment[] replacing =
+            [.. fresh.Remote.Where(segment => segment.End > saved.ChunksFrom && segment.Start < saved.End)];
+        if (Incomplete is not null && replacing.Length > 0 && saved.Chunks.Count > 0
+            && Array.Find(replacing, Incomplete.Read()) is { } partial)
+        {
+            throw KeepBackup(
+                $"its log has lost records below offset {partial.End}, which its backup may have", "To give them up");
+        }
+    }
+
     private bool Exists(StoredSegment segment)
     {
         try
@@ -277,10 +310,20 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     }
 
     /// <summary>The next call reads the manifest again, in case the operator has deleted it.</summary>
-    private StoreException KeepBackup(string lost)
+    private StoreException KeepBackup(string problem, string purpose)
     {
         _published = null;
-        return Failure($"its backup has {lost}. To give them up, delete {folder.Location}");
+        return Failure($"{problem}. {purpose}, delete {folder.Location}");
+    }
+
+    private StoreException KeepBackup(string lost) => KeepBackup($"its backup has {lost}", "To give them up");
+
+    /// <summary>Adds a gap that the next uploads will skip. An earlier one stays while chunks cover it.</summary>
+    private SavedLog WithGap(SavedLog draft, PartitionLog log, SavedLog published)
+    {
+        Offset known = Offset.Max(_draft.GapEnd, published.GapEnd);
+        Offset end = log.HasGap && draft.End < log.GapEnd ? Offset.Max(known, log.GapEnd) : known;
+        return draft with { GapEnd = end > draft.ChunksFrom ? end : Offset.Zero };
     }
 
     /// <summary>Adds the chunks that remain useful.</summary>

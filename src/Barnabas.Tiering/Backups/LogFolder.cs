@@ -24,7 +24,14 @@ public sealed class LogFolder(IObjectStore store, string root)
         {
             try
             {
-                return ReadNewest(List());
+                List<string> names = List();
+                SavedLog? saved = ReadNewest(names);
+                int missing = saved?.Chunks.Select(static chunk => chunk.Name).Except(names).Count() ?? 0;
+                // A listing may miss what a running leader writes meanwhile.
+                if (missing == 0 || attempt == AttemptsMax)
+                {
+                    return saved is null ? null : saved with { MissingChunks = missing };
+                }
             }
             catch (StoreException failure) when (failure.Error == StoreError.NotFound && attempt < AttemptsMax)
             {

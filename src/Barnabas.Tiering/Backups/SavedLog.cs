@@ -22,6 +22,15 @@ public sealed record SavedLog(
     /// <summary>It has all that was committed at this time; 0 during the first upload.</summary>
     public long CompleteAtMs { get; init; }
 
+    /// <summary>The end of the last gap that a leader knew of when it saved these offsets; zero if none did.</summary>
+    public Offset GapEnd { get; init; }
+
+    /// <summary>True if the chunks lack records because of that gap.</summary>
+    public bool HasGap => GapEnd > ChunksFrom;
+
+    /// <summary>How many of its chunks <see cref="LogFolder.ReadNewest()"/> has not found in the store.</summary>
+    public int MissingChunks { get; internal init; }
+
     /// <summary>That of the object from which it was read. Names sort by age.</summary>
     internal string? Name { get; init; }
 
@@ -52,6 +61,7 @@ public sealed record SavedLog(
         LastEpoch = new(reader.ReadInt32()),
         CompactedTo = reader.ReadOffset(),
         CompleteAtMs = reader.ReadInt64(),
+        GapEnd = reader.HasMore() ? reader.ReadOffset() : Offset.Zero,
     };
 
     internal void Write(BinaryWriter writer)
@@ -69,6 +79,11 @@ public sealed record SavedLog(
         writer.Write(LastEpoch.Value);
         writer.Write(CompactedTo.Value);
         writer.Write(CompleteAtMs);
+        if (HasGap)
+        {
+            // Only then, so that earlier releases derive the same cluster id from other manifests.
+            writer.Write(GapEnd.Value);
+        }
     }
 
     private static RemoteSegment ReadSegment(BinaryReader reader) => new(

@@ -243,23 +243,19 @@ public sealed class RemoteRetentionTests
         Array.ForEach(uploaded, key => rig.Bucket.Contents[$"clusters/discarded/{key[^26..^4]}"] = []);
         rig.Nodes.Run(2);
         rig.Pass(100);
-        Assert.Empty(Reasons());
+        Assert.Empty(Failures(rig, 2));
 
         rig.Pass(45);
         Assert.Equal(0, rig.Log(2).Local.Start.Value);
-        var reason = Assert.Single(Reasons());
+        var reason = Assert.Single(Failures(rig, 2));
         Assert.Equal("missing uploads", reason.Text);
         Assert.Contains("offset 0 was marked for deletion and not uploaded again, so broker 2 keeps", reason.Detail);
 
         rig.FailOver();
         rig.AwaitTiered();
         rig.Pass(10);
-        Assert.Empty(Reasons());
+        Assert.Empty(Failures(rig, 2));
         Assert.Equal(TieredRig.Range(0, 7), rig.ReadAll());
-
-        IEnumerable<DescribeClusterResponse.Reason> Reasons() =>
-            rig.Nodes.Ask<DescribeClusterResponse>(2, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
-                .Where(static found => found.Code == ReasonCodes.RemoteStoreFailing);
     }
 
     [Fact]
@@ -323,6 +319,57 @@ public sealed class RemoteRetentionTests
     }
 
     [Fact]
+    public void Objects_that_stay_because_the_key_was_reset_before_a_restart_are_reported()
+    {
+        TieredRig rig = new();
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Nodes.Kill(2, 3);
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Alter("remote.log.delete.on.disable=false");
+        rig.Nodes.Run(2, 3);
+        rig.Pass(30);
+        Assert.Empty(Failures(rig, rig.Leader));
+
+        rig.Pass(60);
+        Assert.Equal(1, rig.RemoteSegments);
+        Assert.Contains("remote.log.delete.on.disable=true", Assert.Single(Failures(rig, rig.Leader)).Detail);
+
+        rig.Alter("remote.log.delete.on.disable=true");
+        rig.Await(() => rig.Objects is []);
+        rig.Alter("remote.log.delete.on.disable=false");
+        rig.Pass(90);
+        Assert.All([1, 2, 3], node => Assert.Empty(Failures(rig, node)));
+    }
+
+    [Fact]
+    public void A_later_leader_gives_up_only_records_that_were_uploaded_when_tiering_was_turned_off()
+    {
+        TieredRig rig = new("", 1, ("local.retention.ms", "-2"));
+        rig.Produce(7);
+        rig.FailOver();
+        rig.Alter("local.retention.ms=1");
+        rig.AwaitTiered();
+        rig.Alter("local.retention.ms=-2");
+        rig.Nodes.Run(2);
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.FailOver();
+        rig.Nodes.Run(3);
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Await(() => rig.Objects is [] && rig.Log(3).LogStartOffset.Value == 7);
+        rig.Produce(2);
+        rig.Alter("remote.storage.enable=true local.retention.ms=1");
+        rig.Produce(3);
+        rig.AwaitTiered();
+        Assert.Equal(TieredRig.Range(0, 12), rig.ReadAll());
+
+        rig.FailOver();
+        rig.Pass(10);
+
+        Assert.Equal(TieredRig.Range(7, 12), rig.ReadAll());
+    }
+
+    [Fact]
     public void A_copy_waits_for_its_lag()
     {
         TieredRig rig = new("", 1, ("local.retention.ms", "-2"), ("remote.copy.lag.ms", "10000"));
@@ -334,4 +381,8 @@ public sealed class RemoteRetentionTests
         Assert.Equal(1, rig.RemoteSegments);
         rig.Await(() => rig.RemoteSegments == 2);
     }
+
+    private static IEnumerable<DescribeClusterResponse.Reason> Failures(TieredRig rig, int node) =>
+        rig.Nodes.Ask<DescribeClusterResponse>(node, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
+            .Where(static found => found.Code == ReasonCodes.RemoteStoreFailing);
 }

@@ -215,13 +215,135 @@ public sealed class TieredBackupTests
         rig.Pass(20);
         Assert.InRange(Age(), 20_000, 23_000);
 
-        long Age()
-        {
-            DescribeClusterRequest request = new() { IncludeReasons = true };
-            long savedMs = rig.Nodes.Ask<DescribeClusterResponse>(rig.Leader, request, 2).BackupCompleteMs;
-            return rig.Nodes.Time.UnixMilliseconds - savedMs;
-        }
+        // A replaced controller may answer for one and a half fetch timeouts, so its word is that much older.
+        long Age() => rig.Nodes.Time.UnixMilliseconds - 3000 - CompleteMs(rig, rig.Leader);
     }
+
+    [Theory]
+    [InlineData("isolated")]
+    [InlineData("without controller")]
+    [InlineData("paused")]
+    public void A_replaced_leader_claims_no_time_after_its_replacement(string fault)
+    {
+        TieredRig rig = new(Backup + "2000", 1, ("remote.storage.enable", "false"));
+        rig.Produce(3);
+        rig.Await(() => Manifest(rig) is { End.Value: 3 });
+        rig.Pass(3);
+        rig.Nodes.World.Links.Cut(rig.Nodes[1].Node, rig.Nodes[2].Node);
+        if (fault != "without controller")
+        {
+            rig.Nodes.World.Links.Cut(rig.Nodes[3].Node, rig.Nodes[2].Node);
+        }
+
+        if (fault == "paused")
+        {
+            rig.Nodes[2].Node.Pause();
+        }
+
+        rig.Await(() => rig.Leader == 3);
+        long replacedMs = rig.Nodes.Time.UnixMilliseconds;
+        rig.Nodes.Kill(3);
+        rig.Pass(5);
+        if (fault == "paused")
+        {
+            rig.Nodes[2].Node.Resume();
+        }
+
+        rig.Pass(20);
+
+        SavedBroker former = Folder(rig).ReadBrokers().Single(static broker => broker.Id == 2);
+        Assert.All(
+            [former.TimeMs, former.Logs.Single().CompleteAtMs, CompleteMs(rig, 2)],
+            time => Assert.InRange(time, replacedMs - 30_000, replacedMs));
+    }
+
+    [Fact]
+    public void Without_controllers_records_are_saved_but_the_time_stands_still_and_that_is_reported()
+    {
+        TieredRig rig = new(Backup + "2000", 1, ("remote.storage.enable", "false"));
+        rig.Produce(3);
+        rig.Pass(10);
+        Assert.Empty(Delays(rig.Nodes, 2));
+        long cutMs = rig.Nodes.Time.UnixMilliseconds;
+        Array.ForEach([2, 3], id => rig.Nodes.World.Links.Cut(rig.Nodes[1].Node, rig.Nodes[id].Node));
+        rig.Nodes[1].Node.Pause();
+        rig.Pass(20);
+        rig.Produce(3);
+        rig.Pass(3);
+
+        Assert.Equal(6, Manifest(rig)!.End.Value);
+        Assert.InRange(Manifest(rig)!.CompleteAtMs, cutMs - 5000, cutMs);
+        Assert.Contains("no controller has confirmed", Assert.Single(Delays(rig.Nodes, 2)));
+
+        rig.Nodes[1].Node.Resume();
+        rig.Nodes.World.Links.HealAll();
+        rig.Pass(20);
+        Assert.Empty(Delays(rig.Nodes, rig.Leader));
+        Assert.InRange(rig.Nodes.Time.UnixMilliseconds - CompleteMs(rig, rig.Leader), 0, 6000);
+    }
+
+    [Fact]
+    public void A_new_leader_that_cannot_save_reports_no_time()
+    {
+        TieredRig rig = WithBothTiers();
+        rig.Bucket.IsDown = true;
+        rig.Pass(20);
+        Assert.NotEqual(0, CompleteMs(rig, 3));
+
+        rig.FailOver();
+
+        Assert.Equal(0, CompleteMs(rig, 3));
+    }
+
+    [Fact]
+    public void No_time_is_reported_while_the_backup_names_segments_that_were_given_up()
+    {
+        TieredRig rig = WithBothTiers();
+        rig.Bucket.IsDown = true;
+        rig.Alter("remote.storage.enable=false remote.log.delete.on.disable=true");
+        rig.Pass(10);
+        Assert.Equal(0, CompleteMs(rig, 2));
+
+        rig.Bucket.IsDown = false;
+        rig.Await(() => Manifest(rig) is { Remote.Count: 0 });
+        rig.Pass(3);
+        Assert.NotEqual(0, CompleteMs(rig, 2));
+    }
+
+    [Fact]
+    public void A_gap_that_an_only_replica_uploads_neither_replaces_saved_records_nor_counts_as_complete()
+    {
+        TieredRig rig = new(Backup + "2000", 1, ("remote.log.copy.disable", "true"), ("local.retention.ms", "-2"));
+        AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [2] }] });
+        Assert.Equal(0, rig.Nodes.Ask<AlterPartitionReassignmentsResponse>(1, move, 0).ErrorCode);
+        rig.Produce(10);
+        rig.Await(() => Manifest(rig) is { End.Value: 10 });
+        string folder = rig.Log(2).Identity.Directory;
+        Assert.True(rig.Nodes[2].Close(OperatedNodes.Patience));
+        rig.Nodes[2].Node.Disk.DeleteFile($"{folder}/00000000000000000003.log");
+        rig.Nodes.Run(2);
+        rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
+        rig.AwaitTiered();
+        rig.Nodes.Kill(2);
+        rig.Nodes.Run(2);
+        rig.Pass(10);
+
+        Assert.True(Manifest(rig) is { ChunksFrom.Value: 0, End.Value: 10 });
+        Assert.Contains("lost records below offset 6", Assert.Single(Delays(rig.Nodes, 2)));
+
+        rig.Objects.FindAll(static key => key.Contains("/logs/")).ForEach(rig.Bucket.Delete);
+        rig.Await(() => Manifest(rig) is { ChunksFrom.Value: 10 });
+        rig.Produce(3);
+        rig.Await(() => Manifest(rig) is { ChunksFrom.Value: 13 });
+        rig.Pass(3);
+        Assert.Empty(Delays(rig.Nodes, 2));
+        string marker = rig.Bucket.Contents.Keys.Single(static key => key.Contains("/incomplete/"));
+        Assert.Equal($"clusters/incomplete/{Manifest(rig)!.Remote[0].Id}", marker);
+    }
+
+    private static long CompleteMs(TieredRig rig, int broker) => rig.Nodes
+        .Ask<DescribeClusterResponse>(broker, new DescribeClusterRequest { IncludeReasons = true }, 2).BackupCompleteMs;
 
     /// <summary>Its backup has six records in remote segments, and three in a chunk.</summary>
     private static TieredRig WithBothTiers()
@@ -243,7 +365,7 @@ public sealed class TieredBackupTests
 
     private static IEnumerable<string?> Delays(OperatedNodes nodes, int broker) =>
         nodes.Ask<DescribeClusterResponse>(broker, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
-            .Where(static reason => reason.Text == "missing backups").Select(static reason => reason.Detail);
+            .Where(static reason => reason.Text.Contains("backup")).Select(static reason => reason.Detail);
 
     private static void DeleteRecords(TieredRig rig, int leader, string topic, int partition, long end)
     {

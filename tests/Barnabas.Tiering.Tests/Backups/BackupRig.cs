@@ -126,6 +126,12 @@ internal sealed class BackupRig
             .OpenWithoutSegments(log.Partition, Id.TopicId, Compacted, 1, isOnlyReplica).Log!;
     }
 
+    public void PutBack(List<KeyValuePair<string, byte[]>> objects)
+    {
+        Bucket.Contents.Clear();
+        objects.ForEach(entry => Bucket.Contents[entry.Key] = entry.Value);
+    }
+
     public ISegmentStore OpenStore() => _stores.Open(StoreKind);
 
     public RestorePlan Plan() => new(Folder, _stores.Open(StoreKind), "second", Repeat);
