@@ -143,6 +143,20 @@ public sealed class DroppedOffsetTests
         Assert.Equal([-1, 7, 8], Offsets(world.FailOver()));
     }
 
+    /// <summary>One change of the metadata has the deletion and the epoch.</summary>
+    [Fact]
+    public void A_deletion_just_before_the_same_leader_hears_of_its_next_epoch_is_not_forgotten()
+    {
+        (_world.Log.IsReplaced, _world.Log.AppendError) = (true, ErrorCode.NotLeaderOrFollower);
+        Delete();
+        (_world.Log.IsReplaced, _world.Log.AppendError) = (false, ErrorCode.None);
+
+        _world.GainAll(new LeaderEpoch(2));
+        _world.Pass(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([-1, -1, 8], Offsets(_world.FailOver()));
+    }
+
     [Fact]
     public void Members_keep_their_sessions_while_the_tombstones_are_not_committed()
     {

@@ -9,6 +9,9 @@ namespace Barnabas.Coordination;
 internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics, Action whileLoading)
     : CoordinatorCall<GroupShard>(partition)
 {
+    // The append fails then, but the next shard on this node takes over the dropped offsets.
+    public override bool NeedsLeadership => false;
+
     public override CoordinatorResult Execute(GroupShard shard, CoordinatorTime now, long committed) =>
         shard.DropTopics(topics, now, committed);
 

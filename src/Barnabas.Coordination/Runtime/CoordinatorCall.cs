@@ -25,6 +25,9 @@ internal abstract class CoordinatorCall<TShard>(int partition) : WorkItem
     /// </summary>
     public virtual bool IsRevertible => true;
 
+    /// <summary>False if it responds to nobody, so that a shard whose epoch has ended may still execute it.</summary>
+    public virtual bool NeedsLeadership => true;
+
     /// <summary>Executes the request on the shard.</summary>
     /// <param name="committed">The snapshot epoch with which only committed state is visible.</param>
     public abstract CoordinatorResult Execute(TShard shard, CoordinatorTime now, long committed);

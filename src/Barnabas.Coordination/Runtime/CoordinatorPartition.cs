@@ -167,7 +167,7 @@ internal sealed class CoordinatorPartition<TShard>
             return;
         }
 
-        if (!_settings.Log.Leads(Index, Epoch))
+        if (call.NeedsLeadership && !_settings.Log.Leads(Index, Epoch))
         {
             // The next leader may have changed the state that this shard would return (I-40).
             call.Refuse(ErrorCode.NotCoordinator);
