@@ -19,6 +19,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     private readonly ICoordinatorTopics _topics;
     private readonly IShareStatePersister _shareState;
     private readonly CoordinatorDrivers<GroupShard> _drivers;
+    private readonly RecentDeletions _deletions;
     private readonly DroppedOffsets[] _dropped;
     private readonly TimeProvider _time;
 
@@ -58,7 +59,8 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _topics = topics;
         _shareState = shareState;
         _time = time;
-        _dropped = [.. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(static _ => new DroppedOffsets())];
+        _deletions = new RecentDeletions(topics);
+        _dropped = [.. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(_ => new DroppedOffsets(_deletions))];
         _drivers = new(mailboxes.Select(mailbox =>
         {
             var settings = new CoordinatorSettings<GroupShard>(
@@ -130,6 +132,8 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     /// <summary>Deletes the committed offsets of deleted topics.</summary>
     public void OnTopicsDeleted(IReadOnlyList<DeletedTopic> topics)
     {
+        // First, so that a load either finds them or ends before the call.
+        _deletions.Add(topics);
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
             DroppedOffsets dropped = _dropped[i];

@@ -121,7 +121,9 @@ public sealed record GroupCoordinatorOptions
     /// <summary><c>group.streams.max.size</c>: like <see cref="ConsumerGroupMaxSize"/>, for a streams group.</summary>
     public int StreamsGroupMaxSize { get; init; } = int.MaxValue;
 
-    /// <summary>False writes offsets in version 3, without topic ids, which brokers before Kafka 3.5 need.</summary>
+    /// <summary>
+    /// False writes offsets in version 3, which brokers before Kafka 3.5 need. The topic id is then only a hint.
+    /// </summary>
     public bool StoresTopicIds { get; init; } = true;
 
     /// <summary>

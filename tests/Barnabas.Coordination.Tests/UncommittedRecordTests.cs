@@ -100,6 +100,16 @@ public sealed class UncommittedRecordTests
         Assert.Equal(8, world.Group(_other.Id).Fetch("payments", 0, requireStable: true));
     }
 
+    [Fact]
+    public void A_read_without_contact_to_the_controller_holds_up_no_heartbeat()
+    {
+        (List<string> members, int generation) = _other.Stabilize(1);
+        (_world.Log.HoldsHighWatermark, _world.Log.MayBeReplaced) = (true, true);
+
+        Assert.True(Waits(_world, "g", "orders", 0));
+        Assert.Equal(ErrorCode.None, _other.Heartbeat(members[0], generation));
+    }
+
     private static bool Waits(GroupWorld world, string groupId, string? topic, int partition) =>
         !world.Group(groupId).FetchAsync(topic, partition, requireStable: true).HasReply;
 

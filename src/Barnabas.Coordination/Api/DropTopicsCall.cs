@@ -4,6 +4,7 @@ namespace Barnabas.Coordination;
 
 /// <summary>
 /// Removes deleted topics from the offsets and share groups of one partition. If this fails, readers ignore them.
+/// A follower removes the offsets when it loads the partition (<see cref="RecentDeletions"/>).
 /// </summary>
 /// <param name="whileLoading">Called instead if the partition is being loaded.</param>
 internal sealed class DropTopicsCall(int partition, IReadOnlyList<DeletedTopic> topics, Action whileLoading)

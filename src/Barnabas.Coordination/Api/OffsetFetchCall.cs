@@ -270,7 +270,7 @@ internal sealed class OffsetFetchCall(
             if (!isConfirmed)
             {
                 // A new coordinator may have later offsets (I-40). Only the current leader can commit this record.
-                return CoordinatorResult.Write([GroupRecords.Mark(group.GroupId)], this);
+                return CoordinatorResult.Write([GroupRecords.Mark(group.GroupId)], this) with { IsProbe = true };
             }
 
             if (epoch == SnapshotRegistry.Latest)

@@ -78,7 +78,10 @@ internal static class GroupRecords
         var key = new OffsetCommitKey();
         var value = new OffsetCommitValue();
         Fill(key, value, groupId, topic, partition, committed, hasTopicId);
-        return new CoordinatorRecord(key, new MessageAndVersion(value, VersionFor(committed, hasTopicId)));
+        return new CoordinatorRecord(key, new MessageAndVersion(value, VersionFor(committed, hasTopicId)))
+        {
+            TopicHint = hasTopicId ? Uuid.Zero : committed.TopicId,
+        };
     }
 
     /// <summary>Reuses a record for another offset. Returns false if it has another version.</summary>
@@ -97,6 +100,7 @@ internal static class GroupRecords
         }
 
         Fill(key, value, groupId, topic, partition, committed, hasTopicId);
+        record.TopicHint = hasTopicId ? Uuid.Zero : committed.TopicId;
         return true;
     }
 

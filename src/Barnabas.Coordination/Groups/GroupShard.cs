@@ -31,7 +31,7 @@ internal sealed class GroupShard : ICoordinatorShard
         IEntropy entropy,
         GroupCounters total,
         ICoordinatorEvents events,
-        DroppedOffsets? dropped = null)
+        DroppedOffsets dropped)
     {
         _options = options;
         _registry = context.Registry;
@@ -47,7 +47,7 @@ internal sealed class GroupShard : ICoordinatorShard
         LastRebalances last = new(_groups, options.Rebalanced);
         var rebalances = new Rebalances(_groups, options, _timers, last, counters, events);
         _expiry = new ExpiryTimer(this);
-        _dropped = dropped ?? new DroppedOffsets();
+        _dropped = dropped;
         _drop = new DropTimer(this);
         _subscribed = new SubscribedTopics(topics);
         var epochs = new GroupEpochs(_subscribed, last, counters, events);
@@ -102,7 +102,7 @@ internal sealed class GroupShard : ICoordinatorShard
                 ReplayOffset(offset, key.Group, key.Topic, key.Partition, record.Value?.Message switch
                 {
                     OffsetCommitValue value => CommittedOffset.From(
-                        offset, value, _offsets.Find(key.Group, key.Topic, key.Partition)),
+                        offset, value, record.TopicHint, _offsets.Find(key.Group, key.Topic, key.Partition)),
                     _ => null,
                 });
                 break;
@@ -128,7 +128,7 @@ internal sealed class GroupShard : ICoordinatorShard
             return;
         }
 
-        _transactional.Add(offset, producerId, key, (OffsetCommitValue?)record.Value?.Message);
+        _transactional.Add(offset, producerId, key, (OffsetCommitValue?)record.Value?.Message, record.TopicHint);
         _groups.FindOrCreate(key.Group);
     }
 

@@ -23,13 +23,15 @@ internal readonly record struct CommittedOffset(
     public long? ExpireTimestampMs => Terms.ExpireTimestampMs;
 
     /// <param name="before">The offset that this one replaces.</param>
-    public static CommittedOffset From(Offset recordOffset, OffsetCommitValue value, CommittedOffset? before) => new(
+    public static CommittedOffset From(
+        Offset recordOffset, OffsetCommitValue value, Uuid hint, CommittedOffset? before) => new(
         recordOffset.Value,
         value.Offset,
         value.LeaderEpoch,
         value.Metadata,
         value.CommitTimestamp,
-        OffsetTerms.Of(value.TopicId, value.ExpireTimestamp == -1 ? null : value.ExpireTimestamp, before?.Terms));
+        OffsetTerms.Of(
+            value.TopicId, value.ExpireTimestamp == -1 ? null : value.ExpireTimestamp, before?.Terms, hint));
 
     /// <summary>Version 0 of the key was written by brokers before 0.9.</summary>
     public static CommittedOffset From(Offset recordOffset, LegacyOffsetCommitValue value) => new(

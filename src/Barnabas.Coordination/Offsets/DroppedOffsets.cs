@@ -7,7 +7,7 @@ namespace Barnabas.Coordination;
 /// would take for offsets of the next topic with that name. One for each partition of <c>__consumer_offsets</c>; it
 /// outlives the shards, since every new leader epoch reloads them. Only from that partition's mailbox.
 /// </summary>
-internal sealed class DroppedOffsets
+internal sealed class DroppedOffsets(RecentDeletions deletions)
 {
     /// <summary>Single records, so that no later commit is ever affected.</summary>
     private readonly HashSet<Entry> _entries = [];
@@ -68,6 +68,13 @@ internal sealed class DroppedOffsets
                 .Where(entry => entry.CommitTimestampMs <= _postponed[entry.Topic]));
             _postponed.Clear();
         }
+
+        // By id, since another leader may have accepted commits for a new topic that this node has not heard of yet.
+        if (deletions.StillDeleted() is { Count: > 0 } deleted)
+        {
+            HashSet<string> names = [.. deleted.Select(static topic => topic.Name)];
+            _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional, hinted: deleted));
+        }
     }
 
     /// <summary>
@@ -97,16 +104,23 @@ internal sealed class DroppedOffsets
         return CoordinatorResult.WriteInParts(records, new Forgetting(this, gone, [.. _logEnds]));
     }
 
+    /// <param name="hinted">If not null, only offsets whose hint names one of these topics.</param>
     private static IEnumerable<Entry> WithoutTopicId(
-        Func<string, bool> isDeleted, OffsetStore offsets, TransactionalOffsets transactional)
+        Func<string, bool> isDeleted,
+        OffsetStore offsets,
+        TransactionalOffsets transactional,
+        HashSet<DeletedTopic>? hinted = null)
     {
+        bool IsMeant(string topic, OffsetTerms terms) =>
+            terms.TopicId.IsZero && (hinted is null || hinted.Contains(new DeletedTopic(topic, terms.TopicHint)));
+
         foreach (string groupId in offsets.Groups())
         {
             foreach (TopicOffsets topic in offsets.OfGroup(groupId).Where(topic => isDeleted(topic.Topic)))
             {
                 foreach ((int partition, CommittedOffset committed) in topic.Partitions)
                 {
-                    if (committed.TopicId.IsZero)
+                    if (IsMeant(topic.Topic, committed.Terms))
                     {
                         yield return Entry.Of(groupId, topic.Topic, partition, committed);
                     }
@@ -116,7 +130,7 @@ internal sealed class DroppedOffsets
 
         foreach ((string groupId, string topic, int partition, CommittedOffset committed) in transactional.All())
         {
-            if (isDeleted(topic) && committed.TopicId.IsZero)
+            if (isDeleted(topic) && IsMeant(topic, committed.Terms))
             {
                 yield return Entry.Of(groupId, topic, partition, committed);
             }

@@ -43,8 +43,8 @@ internal sealed class OffsetReplay(GroupDirectory groups, OffsetStore offsets)
             _lastMetadata = new string(_metadata.Text);
         }
 
-        _lastTerms = OffsetTerms.Of(
-            read.TopicId, read.ExpireTimestampMs == -1 ? null : read.ExpireTimestampMs, _lastTerms);
+        long? expires = read.ExpireTimestampMs == -1 ? null : read.ExpireTimestampMs;
+        _lastTerms = OffsetTerms.Of(read.TopicId, expires, _lastTerms, TopicHints.Read(record));
         CommittedOffset committed = new(
             record.Offset.Value, read.Offset, read.LeaderEpoch, _lastMetadata, read.CommitTimestampMs, _lastTerms);
         offsets.Put(_partitions, read.Partition, committed);

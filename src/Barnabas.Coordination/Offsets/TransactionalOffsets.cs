@@ -15,7 +15,7 @@ internal sealed class TransactionalOffsets(OffsetStore offsets)
 
     public int Count { get; private set; }
 
-    public void Add(Offset recordOffset, long producerId, OffsetCommitKey key, OffsetCommitValue? value)
+    public void Add(Offset recordOffset, long producerId, OffsetCommitKey key, OffsetCommitValue? value, Uuid hint)
     {
         if (value is null)
         {
@@ -29,7 +29,7 @@ internal sealed class TransactionalOffsets(OffsetStore offsets)
         }
 
         CommittedOffset? before = offsets.Find(key.Group, key.Topic, key.Partition);
-        pending.Add(new Pending(key, CommittedOffset.From(recordOffset, value, before)));
+        pending.Add(new Pending(key, CommittedOffset.From(recordOffset, value, hint, before)));
         Track(key, 1);
     }
 

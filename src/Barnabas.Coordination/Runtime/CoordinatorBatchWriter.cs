@@ -7,6 +7,7 @@ namespace Barnabas.Coordination;
 /// <summary>Encodes records into batches. Not thread-safe; a batch is valid until the next one is written.</summary>
 internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
 {
+    private readonly TopicHints _hints = new();
     private RecordBatchBuilder _builder = new(codecs, RecordBatch.HeaderSize);
     private int _builderLimit;
     private byte[] _scratch = [];
@@ -15,15 +16,26 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
     /// Writes records beginning at <paramref name="next"/>, and advances it. Empty if they do not fit: all of them if
     /// they are atomic, otherwise the first one.
     /// </summary>
-    public Memory<byte> Write(
-        in CoordinatorResult result, ref int next, int limit, long timestamp)
+    public Memory<byte> Write(in CoordinatorResult result, ref int next, int limit, long timestamp)
+    {
+        Memory<byte> batch = Write(result, ref next, limit, timestamp, hasHints: true);
+        // Every commit that fits in Apache Kafka must fit here.
+        return batch.IsEmpty ? Write(result, ref next, limit, timestamp, hasHints: false) : batch;
+    }
+
+    /// <summary>Writes a transaction marker; empty if it does not fit.</summary>
+    public Memory<byte> WriteMarker(CoordinatorTransaction ended, int limit, long timestamp) =>
+        EndTransactionBatch.Write(
+            BuilderFor(limit), ended.Producer, ended.Marker!.Value, ended.CoordinatorEpoch, timestamp);
+
+    private Memory<byte> Write(in CoordinatorResult result, ref int next, int limit, long timestamp, bool hasHints)
     {
         IReadOnlyList<CoordinatorRecord> records = result.Records;
         BuilderFor(limit).Reset(result.Transaction is { } transaction
             ? new RecordBatchTemplate { Producer = transaction.Producer, IsTransactional = true }
             : new RecordBatchTemplate());
         int first = next;
-        while (next < records.Count && TryAppend(records[next], timestamp))
+        while (next < records.Count && TryAppend(records[next], timestamp, hasHints))
         {
             next++;
         }
@@ -37,11 +49,6 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         return _builder.Build();
     }
 
-    /// <summary>Writes a transaction marker; empty if it does not fit.</summary>
-    public Memory<byte> WriteMarker(CoordinatorTransaction ended, int limit, long timestamp) =>
-        EndTransactionBatch.Write(
-            BuilderFor(limit), ended.Producer, ended.Marker!.Value, ended.CoordinatorEpoch, timestamp);
-
     private RecordBatchBuilder BuilderFor(int limit)
     {
         if (limit != _builderLimit)
@@ -54,7 +61,7 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         return _builder;
     }
 
-    private bool TryAppend(CoordinatorRecord record, long timestamp)
+    private bool TryAppend(CoordinatorRecord record, long timestamp, bool hasHint)
     {
         try
         {
@@ -80,7 +87,8 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
             return _builder.TryAppend(
                 timestamp,
                 _scratch.AsSpan(0, keySize),
-                record.IsTombstone ? OptionalBytes.Null : _scratch.AsSpan(keySize, size - keySize));
+                record.IsTombstone ? OptionalBytes.Null : _scratch.AsSpan(keySize, size - keySize),
+                _hints.HeadersOf(hasHint ? record.TopicHint : Uuid.Zero));
         }
         catch (ArgumentException)
         {

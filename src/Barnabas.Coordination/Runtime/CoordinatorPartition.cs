@@ -41,7 +41,7 @@ internal sealed class CoordinatorPartition<TShard>
     private int _shardNumber;
     private long _lastWritten;
 
-    /// <summary>The same without later records that ignore the minimum of replicas.</summary>
+    /// <summary>The same without later probes and records that ignore the minimum of replicas.</summary>
     private long _lastAwaited;
     private long _lastCommitted;
     private long _committedEpoch;
@@ -379,7 +379,7 @@ internal sealed class CoordinatorPartition<TShard>
             }
         }
 
-        Advance(append, next - first, isAwaited: !result.IgnoresMinInSync);
+        Advance(append, next - first, result.IsAwaited);
         return ErrorCode.None;
     }
 
@@ -426,7 +426,7 @@ internal sealed class CoordinatorPartition<TShard>
             return;
         }
 
-        long awaited = result.IgnoresMinInSync ? _lastWritten : _lastAwaited;
+        long awaited = result.IsAwaited ? _lastAwaited : _lastWritten;
         if (awaited <= _lastCommitted || NeedNotWait(result, completion))
         {
             Complete(completion, ErrorCode.None);

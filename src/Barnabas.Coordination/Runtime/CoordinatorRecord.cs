@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Protocol;
 
 namespace Barnabas.Coordination;
@@ -7,4 +8,7 @@ namespace Barnabas.Coordination;
 internal sealed record CoordinatorRecord(IRecordMessage Key, MessageAndVersion? Value)
 {
     public bool IsTombstone => Value is null;
+
+    /// <summary>The topic's id for an offset whose value has none; otherwise zero.</summary>
+    public Uuid TopicHint { get; set; }
 }

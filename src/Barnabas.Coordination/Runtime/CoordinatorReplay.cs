@@ -91,7 +91,10 @@ internal sealed class CoordinatorReplay(CompressionCodecs codecs, CoordinatorCou
             return $"the record at offset {record.Offset} cannot be read: {decoding}";
         }
 
-        var read = new CoordinatorRecord(key!, record.Value.IsNull ? null : value);
+        var read = new CoordinatorRecord(key!, record.Value.IsNull ? null : value)
+        {
+            TopicHint = TopicHints.Read(record),
+        };
         if (batch.IsTransactional)
         {
             _transactional++;

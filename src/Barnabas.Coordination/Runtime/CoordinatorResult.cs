@@ -46,6 +46,12 @@ internal readonly record struct CoordinatorResult
     /// </summary>
     public bool IgnoresMinInSync { get; init; }
 
+    /// <summary>True if the records change nothing, and only their commit shows that this node still leads.</summary>
+    public bool IsProbe { get; init; }
+
+    /// <summary>True if later steps wait for the records.</summary>
+    public bool IsAwaited => !IgnoresMinInSync && !IsProbe;
+
     /// <summary>No records: the completion is called when everything written before is committed.</summary>
     public static CoordinatorResult After(ICoordinatorCompletion completion) =>
         new([], completion, isReplayed: false, isAtomic: true);

@@ -34,6 +34,36 @@ public sealed class TransactionalOffsetTests
         Assert.Equal(expected, next.FailOver().Group("g").Fetch("orders", 1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void In_ZooKeeper_mode_a_follower_removes_those_of_a_deleted_topic_when_it_takes_over(bool isOpen)
+    {
+        var world = new GroupWorld(new GroupCoordinatorOptions { StoresTopicIds = false });
+        TestGroup group = world.Group("g");
+        Assert.Equal(ErrorCode.None, Commit(world, group, 20));
+        if (!isOpen)
+        {
+            Assert.Equal(ErrorCode.None, End(world, group, true));
+        }
+
+        world.Coordinator.OnLeadershipLost(group.Partition, new LeaderEpoch(2));
+        world.Topics.Ids["orders"] = new Uuid(2, 100);
+        world.Coordinator.OnTopicsDeleted([new DeletedTopic("orders", TestTopics.Orders)]);
+        world.Run();
+
+        world.GainAll(new LeaderEpoch(3));
+        world.Run();
+        if (isOpen)
+        {
+            Assert.Equal(ErrorCode.None, End(world, group, true));
+        }
+
+        Assert.Equal(-1, group.Fetch("orders", 1));
+        world.Pass(TimeSpan.FromMinutes(1));
+        Assert.Equal(-1, world.FailOver().Group("g").Fetch("orders", 1));
+    }
+
     [Fact]
     public void Only_the_current_generation_may_commit_and_even_in_the_middle_of_a_rebalance()
     {

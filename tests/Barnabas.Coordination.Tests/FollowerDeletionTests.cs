@@ -1,0 +1,113 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Coordination.Tests;
+
+/// <summary>Offsets of ZooKeeper mode, whose topic is deleted while their next coordinator is a follower.</summary>
+public sealed class FollowerDeletionTests
+{
+    private static readonly Uuid OtherId = new(2, 100);
+
+    private readonly GroupWorld _world = new(new GroupCoordinatorOptions { StoresTopicIds = false });
+    private readonly TestGroup _group;
+
+    public FollowerDeletionTests()
+    {
+        _group = _world.Group("g");
+        _group.Commit("orders", 0, 7);
+        _group.Commit("orders", 1, 7);
+        _group.Commit("payments", 0, 8);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void They_are_removed_when_it_takes_over(bool isCreatedBefore)
+    {
+        DeleteAsFollower();
+        if (isCreatedBefore)
+        {
+            _world.Topics.Ids["orders"] = OtherId;
+        }
+
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Run();
+        _world.Topics.Ids["orders"] = OtherId;
+
+        Assert.Equal([-1, -1, 8], Offsets(_world));
+        _world.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal([-1, -1, 8], Offsets(_world.FailOver()));
+    }
+
+    [Fact]
+    public void A_follower_that_lags_keeps_the_offsets_of_a_new_topic_that_it_does_not_know_yet()
+    {
+        _world.Topics.Ids["orders"] = OtherId;
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 1, 2));
+        DeleteAsFollower();
+
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Pass(TimeSpan.FromMinutes(1));
+        _world.Topics.Ids["orders"] = OtherId;
+
+        Assert.Equal([-1, 2, 8], Offsets(_world));
+    }
+
+    [Fact]
+    public void A_topic_that_is_back_with_its_id_keeps_them()
+    {
+        DeleteAsFollower();
+        _world.Topics.Ids["orders"] = TestTopics.Orders;
+
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal([7, 7, 8], Offsets(_world));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_topic_whose_id_changes_without_a_deletion_keeps_them(bool isMigrated)
+    {
+        GroupWorld next = new(new GroupCoordinatorOptions { StoresTopicIds = isMigrated }, _world.Log, _world.Clock);
+        next.Topics.Ids["orders"] = OtherId;
+
+        next.GainAll(new LeaderEpoch(3));
+        next.Pass(TimeSpan.FromMinutes(1));
+
+        Assert.Equal([7, 7, 8], Offsets(next));
+    }
+
+    [Fact]
+    public void A_commit_that_fits_only_without_hints_is_written()
+    {
+        OffsetTerms terms = new(TestTopics.Orders, null);
+        CoordinatorRecord record = GroupRecords.Offset("g", "orders", 0, new(-1, 7, -1, "", 1, terms), false);
+        int Size(int limit)
+        {
+            int next = 0;
+            CoordinatorBatchWriter writer = new(new GroupCoordinatorOptions().Codecs);
+            return writer.Write(CoordinatorResult.Write([record]), ref next, limit, timestamp: 1).Length;
+        }
+
+        int full = Size(limit: 1000);
+
+        Assert.InRange(Size(full - 1), full / 2, full - 16);
+    }
+
+    private static List<long> Offsets(GroupWorld world)
+    {
+        TestGroup group = world.Group("g");
+        return [group.Fetch("orders", 0), group.Fetch("orders", 1), group.Fetch("payments", 0)];
+    }
+
+    private void DeleteAsFollower()
+    {
+        _world.Coordinator.OnLeadershipLost(_group.Partition, new LeaderEpoch(2));
+        _world.Run();
+        _world.Topics.Ids.Remove("orders");
+        _world.Coordinator.OnTopicsDeleted([new DeletedTopic("orders", TestTopics.Orders)]);
+        _world.Run();
+    }
+}
