@@ -21,8 +21,11 @@ public sealed class QuorumCoreTests(ITestOutputHelper output)
         Assert.Equal(QuorumRole.Leader, core.Role);
         Assert.Equal(new ElectionState(5, Self.Id, null), step.Save);
         Assert.Equal([Self.Id], step.GrantingVoters);
-        Assert.Equal(MonotonicTime.Never, step.Deadline);
         Assert.Empty(step.Requests);
+
+        // Without input, its time must still advance.
+        Assert.NotEqual(MonotonicTime.Never, step.Deadline);
+        Assert.True(core.Step(new QuorumInput.TimePassed(), step.Deadline).Deadline > step.Deadline);
     }
 
     [Fact]

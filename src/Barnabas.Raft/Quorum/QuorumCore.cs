@@ -205,9 +205,14 @@ public sealed class QuorumCore
         // After a truncation, a follower must fetch again immediately.
         _step.Deadline = _step.TruncateTo is not null
             ? _now
-            : Earlier(_election.Deadline, Earlier(_nextRequest, SteppingDownAt()));
+            : Earlier(Earlier(_election.Deadline, RefreshAt()), Earlier(_nextRequest, SteppingDownAt()));
         return _step;
     }
+
+    /// <summary>An only voter may get no input, and <see cref="CommittedAsOf"/> advances only with a step.</summary>
+    private MonotonicTime RefreshAt() => Role == QuorumRole.Leader && SteppingDownAt() == MonotonicTime.Never
+        ? _now + (_options.FetchTimeout / 2)
+        : MonotonicTime.Never;
 
     private static MonotonicTime Earlier(MonotonicTime one, MonotonicTime other) => one <= other ? one : other;
 
