@@ -203,15 +203,10 @@ public sealed class RestoreChecksTests : IDisposable
     }
 
     [Fact]
-    public void A_remote_segment_that_was_uploaded_with_a_gap_is_refused_and_printed()
+    public void The_plan_says_that_its_times_count_only_committed_records()
     {
         SaveTiered(offsets: 10);
-        string markers = $"{_folder}/store/kafka-tiered-storage/clusters/incomplete";
-        Directory.CreateDirectory(markers);
-        File.WriteAllText($"{markers}/{new Uuid(1, 1)}", "");
-
-        Assert.Contains("lost records below offset 20", Assert.Single(Check("").Refusals), StringComparison.Ordinal);
-        Assert.Contains("records MISSING below offset 20, ", Print(), StringComparison.Ordinal);
+        Assert.Contains("Only records that were committed", Print(), StringComparison.Ordinal);
     }
 
     [Fact]

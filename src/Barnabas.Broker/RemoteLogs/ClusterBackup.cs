@@ -215,7 +215,7 @@ internal sealed class ClusterBackup
     }
 
     private LogBackup NewBackup(TopicIdPartition id, Partition partition, LeaderEpoch epoch) =>
-        new(_folder.Of(id), _context.Store, epoch, () => Leads(partition, epoch)) { Incomplete = _folder.Incomplete };
+        new(_folder.Of(id), _context.Store, epoch, () => Leads(partition, epoch));
 
     private static bool Leads(Partition partition, LeaderEpoch epoch) =>
         partition is { IsOnline: true, HasFailed: false } && partition.Leadership.Check(epoch) == ErrorCode.None;

@@ -28,7 +28,7 @@ internal sealed class DiscardedLogs(
     /// Names segments that nobody deletes, because this process has not seen the key that allows it. Without the key,
     /// the controllers may just have lost the topic's configuration.
     /// </summary>
-    public NodeReason? Leftover { get; private set; }
+    public IEnumerable<NodeReason> Leftovers { get; private set; } = [];
 
     /// <summary>
     /// True while segments that are still listed may be about to be deleted. If remote storage is on again by now, they
@@ -45,7 +45,7 @@ internal sealed class DiscardedLogs(
     {
         MetadataImage image = context.Cluster.Image;
         Dictionary<TopicIdPartition, Watch> watched = [];
-        NodeReason? leftover = null;
+        Dictionary<string, NodeReason> leftovers = [];
         foreach (RemoteSegments log in metadata.Logs.OrderBy(static log => log.Partition))
         {
             Watch watch = watched[log.Partition] =
@@ -58,10 +58,13 @@ internal sealed class DiscardedLogs(
             }
 
             watch.UnusedSince = IsUnused(image, log, watch) ? watch.UnusedSince ?? context.Now : null;
-            leftover ??= context.Now - watch.UnusedSince is { } age && age > Patience ? LeftoverOf(log, age) : null;
+            if (context.Now - watch.UnusedSince is { } age && age > Patience && !leftovers.ContainsKey(log.Topic))
+            {
+                leftovers[log.Topic] = LeftoverOf(log, age);
+            }
         }
 
-        (_watched, Leftover) = (watched, leftover);
+        (_watched, Leftovers) = (watched, leftovers.Values);
     }
 
     private static NodeReason LeftoverOf(RemoteSegments log, TimeSpan age) =>

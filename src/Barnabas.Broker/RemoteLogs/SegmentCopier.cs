@@ -105,7 +105,7 @@ internal sealed class SegmentCopier(
         switch (reached)
         {
             case Stage.Chosen:
-                workers.Run(() => Check(local, segment), next);
+                workers.Run(() => Check(local), next);
                 break;
             case Stage.Checked:
                 metadata.Publish(segments, [segment], RemoteSegmentState.CopyStarted, next);
@@ -139,7 +139,7 @@ internal sealed class SegmentCopier(
         (_segment, _stage) = (null, Stage.Chosen);
     }
 
-    private void Check(SealedSegment local, RemoteSegment segment)
+    private void Check(SealedSegment local)
     {
         if (_retry.Problem is not null)
         {
@@ -147,16 +147,12 @@ internal sealed class SegmentCopier(
             context.Store.Objects.Probe();
         }
 
-        if (local.FindDamage(leadership.Partition.Leadership.Replicas.Length > 1) is { } damage)
+        if (local.FindDamage() is { } damage)
         {
             throw new StoreException(
-                StoreError.SourceUnreadable, $"{damage}. Let another replica lead, or skip it with delete-records");
-        }
-
-        if (local.EndsWithGap)
-        {
-            StoreSettings settings = new(context.Settings.StoreClass, context.Settings.StoreOptions);
-            new IncompleteSegments(context.Store.Objects, settings).Mark(segment, $"{leadership.Partition.Id}");
+                StoreError.SourceUnreadable,
+                $"{damage}. Put the files back, let a complete replica lead, or give up these and all earlier records "
+                + "with delete-records");
         }
     }
 

@@ -140,7 +140,7 @@ public sealed class TieredStorage
         Watch.Doubt = FindDoubt();
         Watch.Findings =
         [
-            .. _leaders.Values.Select(static leader => leader.Hidden.Reason).Append(_discarded.Leftover)
+            .. _leaders.Values.Select(static leader => leader.Hidden.Reason).Concat(_discarded.Leftovers)
                 .OfType<NodeReason>()
         ];
         _figures = [.. _leaders.Values.Select(FiguresOf)];

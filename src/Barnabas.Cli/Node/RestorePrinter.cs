@@ -16,6 +16,7 @@ internal static class RestorePrinter
             $"ACLs: {plan.All<AccessControlEntryRecord>().Count()}, quotas: {plan.All<ClientQuotaRecord>().Count()}, "
             + $"secrets: {source.SecretCount}{secrets}");
         output.WriteLine($"Brokers: {string.Join(", ", plan.Brokers)}");
+        output.WriteLine("Only records that were committed (below the high watermark) count for the times below.");
         foreach (RestoredLog log in plan.Logs.Where(static log => RestorePlan.NeedsRecordsOf(log.Topic))
             .OrderBy(static log => log.Topic, StringComparer.Ordinal))
         {

@@ -5,17 +5,19 @@ namespace Barnabas.Operations;
 /// <summary>Findings about the remote store of tiered storage. Pure.</summary>
 internal static class StoreChecks
 {
+    private const string Unused = "keeping unused segments";
+
     private static readonly TimeSpan Urgent = TimeSpan.FromHours(1);
 
     public static IEnumerable<HealthFinding> Of(ClusterStatus cluster) =>
         [.. Describe(Reasons(cluster)), .. DescribeHidden([.. Hidden(cluster)])];
 
-    /// <summary>Only if one of the topics that were read is tiered.</summary>
+    /// <summary>Only if one of the topics that were read is tiered, or a reason names it.</summary>
     public static IEnumerable<HealthFinding> OfTopics(ClusterStatus cluster) =>
         cluster.Topics.Any(static topic => topic.RemoteBytes is not null)
             ? Describe(Reasons(cluster)).Concat(DescribeHidden(
                 [.. Hidden(cluster).Where(reason => cluster.Topics.Any(topic => topic.Name == reason.OtherTopic))]))
-            : [];
+            : Describe(Reasons(cluster).Where(reason => cluster.Topics.Any(topic => topic.Name == reason.OtherTopic)));
 
     private static IEnumerable<ReportedReason> Hidden(ClusterStatus cluster) => cluster.Brokers
         .SelectMany(static broker => broker.Reasons)
@@ -58,8 +60,10 @@ internal static class StoreChecks
     private static IEnumerable<HealthFinding> Describe(IEnumerable<ReportedReason> reasons) =>
         from reason in reasons
         group reason by reason.Text into same
-        let nodes = same.Select(static reason => reason.Reporter).ToArray()
+        let nodes = same.Select(static reason => reason.Reporter).Distinct().ToArray()
         let worst = same.MinBy(static reason => reason.Count ?? long.MaxValue)!
+        let others = same.Select(static reason => reason.OtherTopic).OfType<string>()
+            .Where(topic => same.Key == Unused && topic != worst.OtherTopic).Distinct().ToArray()
         let age = TimeSpan.FromMilliseconds(same.Max(static reason => reason.AgeMs ?? 0))
         select HealthFinding.Of(
             worst.Count < Urgent.TotalSeconds ? Severity.Critical : Severity.Warning,
@@ -69,7 +73,8 @@ internal static class StoreChecks
                 ? $"; at this rate a disk of broker {worst.Reporter} is full in "
                     + Wording.Duration(TimeSpan.FromSeconds(seconds))
                 : ""),
-            worst.Detail?.TrimEnd('.') ?? "the error is in the broker's log",
+            (worst.Detail?.TrimEnd('.') ?? "the error is in the broker's log")
+            + (others.Length > 0 ? $"; likewise for {Wording.Names(others)}" : ""),
             new Remedy(RemedyKind.CheckRemoteStore, AdviceFor(same.Key))
             {
                 Nodes = nodes,
@@ -83,7 +88,8 @@ internal static class StoreChecks
         "missing backups" => "Fix that cause. Meanwhile writes go on, but a restore may lack them",
         "holding a backup of unknown age" =>
             "Check the controllers, and the connection to them. Meanwhile a restore prints the last confirmed time",
-        "keeping unused segments" => "Set that key, and keep it until the objects are gone",
+        Unused =>
+            "Set that key, and keep it until the objects are gone. Those that a restore has inherited always stay",
         "failing reads" or "returning damaged data" or "missing segments" =>
             "Fix that cause. Put a missing or damaged object back, or give up its records with delete-records",
         "failing deletions" => "Fix that cause. Meanwhile expired segments stay in the store",

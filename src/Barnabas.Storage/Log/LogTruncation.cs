@@ -134,8 +134,14 @@ internal static class LogTruncation
         lock (log.Gate)
         {
             Complete(log);
-            result = Decide(log, services, nowMs, static segment => segment.Timestamps.MaxOrLastModified());
-            if (log.Config.Tiering is { IsCopyDisabled: false })
+            Func<Segment, long> timestamp = static segment => segment.Timestamps.MaxOrLastModified();
+            result = Decide(log, services, nowMs, timestamp);
+            bool areRemote = log.Config.Tiering is { IsCopyDisabled: false };
+            if (areRemote && ExpireUpToGap(log, services, nowMs, timestamp) is { Segments: > 0 } expired)
+            {
+                (result, areRemote) = (expired, false);
+            }
+            else if (areRemote)
             {
                 result = result with { Segments = CountCopied(log, flusher, services, result.Segments, nowMs) };
             }
@@ -148,7 +154,7 @@ internal static class LogTruncation
 
             if (result.Segments > 0)
             {
-                snapshots = Take(log, result.Segments);
+                snapshots = Take(log, result.Segments, areRemote);
             }
         }
 
@@ -184,6 +190,25 @@ internal static class LogTruncation
         return Math.Max(beforeGapEnd, Math.Min(due, copied));
     }
 
+    /// <summary>
+    /// Uploads stop at a gap, so the expiry of remote segments never passes it. Once no earlier records are left, the
+    /// total retention applies to the local segments up to the gap. Null if that is not the case.
+    /// </summary>
+    private static RetentionResult? ExpireUpToGap(
+        LogState log, LogServices services, long nowMs, Func<Segment, long> largestTimestamp)
+    {
+        Segment[] segments = log.Contents.Segments.All;
+        Offset gapEnd = log.Health.GapEnd;
+        if (gapEnd <= log.LocalStart || segments[0].BaseOffset > log.Marks.LogStart)
+        {
+            return null;
+        }
+
+        RetentionResult due = Decide(log, services, nowMs, largestTimestamp, isTotal: true);
+        int upToGap = Math.Min(SegmentStore.Floor(segments, gapEnd + -1) + 1, segments.Length - 1);
+        return due with { Segments = Math.Min(due.Segments, upToGap) };
+    }
+
     /// <summary>False if the disk has no room for a new segment.</summary>
     private static bool TryRoll(LogState log, LogFlusher flusher, IEntropy entropy, long nowMs)
     {
@@ -202,11 +227,10 @@ internal static class LogTruncation
     /// <summary>
     /// Removes the oldest segments from the list. Returns the producer snapshots that are obsolete without them.
     /// </summary>
-    private static long[] Take(LogState log, int count)
+    private static long[] Take(LogState log, int count, bool areRemote)
     {
         // The log start offset comes first: a reader that misses a file checks it to find out why.
         Offset first = log.Contents.Segments.All[count].BaseOffset;
-        bool areRemote = log.Config.Tiering is { IsCopyDisabled: false };
         Offset start = areRemote ? log.Marks.LogStart : Offset.Max(log.Marks.LogStart, first);
         log.SetBounds(start, log.Marks.LogEnd);
         log.Contents.Segments.TakeOldest(count);
@@ -222,9 +246,10 @@ internal static class LogTruncation
     {
         try
         {
-            Decide(log, services, nowMs, static segment => segment.Timestamps.ReadMax() is >= 0 and long known
-                ? known
-                : segment.Files.LastModifiedMs());
+            Func<Segment, long> timestamp = static segment =>
+                segment.Timestamps.ReadMax() is >= 0 and long known ? known : segment.Files.LastModifiedMs();
+            Decide(log, services, nowMs, timestamp);
+            ExpireUpToGap(log, services, nowMs, timestamp);
         }
         catch (DiskException failure) when (failure.Error == DiskError.NotFound)
         {
@@ -236,8 +261,9 @@ internal static class LogTruncation
         }
     }
 
+    /// <param name="isTotal">Ignores the local retention of a tiered log.</param>
     private static RetentionResult Decide(
-        LogState log, LogServices services, long nowMs, Func<Segment, long> largestTimestamp)
+        LogState log, LogServices services, long nowMs, Func<Segment, long> largestTimestamp, bool isTotal = false)
     {
         Segment[] segments = log.Contents.Segments.All;
         var summaries = new SegmentSummary[segments.Length];
@@ -249,7 +275,7 @@ internal static class LogTruncation
         }
 
         LogConfig config = log.Config;
-        if (config.Tiering is { IsCopyDisabled: false } tiering)
+        if (!isTotal && config.Tiering is { IsCopyDisabled: false } tiering)
         {
             config = config with
             {

@@ -34,9 +34,6 @@ public sealed class SealedSegment
 
     public int TransactionIndexBytes => (Own.Aborted?.Count ?? 0) * TransactionIndex.EntrySize;
 
-    /// <summary>True if <see cref="FindDamage"/> has found that it ends with a gap of which the log knows.</summary>
-    public bool EndsWithGap { get; private set; }
-
     private Segment Own => _segments[^2];
 
     /// <summary>The epochs of its own records.</summary>
@@ -52,9 +49,8 @@ public sealed class SealedSegment
     public SharedDiskFile AcquireFile() => Own.AcquireFile();
 
     /// <summary>Checks every batch, because the upload will replace the copies of all replicas.</summary>
-    /// <param name="hasOtherReplicas">They may have the records that are missing here.</param>
     /// <returns>Null if the segment is intact.</returns>
-    public string? FindDamage(bool hasOtherReplicas)
+    public string? FindDamage()
     {
         RequirePresent();
         using FileUse shared = Own.UseFile();
@@ -62,6 +58,7 @@ public sealed class SealedSegment
         byte[] large = [];
         Offset next = Start;
         bool wasCompacted = End <= _log.Health.CompactedTo;
+        bool mayHaveKnownGap = false;
         while (scanner.MoveNext())
         {
             RecordBatch batch = scanner.ReadWhole(ref large);
@@ -71,13 +68,18 @@ public sealed class SealedSegment
             }
 
             wasCompacted |= batch.BaseOffset > next || batch.RecordCount <= batch.LastOffsetDelta;
+            mayHaveKnownGap |= MayBeKnownGap(next, batch.BaseOffset);
             next = batch.NextOffset;
         }
 
-        EndsWithGap = next < End && (End == _log.Health.GapEnd || (End < _log.Health.GapEnd && !wasCompacted));
         return scanner.End != ScanEnd.Complete ? $"segment {Start} is damaged near offset {next}"
-            : next < End && hasOtherReplicas && !wasCompacted ? $"offsets {next} to {End.Value - 1} are missing"
+            : next < End && !wasCompacted ? $"offsets {next} to {End.Value - 1} are missing"
+            : mayHaveKnownGap || MayBeKnownGap(next, End) ? $"records below offset {_log.Health.GapEnd} are missing"
             : null;
+
+        // Only the end of the last gap is recorded, and a copy in another directory has it within a segment.
+        bool MayBeKnownGap(Offset from, Offset to) =>
+            from < to && to > _log.Marks.LogStart && to <= _log.Health.GapEnd;
     }
 
     public (byte[] Offsets, byte[] Times, byte[] Aborted) ReadIndexes()

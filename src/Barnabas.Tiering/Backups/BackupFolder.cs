@@ -11,8 +11,6 @@ public sealed class BackupFolder(IObjectStore store, StoreSettings settings, str
 
     public string Location => $"{store.Location}/{_root}";
 
-    public IncompleteSegments Incomplete { get; } = new(store, settings);
-
     private string OwnerKey => _root + "owner";
 
     /// <summary>Null if no cluster has used this name.</summary>

@@ -42,9 +42,6 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
     /// <summary>An object was missing or damaged, so everything is saved again.</summary>
     private bool _hasLostObject;
 
-    /// <summary>If null, all remote segments count as complete.</summary>
-    public IncompleteSegments? Incomplete { get; init; }
-
     /// <summary>The name of the manifest that the last complete call has left; empty before that.</summary>
     public string CompleteManifest { get; private set; } = "";
 
@@ -67,9 +64,7 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
         Offset limit = log.HighWatermark;
         RequireSavedRecords(log, published);
         RequireSavedSegments(log, remote, published);
-        SavedLog fresh = RemotePart(log, remote);
-        RequireWholeSegments(fresh, published);
-        _draft = WithGap(Continue(log, fresh, nowMs), log, published);
+        _draft = WithGap(Continue(log, RemotePart(log, remote), nowMs), log, published);
         _caughtUpAtMs = _draft.Chunks.Count == 0 ? null : _caughtUpAtMs;
         bool isComplete = false;
         for (int i = 0; i < ChunksPerCall && !isComplete; i++)
@@ -282,19 +277,6 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             !remote.Contains(segment) && !InheritedSegments.Contains(remote.Locate(segment))
             && Offset.Max(segment.Start, saved.Start) is var first && first < log.Local.Start
             && !remote.At(first).Any();
-    }
-
-    /// <summary>A segment that was uploaded with a gap must not replace chunks that have its records.</summary>
-    private void RequireWholeSegments(SavedLog fresh, SavedLog saved)
-    {
-        RemoteSegment[] replacing =
-            [.. fresh.Remote.Where(segment => segment.End > saved.ChunksFrom && segment.Start < saved.End)];
-        if (Incomplete is not null && replacing.Length > 0 && saved.Chunks.Count > 0
-            && Array.Find(replacing, Incomplete.Read()) is { } partial)
-        {
-            throw KeepBackup(
-                $"its log has lost records below offset {partial.End}, which its backup may have", "To give them up");
-        }
     }
 
     private bool Exists(StoredSegment segment)

@@ -23,7 +23,6 @@ public sealed class RestorePlan
     /// <summary>When leaders have last found a manifest complete. Earlier releases do not say which.</summary>
     private readonly Dictionary<TopicIdPartition, List<(long TimeMs, string? Manifest)>> _confirmations = [];
     private readonly Uuid _remoteTopicId;
-    private readonly Predicate<RemoteSegment> _endsWithGap;
 
     /// <summary>Blocks, and throws <see cref="StoreException"/>.</summary>
     /// <param name="newName">The backup name of the new cluster, which distinguishes it from other restores.</param>
@@ -32,7 +31,6 @@ public sealed class RestorePlan
     {
         (Folder, Store) = (folder, store);
         Source = ReadNewestBroker();
-        _endsWithGap = folder.Incomplete.Read();
         Dictionary<Uuid, string> names =
             All<TopicRecord>().ToDictionary(static topic => topic.TopicId, static topic => topic.Name);
         PartitionRecord[] partitions = [.. All<PartitionRecord>()];
@@ -218,7 +216,7 @@ public sealed class RestorePlan
         {
             IsOutdated = confirmations.Exists(confirmed =>
                 confirmed.TimeMs >= completeAtMs && string.CompareOrdinal(confirmed.Manifest, saved.Name) > 0),
-            GapEnd = saved.HasGap ? saved.GapEnd : Array.FindLast(remote, _endsWithGap)?.End,
+            GapEnd = saved.HasGap ? saved.GapEnd : null,
             ExpiredSegments = saved.Remote.Count - remote.Length,
             ExpiredUpToMs = saved.Remote.SkipLast(remote.Length).Max(static segment => (long?)segment.MaxTimestamp),
             MissingSegments = missing,

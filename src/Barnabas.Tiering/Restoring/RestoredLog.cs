@@ -10,7 +10,7 @@ public sealed record RestoredLog(
     /// <summary>A leader has saved a later manifest than the store has.</summary>
     public bool IsOutdated { get; init; }
 
-    /// <summary>The end of the last gap that a leader knew of when it saved or uploaded those offsets.</summary>
+    /// <summary>The end of the last gap that a leader knew of when it saved those offsets.</summary>
     public Offset? GapEnd { get; init; }
 
     /// <summary>How many of the oldest remote segments the store no longer has.</summary>

@@ -311,7 +311,7 @@ public sealed class TieredBackupTests
     }
 
     [Fact]
-    public void A_gap_that_an_only_replica_uploads_neither_replaces_saved_records_nor_counts_as_complete()
+    public void The_gap_of_an_only_replica_neither_replaces_saved_records_nor_counts_as_complete()
     {
         TieredRig rig = new(Backup + "2000", 1, ("remote.log.copy.disable", "true"), ("local.retention.ms", "-2"));
         AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
@@ -324,22 +324,21 @@ public sealed class TieredBackupTests
         rig.Nodes[2].Node.Disk.DeleteFile($"{folder}/00000000000000000003.log");
         rig.Nodes.Run(2);
         rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
-        rig.AwaitTiered();
+        rig.Pass(10);
         rig.Nodes.Kill(2);
         rig.Nodes.Run(2);
         rig.Pass(10);
 
         Assert.True(Manifest(rig) is { ChunksFrom.Value: 0, End.Value: 10 });
-        Assert.Contains("lost records below offset 6", Assert.Single(Delays(rig.Nodes, 2)));
+        Assert.False(Manifest(rig)!.HasGap);
 
         rig.Objects.FindAll(static key => key.Contains("/logs/")).ForEach(rig.Bucket.Delete);
-        rig.Await(() => Manifest(rig) is { ChunksFrom.Value: 10 });
-        rig.Produce(3);
-        rig.Await(() => Manifest(rig) is { ChunksFrom.Value: 13 });
+        rig.Await(() => Manifest(rig) is { GapEnd.Value: 6, End.Value: 10 });
+
+        DeleteRecords(rig, 2, "t", 0, 6);
+        rig.Await(() => Manifest(rig) is { ChunksFrom.Value: 10, HasGap: false });
         rig.Pass(3);
         Assert.Empty(Delays(rig.Nodes, 2));
-        string marker = rig.Bucket.Contents.Keys.Single(static key => key.Contains("/incomplete/"));
-        Assert.Equal($"clusters/incomplete/{Manifest(rig)!.Remote[0].Id}", marker);
     }
 
     private static long CompleteMs(TieredRig rig, int broker) => rig.Nodes

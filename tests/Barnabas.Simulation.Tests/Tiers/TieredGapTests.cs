@@ -1,0 +1,164 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Broker 2 leads, and has lost the file with offsets 3 to 5 of ten before anything was uploaded.</summary>
+public sealed class TieredGapTests
+{
+    private readonly TieredRig _rig = new("", 1, ("remote.log.copy.disable", "true"), ("local.retention.ms", "-2"));
+    private string _folder = "";
+    private byte[] _lost = [];
+
+    private IDisk Disk => _rig.Nodes[2].Node.Disk;
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Files_that_are_put_back_are_uploaded(bool wasCompacted)
+    {
+        StopAtGap([2], wasCompacted);
+        WhileStopped(() =>
+        {
+            using IDiskFile file = Disk.Open(PathOf(3, "log"), FileOpening.CreateOrKeep);
+            file.Write(_lost, 0);
+        });
+
+        AssertTiered(TieredRig.Range(0, 10));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_complete_replica_keeps_the_records_and_uploads_them(bool wasCompacted)
+    {
+        StopAtGap([2, 3], wasCompacted);
+        _rig.FailOver();
+        _rig.Nodes.Run(2);
+
+        AssertTiered(TieredRig.Range(0, 10));
+    }
+
+    [Fact]
+    public void Uploads_continue_after_delete_records()
+    {
+        StopAtGap([2]);
+        DeleteRecordsRequest request = new() { TimeoutMs = 5000, Topics = [new() { Name = "t" }] };
+        request.Topics[0].Partitions.Add(new() { Offset = 6 });
+        Assert.Equal(0, _rig.Nodes.Ask<DeleteRecordsResponse>(2, request, 2).Topics[0].Partitions[0].ErrorCode);
+
+        AssertTiered(TieredRig.Range(6, 10));
+    }
+
+    [Theory]
+    [InlineData("retention.ms=20000", "retention.ms=-1")]
+    [InlineData("retention.bytes=250", "retention.bytes=-1")]
+    public void Total_retention_passes_the_gap(string limit, string noLimit)
+    {
+        StopAtGap([2]);
+        _rig.Alter(limit);
+        _rig.Await(() => !_rig.Log(2).HasGap);
+        _rig.AwaitTiered();
+        _rig.Alter(noLimit);
+        _rig.Produce(3);
+
+        int start = (int)_rig.List(-2);
+        Assert.InRange(start, 6, limit.Contains("bytes") ? 6 : 10);
+        AssertTiered(TieredRig.Range(start, 13));
+    }
+
+    [Fact]
+    public void A_gap_that_is_declared_to_be_from_compaction_is_uploaded()
+    {
+        StopAtGap([2]);
+        WhileStopped(() =>
+        {
+            Disk.DeleteFile(PathOf(6, "gap"));
+            Disk.Open(PathOf(6, "compacted"), FileOpening.CreateOrKeep).Dispose();
+        });
+
+        AssertTiered([0, 1, 2, 6, 7, 8, 9]);
+    }
+
+    [Fact]
+    public void A_known_gap_within_a_segment_stops_uploads_too()
+    {
+        // A copy has the gap within a segment. A move between directories also gives it the marker.
+        StopAtGap([2]);
+        _rig.Alter("local.retention.ms=-2 remote.log.copy.disable=true");
+        Assign([2, 3]);
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        string copy = _rig.Log(3).Identity.Directory;
+        Assert.True(_rig.Nodes[3].Close(OperatedNodes.Patience));
+        _rig.Nodes[3].Node.Disk.Open($"{copy}/{6:D20}.gap", FileOpening.CreateOrKeep).Dispose();
+        _rig.Nodes.Run(3);
+        _rig.Pass(5);
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        _rig.FailOver();
+        _rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
+        _rig.Pass(10);
+
+        Assert.True(_rig.Log(3).HasGap);
+        Assert.InRange(_rig.Log(3).Local.CopiedEnd.Value, 0, 3);
+    }
+
+    private void Assign(int[] replicas)
+    {
+        AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { Replicas = [.. replicas] }] });
+        Assert.Equal(0, _rig.Nodes.Ask<AlterPartitionReassignmentsResponse>(1, move, 0).ErrorCode);
+    }
+
+    private void StopAtGap(int[] replicas, bool wasCompacted = false)
+    {
+        Assign(replicas);
+        _rig.Produce(10);
+        _folder = _rig.Log(2).Identity.Directory;
+        WhileStopped(() =>
+        {
+            using (IDiskFile file = Disk.Open(PathOf(3, "log"), FileOpening.Read))
+            {
+                _lost = new byte[file.Length];
+                file.Read(_lost, 0);
+            }
+
+            Disk.DeleteFile(PathOf(3, "log"));
+            if (wasCompacted)
+            {
+                Disk.Open(PathOf(10, "compacted"), FileOpening.CreateOrKeep).Dispose();
+            }
+        });
+        if (_rig.Leader != 2)
+        {
+            _rig.Await(() => _rig.State.Isr.Length == 2);
+            _rig.FailOver();
+            _rig.Nodes.Run(3);
+        }
+
+        _rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
+        _rig.Pass(45);
+
+        Assert.Equal((2, 0, 0L), (_rig.Leader, _rig.RemoteSegments, _rig.Log(2).Local.Start.Value));
+        Assert.True(_rig.Log(2).HasGap);
+        Assert.Contains(
+            _rig.Nodes.Ask<DescribeClusterResponse>(2, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons,
+            static reason => reason.Detail?.Contains("are missing. Put the files back") == true);
+    }
+
+    private void WhileStopped(Action change)
+    {
+        Assert.True(_rig.Nodes[2].Close(OperatedNodes.Patience));
+        change();
+        _rig.Nodes.Run(2);
+        _rig.Pass(2);
+    }
+
+    private void AssertTiered(long[] values)
+    {
+        _rig.AwaitTiered();
+        Assert.False(_rig.Log(2).HasGap);
+        Assert.Equal(values, _rig.ReadAll());
+    }
+
+    private string PathOf(int offset, string kind) => $"{_folder}/{offset:D20}.{kind}";
+}
