@@ -52,7 +52,7 @@ internal sealed class ZooKeeperBroker
         _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
         _lastQuorum = new LastQuorum(_directories);
         source.LastQuorum = _lastQuorum;
-        _seen = new SeenMigration(_directories, node.Seams.Disk, source.Session, source.Mailbox);
+        _seen = new SeenMigration(new SeenMigrationFile(_directories, node.Seams.Disk), source.Session, source.Mailbox);
         _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
         _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
         {
@@ -276,6 +276,7 @@ internal sealed class ZooKeeperBroker
             _node.Events.ClusterImpaired("ZooKeeper has lost changes that a broker has seen, perhaps because it was "
                 + "restored from a backup. The replicas of this broker serve when their logs were compared");
             _replicas.Stamp.AnnounceRestore(tree);
+            _seen.OnRestoredTree();
         }
         else if (_lastQuorum.ControllerEpoch >= 0 || _leftovers.HasRunInKRaftMode)
         {
@@ -402,7 +403,7 @@ internal sealed class ZooKeeperBroker
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
         UnwritableDirectories unwritable = _replicas.Services.Unwritable;
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
-        quorum?.FoundOutdated = OnOutdatedQuorum;
+        quorum?.FoundOutdated = KeepPaused;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)
         {
             Reports = _node.ReportsUnwritable,
@@ -417,7 +418,8 @@ internal sealed class ZooKeeperBroker
         return quorum;
     }
 
-    private void OnOutdatedQuorum()
+    /// <summary>No quorum has confirmed what this broker has seen, so none could end the pause for it.</summary>
+    private void KeepPaused()
     {
         if (_seen.IsUnchecked)
         {
@@ -452,6 +454,11 @@ internal sealed class ZooKeeperBroker
     {
         ControlOrigin controller = _source.Brokers.Controller;
         _shared.Cluster.ControllerBroker = controller.IsKRaft ? null : controller.Controller;
+        if (!controller.IsKRaft)
+        {
+            KeepPaused();
+        }
+
         _seen.OnController(controller);
         _source.Brokers.Publish();
         _silence?.ReportNow();

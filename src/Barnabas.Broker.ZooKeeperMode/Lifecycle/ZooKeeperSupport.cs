@@ -17,6 +17,13 @@ public sealed class ZooKeeperSupport : ZooKeeperExtension
     internal override IControllerMigration CreateMigration(
         NodeServices node, KRaftMetadataSource source, string clusterId) => new MigrationSetup(node, source, clusterId);
 
+    internal override IMetadataSubscriber TakeOverSeenMetadata(NodeServices node, NodeStorage storage)
+    {
+        SeenMigrationFile file = new(storage.Directories, node.Seams.Disk);
+        file.HandOver();
+        return file;
+    }
+
     internal override IMetadataSubscriber CreateRollbackRecorder(NodeServices node, NodeStorage storage) =>
         new AddedReplicasRecorder(node.Self, storage.Directories);
 }

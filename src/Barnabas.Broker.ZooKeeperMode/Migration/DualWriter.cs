@@ -55,6 +55,7 @@ internal sealed class DualWriter : IDisposable
             context.Peers,
             context.Mailbox)
         {
+            MaySend = broker => context.Lineage.HasPassed(broker.Id, broker.Epoch),
             Failed = context.Events.ClusterImpaired,
             Answered = (_, _, _) => answered(),
         };

@@ -52,12 +52,14 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         }
         else if (command is BrokerHeartbeatCommand { Message: BrokerHeartbeatRequest heartbeat } && migrates)
         {
-            Lineage.Check(heartbeat, mailbox, SubmitIf);
+            Lineage.Check(heartbeat, mailbox, SubmitUnless);
         }
-        else if (command is AllocateProducerIdsCommand && MayHaveZooKeeperBrokers)
+        else if (command is AllocateProducerIdsCommand { Message: AllocateProducerIdsRequest ids }
+            && MayHaveZooKeeperBrokers)
         {
             // A log from an older copy would hand out ids again, and their records would count as duplicates.
-            SubmitIf(Lineage.IsChecked);
+            bool isChecked = Lineage.IsTreeChecked && Lineage.HasPassed(new BrokerId(ids.BrokerId), ids.BrokerEpoch);
+            SubmitUnless(isChecked ? ErrorCode.None : ErrorCode.NotController);
         }
         else if (command is CreateTopicsCommand or CreatePartitionsCommand or DeleteTopicsCommand
             && MayHaveZooKeeperBrokers)
@@ -69,15 +71,15 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
             quorum.Submit(command, whenDone, mailbox, client);
         }
 
-        void SubmitIf(bool isReady)
+        void SubmitUnless(ErrorCode error)
         {
-            if (isReady)
+            if (error == ErrorCode.None)
             {
                 quorum.Submit(command, whenDone, mailbox, client);
             }
             else
             {
-                command.Fail(ErrorCode.NotController, "This node is not the active controller.");
+                command.Fail(error, null);
                 mailbox.Post(whenDone);
             }
         }

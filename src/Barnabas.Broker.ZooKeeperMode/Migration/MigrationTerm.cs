@@ -30,16 +30,26 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     /// <summary>While waiting, a large tree is read for at most one part in this many of the time.</summary>
     private const int PausePerRead = 10;
 
+    /// <summary>How long a new leader without a connection to ZooKeeper withholds producer ids.</summary>
+    private static readonly TimeSpan ConnectionWait = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a new leader postpones a rollback for the brokers' first heartbeats.</summary>
+    private static readonly TimeSpan HeartbeatWait = TimeSpan.FromSeconds(10);
+
     private static readonly Finding Outdated = new("the quorum", MigrationRules.OutdatedReason);
 
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
     private readonly List<Action<IReadOnlyList<Finding>?, string?>> _comparisons = [];
+    private readonly MonotonicTime _began = context.Mailbox.Now;
     private MetadataImage _image = MetadataImage.Empty;
     private MetadataImage _atClaim = MetadataImage.Empty;
     private DualWriter? _writer;
     private MonotonicTime _due;
     private TimeSpan _readTime;
     private MigrationImage _seen;
+
+    /// <summary>The claim, while it waits for <see cref="AwaitsFirstBroker"/>.</summary>
+    private Action? _postponedClaim;
     private bool _isBusy;
     private bool _isOver;
 
@@ -59,20 +69,51 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
 
     private bool IsCopied => _image.Migration.State == ZkMigrationState.Migration;
 
-    /// <summary>A frozen log fences no broker, so that wait might not end.</summary>
-    private bool AwaitsBrokers =>
-        _writer is null && IsCopied && !_image.Migration.IsFrozen && context.Lineage.AwaitsBrokers(_image);
+    /// <summary>
+    /// A log that is as old as a restored tree should not write to it. A frozen log fences no broker, so that its wait
+    /// might not end.
+    /// </summary>
+    private bool AwaitsFirstBroker => !_image.Migration.IsFrozen && context.Lineage.CountBrokers(_image) is (0, > 0);
+
+    /// <summary>A broker cannot confirm anything before its heartbeat, and a rollback would be abandoned.</summary>
+    private bool AwaitsHeartbeats =>
+        context.Mailbox.Now - _began < HeartbeatWait && context.Lineage.CountBrokers(_image).Awaited > 0;
 
     /// <summary>Takes the next step, if there is one. The image must be the latest that is committed.</summary>
     public void Advance(MetadataImage image)
     {
         _image = image;
         Names.Advance(image, _writer);
-        if (_isBusy)
+        if (!context.ZooKeeper.State.IsConnected && context.Mailbox.Now - _began >= ConnectionWait)
         {
-            return;
+            // Brokers report what they have seen of the tree, and need producer ids without it.
+            context.Lineage.OnTreeChecked(epoch);
         }
 
+        if (!_isBusy)
+        {
+            TakeStep(image);
+        }
+    }
+
+    /// <summary>Calls back with the differences between the tree and the log, or with an error.</summary>
+    public void Compare(Action<IReadOnlyList<Finding>?, string?> done)
+    {
+        _comparisons.Add(done);
+        wake();
+    }
+
+    public void Dispose()
+    {
+        _isOver = true;
+        _zooKeeper.Dispose();
+        DropClaim();
+        Names.Close();
+        RespondToComparisons(null, "This node is not the active controller any more.");
+    }
+
+    private void TakeStep(MetadataImage image)
+    {
         if (image.Migration != _seen)
         {
             OnStateChanged();
@@ -93,9 +134,17 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             DropClaim();
             Progress.Enter(MigrationPhases.RolledBack, Progress.Findings);
         }
+        else if (_postponedClaim is { } claim)
+        {
+            if (!AwaitsFirstBroker)
+            {
+                (_isBusy, _postponedClaim) = (true, null);
+                claim();
+            }
+        }
         else if (_writer is not { Tree: not null } writer)
         {
-            if (isDue && !AwaitsBrokers)
+            if (isDue)
             {
                 Read(Survey);
             }
@@ -107,7 +156,10 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         }
         else if (image.Migration.IsFrozen)
         {
-            Read(HandBack);
+            if (!AwaitsHeartbeats)
+            {
+                Read(HandBack);
+            }
         }
         else if (isDue && IsCopied && image.Migration.ControllerEpoch < writer.ControllerEpoch)
         {
@@ -120,22 +172,6 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             (_isBusy, _due) = (true, context.Mailbox.Now + PauseMin);
             writer.Verify(OnWritten);
         }
-    }
-
-    /// <summary>Calls back with the differences between the tree and the log, or with an error.</summary>
-    public void Compare(Action<IReadOnlyList<Finding>?, string?> done)
-    {
-        _comparisons.Add(done);
-        wake();
-    }
-
-    public void Dispose()
-    {
-        _isOver = true;
-        _zooKeeper.Dispose();
-        DropClaim();
-        Names.Close();
-        RespondToComparisons(null, "This node is not the active controller any more.");
     }
 
     private void OnStateChanged()
@@ -191,7 +227,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             return;
         }
 
-        context.Lineage.OnChecked(epoch);
+        context.Lineage.OnTreeChecked(epoch);
         if (ownership.Refusal is { } refusal)
         {
             OnRefused(refusal, ownership.IsTakenBack);
@@ -202,7 +238,8 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         }
         else if (_writer is null)
         {
-            Claim(tree, contents);
+            _postponedClaim = () => Claim(tree, contents);
+            Continue();
         }
         else
         {
@@ -468,8 +505,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
             }
             else
             {
-                // The brokers have reported what they have seen of the tree, and need producer ids without it.
-                context.Lineage.OnChecked(epoch);
+                context.Lineage.OnTreeChecked(epoch);
                 Wait([new Finding("ZooKeeper", context.ZooKeeper.State.Problem ?? $"a read has failed: {problem}")]);
             }
         });

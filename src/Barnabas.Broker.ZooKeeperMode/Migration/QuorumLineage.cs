@@ -3,7 +3,6 @@ using System.Collections.Concurrent;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
-using Barnabas.Raft;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker.ZooKeeperMode;
@@ -16,17 +15,27 @@ internal sealed class QuorumLineage(MetadataQuorum quorum)
 {
     /// <summary>The epochs of the quorum and of the broker in which its heartbeat has last passed.</summary>
     private readonly ConcurrentDictionary<BrokerId, (int Quorum, long Broker)> _passed = new();
-    private volatile int _checkedEpoch = -1;
+    private volatile int _treeEpoch = -1;
 
-    /// <summary>True once the active controller has compared its log with all that it could reach.</summary>
-    public bool IsChecked => quorum.Figures?.Epoch == _checkedEpoch;
+    /// <summary>True once the active controller has compared its log with the tree, or could not reach that.</summary>
+    public bool IsTreeChecked => quorum.Figures?.Epoch == _treeEpoch;
 
-    public void OnChecked(int epoch) => _checkedEpoch = epoch;
+    public void OnTreeChecked(int epoch) => _treeEpoch = epoch;
 
-    /// <summary>True while a broker that would get requests has not reported what it has seen.</summary>
-    public bool AwaitsBrokers(MetadataImage image) => image.Brokers.Values.Any(broker =>
-        broker is { IsMigratingZkBroker: true, Fenced: false }
-        && !(_passed.TryGetValue(broker.Id, out (int Quorum, long) passed) && passed.Quorum == image.Epoch));
+    /// <summary>True if a heartbeat of this registration has passed in the current epoch of the quorum.</summary>
+    public bool HasPassed(BrokerId broker, long brokerEpoch) =>
+        _passed.TryGetValue(broker, out (int Quorum, long Broker) passed)
+        && passed.Quorum == quorum.Figures?.Epoch
+        && passed.Broker == brokerEpoch;
+
+    /// <summary>Counts the unfenced brokers in ZooKeeper mode.</summary>
+    public (int Passed, int Awaited) CountBrokers(MetadataImage image)
+    {
+        List<BrokerRegistration> brokers =
+            [.. image.Brokers.Values.Where(static broker => broker is { IsMigratingZkBroker: true, Fenced: false })];
+        int passed = brokers.Count(broker => HasPassed(broker.Id, broker.Epoch));
+        return (passed, brokers.Count - passed);
+    }
 
     /// <summary>Calls back on any thread, with null unless this node is the active controller in the epoch.</summary>
     public void Lacks(MigrationZnode position, int epoch, Action<bool?> done) => quorum.Query(
@@ -34,47 +43,50 @@ internal sealed class QuorumLineage(MetadataQuorum quorum)
         () => done(null));
 
     /// <summary>Checks the first heartbeat of each broker in an epoch, and freezes a log that fails.</summary>
-    /// <param name="done">Called on any thread, with false if this node cannot check it now.</param>
-    public void Check(BrokerHeartbeatRequest heartbeat, IMailbox mailbox, Action<bool> done)
+    /// <param name="done">Called on any thread, with an error unless the heartbeat is to be submitted.</param>
+    public void Check(BrokerHeartbeatRequest heartbeat, IMailbox mailbox, Action<ErrorCode> done)
     {
-        BrokerId id = new(heartbeat.BrokerId);
-        if (_passed.TryGetValue(id, out (int Quorum, long Broker) passed)
-            && passed.Quorum == quorum.Figures?.Epoch
-            && passed.Broker == heartbeat.BrokerEpoch)
+        if (HasPassed(new BrokerId(heartbeat.BrokerId), heartbeat.BrokerEpoch))
         {
-            done(true);
+            done(ErrorCode.None);
             return;
         }
 
-        MigrationZnode? seen = SeenMigration.Parse(heartbeat.SeenMigration);
+        MigrationZnode? seen = SeenMigrationFile.Parse(heartbeat.SeenMigration);
+        ErrorCode otherwise = seen is null ? ErrorCode.None : ErrorCode.NotController;
         quorum.Query(
-            (member, _) =>
-            {
-                (MetadataImage image, int epoch) = (member.Replica.Commits.Replay.Image, member.Replica.Epoch);
-                if (!IsActive(member))
-                {
-                    done(seen is null);
-                    return;
-                }
-
-                if (seen?.Id == image.Migration.Id && Lacks(member, seen))
-                {
-                    quorum.Submit(new MarkOutdatedCommand(epoch), new ActionItem(static () => { }), mailbox);
-                }
-                else if (image.Brokers.ContainsKey(id))
-                {
-                    _passed[id] = (epoch, heartbeat.BrokerEpoch);
-                }
-
-                done(true);
-            },
-            () => done(seen is null));
+            (member, _) => done(IsActive(member) ? Check(member, heartbeat, seen, mailbox) : otherwise),
+            () => done(otherwise));
     }
 
     private static bool IsActive(QuorumMember member) =>
         member is { Replica.IsLeader: true, Controller.IsActive: true };
 
-    private static bool Lacks(QuorumMember member, MigrationZnode position) => member.Replica.Log.Lacks(
-        new AppliedRecord(
-            new LogPosition(position.MetadataEpoch, position.MetadataOffset + 1), position.MetadataTimestampMs));
+    private static bool Lacks(QuorumMember member, MigrationZnode position) =>
+        member.Replica.Log.Lacks(SeenMigrationFile.RecordOf(position));
+
+    private ErrorCode Check(QuorumMember member, BrokerHeartbeatRequest heartbeat, MigrationZnode? seen, IMailbox home)
+    {
+        (MetadataImage image, int epoch) = (member.Replica.Commits.Replay.Image, member.Replica.Epoch);
+        if (seen?.Id == image.Migration.Id)
+        {
+            if (Lacks(member, seen))
+            {
+                quorum.Submit(new MarkOutdatedCommand(epoch), new ActionItem(static () => { }), home);
+                return ErrorCode.None;
+            }
+
+            if (heartbeat.HasRestoredTree && seen.MetadataOffset < member.Replica.Log.StartOffset)
+            {
+                return heartbeat.WantShutDown ? ErrorCode.None : MigrationRules.UncheckedError;
+            }
+        }
+
+        if (image.TryGetBroker(new BrokerId(heartbeat.BrokerId), out BrokerRegistration? broker))
+        {
+            _passed[broker.Id] = (epoch, heartbeat.BrokerEpoch);
+        }
+
+        return ErrorCode.None;
+    }
 }

@@ -23,6 +23,9 @@ internal sealed class TopicNameGate(IMailbox mailbox)
     /// </summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(2);
 
+    /// <summary>The same for a new controller, which updates a broker only after its next heartbeat.</summary>
+    private static readonly TimeSpan FirstWaitMax = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<string, Hold> _deleted = new(StringComparer.Ordinal);
 
     /// <summary>The names in each deletion that is not committed yet.</summary>
@@ -64,7 +67,7 @@ internal sealed class TopicNameGate(IMailbox mailbox)
         _sent = Math.Max(_sent, writer?.Written?.Offset ?? -1);
         if (_earlier == Hold.BeforeCopy && image.Migration.State == ZkMigrationState.Migration)
         {
-            _earlier = new Hold(image.Offset, mailbox.Now + WaitMax);
+            _earlier = new Hold(image.Offset, mailbox.Now + FirstWaitMax);
         }
 
         List<BrokerId> brokers = MigrationRules.ZooKeeperBrokers(image);
@@ -185,7 +188,8 @@ internal sealed class TopicNameGate(IMailbox mailbox)
 
     private void Wait(Func<bool> mustWait, Action<bool> then)
     {
-        _waiting.Add((mustWait, mailbox.Now + WaitMax, then));
+        MonotonicTime deadline = mailbox.Now + WaitMax;
+        _waiting.Add((mustWait, deadline < _earlier.Deadline ? _earlier.Deadline : deadline, then));
         Release();
     }
 

@@ -59,6 +59,11 @@ internal sealed class KRaftNode : IClusterNode
     /// <summary>The other controllers must be able to connect before any of them can become the leader.</summary>
     private void JoinQuorum()
     {
+        if (_controller is null && _node.ZooKeeper is { } zooKeeper)
+        {
+            _source.Subscribe(zooKeeper.TakeOverSeenMetadata(_node, _storage));
+        }
+
         if (_controller is null || Runtime.TryListen(_controller.Handlers, isController: true))
         {
             _source.Start(OnCaughtUp);
@@ -119,12 +124,15 @@ internal sealed class KRaftNode : IClusterNode
     /// <summary>
     /// Before the copy and after a rollback the topics are in ZooKeeper. Their logs would be set aside as unknown.
     /// </summary>
-    private string? MigrationObstacle() =>
-        _source.Image.Migration is { State: ZkMigrationState.PreMigration } or { IsFrozen: true }
-        && MetadataLineage.PartitionsIn(_storage.All).Any()
-            ? "The metadata have not been copied from ZooKeeper yet, or the migration was rolled back. Start this "
-                + "broker in ZooKeeper mode. Its logs were not changed"
-            : null;
+    private string? MigrationObstacle() => _source.Image.Migration switch
+    {
+        { IsOutdated: true } => MigrationRules.OutdatedReason,
+        { State: ZkMigrationState.PreMigration } or { IsFrozen: true }
+            when MetadataLineage.PartitionsIn(_storage.All).Any() =>
+            "The metadata have not been copied from ZooKeeper yet, or the migration was rolled back. Start this "
+            + "broker in ZooKeeper mode. Its logs were not changed",
+        _ => null,
+    };
 
     /// <summary>On the quorum's mailbox.</summary>
     private void OnQuorumFailed(Exception failure)

@@ -28,6 +28,10 @@ public abstract class ZooKeeperExtension
     internal abstract IControllerMigration CreateMigration(
         NodeServices node, KRaftMetadataSource source, string clusterId);
 
+    /// <summary>Makes a broker in KRaft mode require the metadata that it has seen in ZooKeeper mode. Blocks.</summary>
+    /// <returns>To be subscribed.</returns>
+    internal abstract IMetadataSubscriber TakeOverSeenMetadata(NodeServices node, NodeStorage storage);
+
     /// <summary>Records what a broker in KRaft mode needs if the migration is rolled back.</summary>
     internal abstract IMetadataSubscriber CreateRollbackRecorder(NodeServices node, NodeStorage storage);
 }

@@ -145,8 +145,8 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// <summary>The log directories that are full or hang; evaluated for each heartbeat.</summary>
     public Func<IEnumerable<Uuid>> Unwritable { get; init; } = static () => [];
 
-    /// <summary>See <see cref="BrokerHeartbeatRequest.SeenMigration"/>; evaluated for each heartbeat.</summary>
-    public Func<string?> SeenMigration { get; init; } = static () => null;
+    /// <summary>Adds to each heartbeat what a broker in ZooKeeper mode has seen of the metadata log.</summary>
+    public Action<BrokerHeartbeatRequest>? AddSeen { get; init; }
 
     /// <summary>True if the broker cannot follow the metadata; evaluated for each heartbeat.</summary>
     public Func<bool> IsStalled { get; init; } = static () => false;
@@ -285,9 +285,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
                 CordonedLogDirs = [.. cordonsUnwritable ? Cordoned().Union(unwritable) : Cordoned()],
                 UnwritableLogDirs = ReportsUnwritable ? unwritable : [],
                 ReplicaLogs = _logs.Take(),
-                SeenMigration = SeenMigration(),
             };
             Witness?.AddReport(request);
+            AddSeen?.Invoke(request);
             _hadSilent = request.SilentBrokers.Count > 0;
             var command = new BrokerHeartbeatCommand(request);
             _controller.Submit(command, new ResponseReceived(this, command), _mailbox);
@@ -320,10 +320,10 @@ internal sealed class BrokerLease : IMetadataSubscriber
             // The broker was unregistered, or replaced by a newer incarnation: register again, with a new epoch.
             Epoch = -1;
         }
-        else if ((ErrorCode)response.ErrorCode == MigrationRules.OutdatedError)
+        else if ((ErrorCode)response.ErrorCode is MigrationRules.OutdatedError or MigrationRules.UncheckedError)
         {
             _refusals++;
-            Refused?.Invoke(MigrationRules.OutdatedError);
+            Refused?.Invoke((ErrorCode)response.ErrorCode);
         }
         else if ((ErrorCode)response.ErrorCode == ErrorCode.None)
         {

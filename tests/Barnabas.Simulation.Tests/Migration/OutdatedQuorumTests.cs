@@ -9,7 +9,7 @@ namespace Barnabas.Simulation.Tests;
 public sealed class OutdatedQuorumTests
 {
     private const string Data = SimulatedBroker.FirstDirectory;
-    private const string Reason = "is from an older copy";
+    private const string Reason = "were from an older copy";
 
     private static readonly string Config = ZnodePaths.TopicConfig(BrokerRig.Topic);
     private static readonly TimeSpan AWhile = TimeSpan.FromSeconds(30);
@@ -103,9 +103,81 @@ public sealed class OutdatedQuorumTests
         MigrationRig rig = new MigrationRig().InDualWrite();
         rig.Ensemble.Stop(0);
         rig.Restart();
+        MonotonicTime start = rig.World.Now;
 
         AllocateProducerIdsRequest request = new() { BrokerId = 11, BrokerEpoch = rig.Brokers[0].Epoch };
         Assert.Equal(0, rig.Ask<AllocateProducerIdsResponse>(request, 0, static told => told.ErrorCode).ErrorCode);
+        Assert.InRange((rig.World.Now - start).TotalSeconds, 0, 3);
+    }
+
+    [Fact]
+    public void A_new_controller_does_not_wait_for_a_silent_broker()
+    {
+        MigrationRig rig = new MigrationRig().InDualWrite();
+        rig.Brokers[1].Stop();
+        rig.Restart();
+
+        UpdateFeaturesResponse status = rig.WaitFor(MigrationPhases.DualWrite);
+
+        // It would accept requests, but gets none before its heartbeat has passed.
+        Assert.Equal(["active", "behind"], status.MigrationBrokers.Select(static broker => broker.State));
+    }
+
+    [Fact]
+    public void A_first_start_in_KRaft_mode_refuses_them_although_ZooKeeper_is_down()
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        Retain(rig, "1000000");
+        List<SimulatedSnapshot?> older = Copy(rig.Quorum);
+        Retain(rig, "-1");
+        rig.Stop(2);
+        rig.Stop(1);
+        List<SimulatedSnapshot?> latest = Copy(rig.Quorum);
+        rig.Cluster.Ensemble.Stop(0);
+        StartFrom(rig.Quorum, older);
+        rig.Cluster.World.RunFor(AWhile);
+
+        rig.Configure(1, inKRaftMode: true);
+        rig.Cluster[1].Start();
+        rig.Cluster.Await(() => rig.Cluster[1].Failure is not null);
+
+        Assert.Contains("contradict", rig.Cluster[1].Failure);
+        rig.Cluster[1].Stop(SimulatedEnd.Kill);
+        rig.Cluster.Ensemble.Heal();
+        StartFrom(rig.Quorum, latest);
+        rig.Start(1);
+        rig.Start(2, inKRaftMode: true);
+        rig.Quorum.AssertSameMetadata();
+        Assert.Equal(1, rig.AwaitInSync(2));
+    }
+
+    [Fact]
+    public void A_broker_with_a_restored_tree_waits_if_the_log_is_too_short_to_tell()
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        Retain(rig, "1000000");
+        (List<SimulatedSnapshot?> older, EnsembleBackup backup) = (Copy(rig.Quorum), rig.Cluster.Tree.Backup());
+        Retain(rig, "-1");
+        rig.Cluster.Close(2, 1);
+        rig.Quorum.Stop();
+        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
+        rig.Cluster.Tree.Sessions.ToList().ForEach(rig.Cluster.Tree.Expire);
+        rig.Quorum.Controllers[0].OwnProperties = """
+            metadata.max.retention.ms=1000
+            metadata.log.max.snapshot.interval.ms=10000
+            """;
+        StartFrom(rig.Quorum, older);
+        rig.Cluster.World.RunFor(TimeSpan.FromMinutes(20));
+
+        rig.Cluster[1].Start();
+        rig.Cluster.World.RunFor(TimeSpan.FromMinutes(6));
+
+        Assert.Contains("may be from an older copy too", string.Concat(rig.Cluster[1].Problems));
+        rig.Quorum.Stop();
+        rig.Quorum.ReleaseTree();
+        rig.Cluster.World.RunFor(TimeSpan.FromMinutes(6));
+        Assert.NotNull(rig.Cluster.Tree.Get(ZnodePaths.RetentionPaused));
+        Assert.NotEqual(0, rig.Cluster.LogBytes(1));
     }
 
     [Fact]

@@ -54,7 +54,7 @@ internal sealed class QuorumMembership
             // The quorum does not know in which directory a replica is.
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
             IsStalled = () => unwritable.IsStalled,
-            SeenMigration = () => seen.Text,
+            AddSeen = seen.AddTo,
         };
         unwritable.Changed += _lease.ReportNow;
         _lease.Changed = () =>
@@ -135,6 +135,10 @@ internal sealed class QuorumMembership
             ErrorCode.BrokerIdNotRegistered =>
                 "the controllers take no brokers in ZooKeeper mode. They lack the flag for the migration, or it is "
                 + "final; then restart this broker in KRaft mode",
+            MigrationRules.UncheckedError =>
+                "ZooKeeper is from a backup, and their log no longer has the last change that this broker has seen, so "
+                + "they may be from an older copy too. If they are, stop them and follow 'Restore the ensemble' in the "
+                + $"manual. Otherwise stop this broker, and remove {SeenMigrationFile.Name} from each log directory",
             ErrorCode.PolicyViolation =>
                 "they have ACLs, quotas or passwords that ZooKeeper cannot store, and that this broker would ignore. "
                 + "'barnabas migration compare' lists them; remove them, or restart this broker in KRaft mode",

@@ -1,7 +1,5 @@
-using System.Text;
-
 using Barnabas.Kernel;
-using Barnabas.Storage;
+using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker.ZooKeeperMode;
@@ -18,52 +16,47 @@ internal sealed class SeenMigration
 
     private readonly TreeSession _session;
     private readonly IMailbox _mailbox;
-    private readonly MirroredFile _file;
+    private readonly SeenMigrationFile _file;
     private readonly Action<WatchEvent> _watch;
     private readonly ActionTimer _retry;
     private readonly ActionTimer _pause;
     private volatile MigrationZnode? _latest;
-    private MigrationZnode? _saved;
+    private volatile bool _hasRestoredTree;
+    private bool _isSaved;
     private ControlOrigin _controller = ControlOrigin.None;
 
-    public SeenMigration(LogDirectories directories, IDisk disk, TreeSession session, IMailbox mailbox)
+    public SeenMigration(SeenMigrationFile file, TreeSession session, IMailbox mailbox)
     {
-        (_session, _mailbox) = (session, mailbox);
-        _file = new MirroredFile(directories, ".barnabas-seen-migration").ResetAfterKafka();
-        _saved = _file.Read().Select(Parse).MaxBy(static seen => (seen?.MetadataTimestampMs, seen?.MetadataOffset));
-        _latest = _saved is null ? null : Later(_saved, new AppliedRecordFiles(disk, directories.All).Read());
+        (_file, _session, _mailbox) = (file, session, mailbox);
+        _latest = file.Read();
+        _isSaved = _latest is null;
         _watch = _ => Watch();
         _retry = new ActionTimer(Watch);
         _pause = new ActionTimer(SaveSoon);
         session.Ended += () => mailbox.Disarm(_retry);
     }
 
-    /// <summary>Null if there is none. From any thread.</summary>
-    public string? Text => _latest is { } latest ? Encoding.UTF8.GetString(latest.Encode()) : null;
-
     /// <summary>True while the position of an earlier process has not been accepted by a controller.</summary>
     public bool IsUnchecked => _latest is not null && _controller == ControlOrigin.None;
 
-    /// <summary>Null unless the text identifies a migration and a record of its log.</summary>
-    public static MigrationZnode? Parse(string? text) =>
-        MigrationZnode.Decode(Encoding.UTF8.GetBytes(text ?? "")).Value is
-            { IsCopied: true, Id.IsZero: false, MetadataTimestampMs: >= 0 } seen
-            ? seen
-            : null;
+    /// <summary>The broker starts from a tree that lacks what it has seen.</summary>
+    public void OnRestoredTree() => _hasRestoredTree = true;
+
+    /// <summary>From any thread.</summary>
+    public void AddTo(BrokerHeartbeatRequest heartbeat) =>
+        (heartbeat.SeenMigration, heartbeat.HasRestoredTree) = (_latest?.Encode(), _hasRestoredTree);
 
     /// <summary>A quorum sends requests only after it has checked the position, which may be replaced then.</summary>
     public void OnController(ControlOrigin controller)
     {
-        _controller = controller;
-        if (controller.IsKRaft)
+        (_controller, _hasRestoredTree) = (controller, false);
+        if (!controller.IsKRaft && _latest is not null)
         {
-            Watch();
+            (_latest, _isSaved) = (null, false);
         }
-        else
-        {
-            _latest = null;
-            SaveSoon();
-        }
+
+        SaveSoon();
+        Watch();
     }
 
     /// <summary>To be called in each session.</summary>
@@ -78,22 +71,15 @@ internal sealed class SeenMigration
 
     public void Stop()
     {
+        if (!IsUnchecked)
+        {
+            Save();
+        }
+
         _controller = ControlOrigin.None;
         _mailbox.Disarm(_retry);
         _mailbox.Disarm(_pause);
-        Save();
     }
-
-    /// <summary>The broker may have run in KRaft mode since. An older record may be from an earlier attempt.</summary>
-    private static MigrationZnode Later(MigrationZnode seen, AppliedRecord applied) =>
-        applied.Offset > seen.MetadataOffset && applied.TimestampMs >= seen.MetadataTimestampMs
-            ? seen with
-            {
-                MetadataOffset = applied.Offset,
-                MetadataEpoch = applied.End.Epoch,
-                MetadataTimestampMs = applied.TimestampMs,
-            }
-            : seen;
 
     private void RetryIfFailed(ZooKeeperResult result)
     {
@@ -108,28 +94,22 @@ internal sealed class SeenMigration
         RetryIfFailed(found);
         if (found.IsOk
             && _controller.IsKRaft
-            && Parse(Encoding.UTF8.GetString(found.Data ?? [])) is { } stored
+            && SeenMigrationFile.Parse(found.Data) is { } stored
             && (stored.Id != _latest?.Id || stored.MetadataOffset > _latest.MetadataOffset))
         {
-            _latest = stored;
+            (_latest, _isSaved) = (stored, false);
             SaveSoon();
         }
     }
 
     private void SaveSoon()
     {
-        if (!_pause.IsArmed && _latest != _saved)
+        if (!_pause.IsArmed && !_isSaved)
         {
             Save();
             _mailbox.Arm(_pause, Interval);
         }
     }
 
-    private void Save()
-    {
-        if (_latest != _saved && _file.Write(Text is { } text ? [text] : []))
-        {
-            _saved = _latest;
-        }
-    }
+    private void Save() => _isSaved = _isSaved || _file.TryWrite(_latest);
 }

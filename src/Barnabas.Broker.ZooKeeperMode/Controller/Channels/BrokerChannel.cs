@@ -126,6 +126,12 @@ internal sealed class BrokerChannel
 
     private void Send()
     {
+        if (!_owner.MaySend(_broker!))
+        {
+            _owner.Mailbox.Arm(_retry, RetryInterval);
+            return;
+        }
+
         switch (_requests.Peek())
         {
             case LeaderAndIsrRequest roles: Send<LeaderAndIsrResponse>(roles, static r => r.ErrorCode); break;

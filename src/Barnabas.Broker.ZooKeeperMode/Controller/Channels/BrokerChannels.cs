@@ -21,6 +21,9 @@ internal sealed class BrokerChannels(ControlSender sender, PeerNetwork network, 
     /// <summary>Called with a log message if a broker cannot be updated, once for each reason.</summary>
     public Action<string>? Failed { get; init; }
 
+    /// <summary>False while the requests to a broker must wait.</summary>
+    public Func<BrokerRegistration, bool> MaySend { get; init; } = static _ => true;
+
     /// <summary>A broker knows a later controller.</summary>
     public Action? Deposed { get; init; }
 

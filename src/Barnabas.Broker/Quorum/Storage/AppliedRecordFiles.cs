@@ -38,6 +38,10 @@ internal sealed class AppliedRecordFiles(IDisk disk, IReadOnlyList<LogDirectory>
     /// <summary>True from <see cref="WriteBlank"/> until the first change is applied.</summary>
     public bool IsBlank(LogDirectory directory) => TryRead(directory) == default(AppliedRecord);
 
+    /// <summary>Before the metadata log is loaded. False unless all directories have the record durably.</summary>
+    public bool TrySet(AppliedRecord record) =>
+        directories.Count(directory => directory.TryWriteFile(Name, Format(record))) == directories.Count;
+
     /// <summary>From one thread for each directory.</summary>
     public void Write(LogDirectory directory, AppliedRecord record, bool isFirst)
     {

@@ -12,12 +12,15 @@ public static class MigrationRules
     /// <summary>The error of heartbeats and registrations if <see cref="MigrationImage.IsOutdated"/>.</summary>
     public const ErrorCode OutdatedError = ErrorCode.OffsetOutOfRange;
 
+    /// <summary>The error of a heartbeat if the tree was restored, and the log is too short to be checked.</summary>
+    public const ErrorCode UncheckedError = ErrorCode.PositionOutOfRange;
+
     /// <summary>The cause of <see cref="OutdatedError"/>, and its remedy.</summary>
     public const string OutdatedReason =
-        "The controllers' metadata log lacks changes that ZooKeeper or a broker has seen, so it is from an older copy. "
-        + "They change nothing. Stop them, and start them from their latest directories. If those are lost, run "
-        + "'barnabas migration rollback --without-quorum'; if ZooKeeper is from a backup too, or was not written "
-        + "before they were lost, follow 'Restore the ensemble' in the manual instead";
+        "The controllers' metadata log lacks changes that ZooKeeper or a broker has seen, as if it were from an older "
+        + "copy. They change nothing any more; stop them. If ZooKeeper is from a backup too, or was not written before "
+        + "they were lost, follow 'Controllers from an older copy' in the manual. Otherwise start them from their "
+        + "latest directories, or run 'barnabas migration rollback --without-quorum'";
 
     // 3.6-IV2 is the first level that can hold all that ZooKeeper does, 3.9-IV0 the last with a ZooKeeper mode.
     private const short LevelMin = 14;
