@@ -59,7 +59,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _topics = topics;
         _shareState = shareState;
         _time = time;
-        _deletions = new RecentDeletions(topics);
+        _deletions = new RecentDeletions(topics, options.StartedAtMs);
         _dropped = [.. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(_ => new DroppedOffsets(_deletions))];
         _drivers = new(mailboxes.Select(mailbox =>
         {

@@ -127,6 +127,12 @@ public sealed record GroupCoordinatorOptions
     public bool StoresTopicIds { get; init; } = true;
 
     /// <summary>
+    /// A time before this node has read any metadata. No earlier commit is for the successor of a topic whose deletion
+    /// it hears of.
+    /// </summary>
+    public long StartedAtMs { get; init; }
+
+    /// <summary>
     /// For records that other brokers have written, or an earlier <c>offsets.topic.compression.codec</c>.
     /// </summary>
     public CompressionCodecs Codecs { get; init; } = new();

@@ -53,6 +53,29 @@ public sealed class FollowerDeletionTests
         Assert.Equal([-1, 2, 8], Offsets(_world));
     }
 
+    /// <summary>A commit for a topic without an id has no hint, like one that Apache Kafka has accepted.</summary>
+    [Fact]
+    public void Those_without_a_hint_are_removed_if_they_are_older_than_the_start_of_the_follower()
+    {
+        _world.Topics.Ids["orders"] = Uuid.Zero;
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 0, 5));
+        _world.Pass(TimeSpan.FromSeconds(1));
+        GroupCoordinatorOptions options = _world.Options with { StartedAtMs = _world.Clock.UnixMilliseconds };
+        _world.Pass(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 1, 2));
+
+        GroupWorld next = new(options, _world.Log, _world.Clock);
+        next.Coordinator.OnLeadershipLost(_group.Partition, new LeaderEpoch(2));
+        next.Run();
+        next.Topics.Ids["orders"] = OtherId;
+        next.Coordinator.OnTopicsDeleted([new DeletedTopic("orders", TestTopics.Orders)]);
+        next.Run();
+        next.GainAll(new LeaderEpoch(3));
+        next.Run();
+
+        Assert.Equal([-1, 2, 8], Offsets(next));
+    }
+
     [Fact]
     public void A_topic_that_is_back_with_its_id_keeps_them()
     {

@@ -39,6 +39,7 @@ internal static class GroupSetup
                 ParallelLoads = loaders,
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
+                StartedAtMs = node.StartedAtMs,
             },
             CoordinatorLogSetup.Make(InternalTopics.ConsumerOffsets, node, replicas),
             new CoordinatorTopics(shared.Cluster),

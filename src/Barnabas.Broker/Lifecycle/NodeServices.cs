@@ -23,6 +23,9 @@ internal sealed record NodeServices(
     /// <summary>Identifies this start of the broker.</summary>
     public Uuid Incarnation { get; } = Uuid.Random(Seams.Entropy);
 
+    /// <summary>A time before this node has read any metadata.</summary>
+    public long StartedAtMs { get; } = Seams.Time.UnixMilliseconds;
+
     /// <summary>The partitions of the group and transaction coordinators are spread over these.</summary>
     public IReadOnlyList<IMailbox> Coordinators { get; } =
     [

@@ -69,11 +69,15 @@ internal sealed class DroppedOffsets(RecentDeletions deletions)
             _postponed.Clear();
         }
 
-        // By id, since another leader may have accepted commits for a new topic that this node has not heard of yet.
+        // Not by name, since another leader may have accepted commits for a new topic that this node has not heard of.
         if (deletions.StillDeleted() is { Count: > 0 } deleted)
         {
             HashSet<string> names = [.. deleted.Select(static topic => topic.Name)];
-            _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional, hinted: deleted));
+            bool IsOfDeleted(string topic, CommittedOffset committed) => committed.Terms.TopicHint.IsZero
+                ? committed.CommitTimestampMs < deletions.StartedAtMs
+                : deleted.Contains(new DeletedTopic(topic, committed.Terms.TopicHint));
+
+            _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional, IsOfDeleted));
         }
     }
 
@@ -104,15 +108,15 @@ internal sealed class DroppedOffsets(RecentDeletions deletions)
         return CoordinatorResult.WriteInParts(records, new Forgetting(this, gone, [.. _logEnds]));
     }
 
-    /// <param name="hinted">If not null, only offsets whose hint names one of these topics.</param>
+    /// <param name="filter">If not null, only the offsets that it accepts.</param>
     private static IEnumerable<Entry> WithoutTopicId(
         Func<string, bool> isDeleted,
         OffsetStore offsets,
         TransactionalOffsets transactional,
-        HashSet<DeletedTopic>? hinted = null)
+        Func<string, CommittedOffset, bool>? filter = null)
     {
-        bool IsMeant(string topic, OffsetTerms terms) =>
-            terms.TopicId.IsZero && (hinted is null || hinted.Contains(new DeletedTopic(topic, terms.TopicHint)));
+        bool IsMeant(string topic, CommittedOffset committed) =>
+            committed.TopicId.IsZero && filter?.Invoke(topic, committed) != false;
 
         foreach (string groupId in offsets.Groups())
         {
@@ -120,7 +124,7 @@ internal sealed class DroppedOffsets(RecentDeletions deletions)
             {
                 foreach ((int partition, CommittedOffset committed) in topic.Partitions)
                 {
-                    if (IsMeant(topic.Topic, committed.Terms))
+                    if (IsMeant(topic.Topic, committed))
                     {
                         yield return Entry.Of(groupId, topic.Topic, partition, committed);
                     }
@@ -130,7 +134,7 @@ internal sealed class DroppedOffsets(RecentDeletions deletions)
 
         foreach ((string groupId, string topic, int partition, CommittedOffset committed) in transactional.All())
         {
-            if (isDeleted(topic) && IsMeant(topic, committed.Terms))
+            if (isDeleted(topic) && IsMeant(topic, committed))
             {
                 yield return Entry.Of(groupId, topic, partition, committed);
             }
