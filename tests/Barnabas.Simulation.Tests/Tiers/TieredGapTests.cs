@@ -10,7 +10,7 @@ public sealed class TieredGapTests
     private string _folder = "";
     private byte[] _lost = [];
 
-    private IDisk Disk => _rig.Nodes[2].Node.Disk;
+    private SimulatedDisk Disk => _rig.Nodes[2].Node.Disk;
 
     [Theory]
     [InlineData(false)]
