@@ -73,6 +73,9 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
             && !log.IsRetentionPaused
             && leadership.Partition.IsConfirmed(context.Now)
                 ? new(RemoteLineage.Of(segments, log), log.LogStartOffset, log.FirstSegmentBase, log.SizeInBytes)
+                {
+                    HasGap = log.HasGap,
+                }
                 : null;
     }
 

@@ -11,6 +11,7 @@ internal sealed class LogState(
 {
     private LogConfig _config = config;
     private LogState? _movedTo;
+    private long _nothingStoredBelow;
 
     /// <summary>The writer's lock, required for changes of <see cref="Contents"/> and <see cref="Marks"/>.</summary>
     public Lock Gate { get; } = new();
@@ -64,6 +65,13 @@ internal sealed class LogState(
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Remote storage has no record of the log before this offset. Zero while that is unknown.</summary>
+    public Offset NothingStoredBelow
+    {
+        get => new(Volatile.Read(ref _nothingStoredBelow));
+        set => Volatile.Write(ref _nothingStoredBelow, value.Value);
     }
 
     /// <summary>The first local offset that is not known to be in remote storage.</summary>

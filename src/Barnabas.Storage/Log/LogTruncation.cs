@@ -191,21 +191,25 @@ internal static class LogTruncation
     }
 
     /// <summary>
-    /// Uploads stop at a gap, so the expiry of remote segments never passes it. Once no earlier records are left, the
-    /// total retention applies to the local segments up to the gap. Null if that is not the case.
+    /// Uploads stop at a gap, so the expiry of remote segments never passes it. Once the store is known to have
+    /// nothing before its end, the total retention applies to the local segments up to it. Otherwise null.
     /// </summary>
     private static RetentionResult? ExpireUpToGap(
         LogState log, LogServices services, long nowMs, Func<Segment, long> largestTimestamp)
     {
         Segment[] segments = log.Contents.Segments.All;
         Offset gapEnd = log.Health.GapEnd;
-        if (gapEnd <= log.LocalStart || segments[0].BaseOffset > log.Marks.LogStart)
+        if (gapEnd <= log.LocalStart || segments[0].BaseOffset > log.Marks.LogStart || log.NothingStoredBelow < gapEnd)
         {
             return null;
         }
 
-        RetentionResult due = Decide(log, services, nowMs, largestTimestamp, isTotal: true);
+        // The log start passes the missing records too, which other replicas may have. They count as no older than the
+        // segment after the gap.
         int upToGap = Math.Min(SegmentStore.Floor(segments, gapEnd + -1) + 1, segments.Length - 1);
+        long afterGap = largestTimestamp(FirstWithRecords(segments.AsSpan(upToGap)));
+        RetentionResult due =
+            Decide(log, services, nowMs, segment => Math.Max(largestTimestamp(segment), afterGap), isTotal: true);
         return due with { Segments = Math.Min(due.Segments, upToGap) };
     }
 

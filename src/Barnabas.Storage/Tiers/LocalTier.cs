@@ -36,6 +36,9 @@ public readonly struct LocalTier
     /// <summary>Sets the range that needs no upload; null while it is unknown.</summary>
     public void SetCopied(CopiedRange? range) => _log.Copied = range;
 
+    /// <inheritdoc cref="LogState.NothingStoredBelow"/>
+    public void SetNothingStoredBelow(Offset offset) => _log.NothingStoredBelow = offset;
+
     /// <summary>Allows local retention to delete the copied segments in a range; null allows none.</summary>
     public void SetVerified(CopiedRange? range) => _log.Verified = range;
 

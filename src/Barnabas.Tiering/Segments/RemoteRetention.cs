@@ -8,6 +8,9 @@ namespace Barnabas.Tiering;
 public readonly record struct RemoteRetention(
     RemoteLineage Lineage, Offset LogStart, Offset LocalStart, long LocalBytes)
 {
+    /// <summary>True if uploads have stopped at a gap, so that the first local segment may never be replaced.</summary>
+    public bool HasGap { get; init; }
+
     /// <summary>The log start offset that <c>retention.ms</c> and <c>retention.bytes</c> allow.</summary>
     public Offset Expire(LogConfig config, long nowMs)
     {
@@ -58,8 +61,17 @@ public readonly record struct RemoteRetention(
     private Offset ExpireBySize(long retentionBytes)
     {
         long left = CountBytes();
-        return ListCounted().TakeWhile(segment => (left -= segment.Size) >= retentionBytes).LastOrDefault()?.End
+        Offset start = ListCounted().TakeWhile(segment => (left -= segment.Size) >= retentionBytes).LastOrDefault()?.End
             ?? LogStart;
+        if (!HasGap)
+        {
+            return start;
+        }
+
+        // Segments that overlap the local log expire too, if that keeps enough without their records.
+        long local = LocalBytes;
+        return Lineage.From(start).TakeWhile(piece => (local -= piece.Segment.Size) >= retentionBytes)
+            .LastOrDefault()?.End ?? start;
     }
 
     /// <summary>No record is counted twice: what overlaps a counted segment or the local log is left out.</summary>

@@ -67,6 +67,34 @@ public sealed class TieredGapTests
         AssertTiered(TieredRig.Range(start, 13));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Total_retention_keeps_younger_records_of_the_gap_that_are_in_the_store(bool areLaterOnesOld)
+    {
+        Assign([2]);
+        long old = _rig.Nodes.Time.UnixMilliseconds - 3_500_000;
+        _rig.Produce(3, timestamp: old);
+        _rig.Produce(3);
+        _rig.Produce(3, timestamp: areLaterOnesOld ? old : null);
+        _rig.Produce(1);
+        _rig.Alter("remote.log.copy.disable=false retention.ms=3600000");
+        _rig.Await(() => _rig.RemoteSegments == 3);
+        _folder = _rig.Log(2).Identity.Directory;
+        Assert.True(_rig.Nodes[3].Close(OperatedNodes.Patience));
+        _rig.Pass(5);
+
+        WhileStopped(() =>
+        {
+            Disk.DeleteFile(PathOf(3, "log"));
+            _rig.Pass(200);
+        });
+        _rig.Nodes.Run(3);
+        _rig.Pass(30);
+
+        Assert.Equal(TieredRig.Range(3, 10), _rig.ReadAll());
+    }
+
     [Fact]
     public void A_gap_that_is_declared_to_be_from_compaction_is_uploaded()
     {

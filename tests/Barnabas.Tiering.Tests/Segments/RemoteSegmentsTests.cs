@@ -96,6 +96,19 @@ public sealed class RemoteSegmentsTests
         Assert.Equal(10, retention.Expire(new() { RetentionBytes = 20 }, nowMs: 0).Value);
     }
 
+    [Theory]
+    [InlineData(false, 40, 10)]
+    [InlineData(true, 40, 20)]
+    [InlineData(true, 41, 10)]
+    public void With_a_gap_a_segment_that_ends_in_the_local_log_expires_by_size(bool hasGap, int limit, int start)
+    {
+        Add(0, 10);
+        Add(10, 20);
+        RemoteRetention retention = new(Lineage((0, 0)), Offset.Zero, LocalStart: new(15), LocalBytes: 50);
+
+        Assert.Equal(start, (retention with { HasGap = hasGap }).Expire(new() { RetentionBytes = limit }, 0).Value);
+    }
+
     [Fact]
     public void An_orphan_stays_until_its_records_are_deleted()
     {
