@@ -59,8 +59,12 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _topics = topics;
         _shareState = shareState;
         _time = time;
-        _deletions = new RecentDeletions(topics, options.StartedAtMs);
-        _dropped = [.. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(_ => new DroppedOffsets(_deletions))];
+        _deletions = new RecentDeletions(topics);
+        _dropped =
+        [
+            .. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(partition => new DroppedOffsets(
+                _deletions, options.StartedAtMs, options.LogEndsAtStart.GetValueOrDefault(partition))),
+        ];
         _drivers = new(mailboxes.Select(mailbox =>
         {
             var settings = new CoordinatorSettings<GroupShard>(

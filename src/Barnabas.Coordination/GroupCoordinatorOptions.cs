@@ -133,6 +133,12 @@ public sealed record GroupCoordinatorOptions
     public long StartedAtMs { get; init; }
 
     /// <summary>
+    /// The ends of this node's logs of <c>__consumer_offsets</c> at its start. They confirm that a commit is older than
+    /// <see cref="StartedAtMs"/>, whose timestamp may be from another clock.
+    /// </summary>
+    public IReadOnlyDictionary<int, long> LogEndsAtStart { get; init; } = new Dictionary<int, long>();
+
+    /// <summary>
     /// For records that other brokers have written, or an earlier <c>offsets.topic.compression.codec</c>.
     /// </summary>
     public CompressionCodecs Codecs { get; init; } = new();

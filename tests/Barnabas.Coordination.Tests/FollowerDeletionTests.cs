@@ -54,13 +54,19 @@ public sealed class FollowerDeletionTests
     }
 
     /// <summary>A commit for a topic without an id has no hint, like one that Apache Kafka has accepted.</summary>
-    [Fact]
-    public void Those_without_a_hint_are_removed_if_they_are_older_than_the_start_of_the_follower()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(600_000)]
+    public void Those_without_a_hint_are_removed_if_the_follower_had_them_at_its_start(long clockAheadMs)
     {
         _world.Topics.Ids["orders"] = Uuid.Zero;
         Assert.Equal(ErrorCode.None, _group.Commit("orders", 0, 5));
         _world.Pass(TimeSpan.FromSeconds(1));
-        GroupCoordinatorOptions options = _world.Options with { StartedAtMs = _world.Clock.UnixMilliseconds };
+        GroupCoordinatorOptions options = _world.Options with
+        {
+            StartedAtMs = _world.Clock.UnixMilliseconds + clockAheadMs,
+            LogEndsAtStart = new Dictionary<int, long> { [_group.Partition] = 4 },
+        };
         _world.Pass(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.None, _group.Commit("orders", 1, 2));
 

@@ -17,11 +17,11 @@ public sealed class ZooKeeperSupport : ZooKeeperExtension
     internal override IControllerMigration CreateMigration(
         NodeServices node, KRaftMetadataSource source, string clusterId) => new MigrationSetup(node, source, clusterId);
 
-    internal override IMetadataSubscriber TakeOverSeenMetadata(NodeServices node, NodeStorage storage)
+    internal override string? TakeOverSeenMetadata(NodeServices node, NodeStorage storage, KRaftMetadataSource source)
     {
         SeenMigrationFile file = new(storage.Directories, node.Seams.Disk);
-        file.HandOver();
-        return file;
+        source.Subscribe(file);
+        return file.HandOver();
     }
 
     internal override IMetadataSubscriber CreateRollbackRecorder(NodeServices node, NodeStorage storage) =>

@@ -40,6 +40,10 @@ internal static class GroupSetup
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
                 StartedAtMs = node.StartedAtMs,
+                LogEndsAtStart = replicas.Topics.Partitions()
+                    .Where(static own => own.Id.Topic == InternalTopics.ConsumerOffsets)
+                    .DistinctBy(static own => own.Id.Partition)
+                    .ToDictionary(static own => own.Id.Partition, static own => own.Log.LogEndOffset.Value),
             },
             CoordinatorLogSetup.Make(InternalTopics.ConsumerOffsets, node, replicas),
             new CoordinatorTopics(shared.Cluster),

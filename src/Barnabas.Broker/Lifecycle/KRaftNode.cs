@@ -59,12 +59,11 @@ internal sealed class KRaftNode : IClusterNode
     /// <summary>The other controllers must be able to connect before any of them can become the leader.</summary>
     private void JoinQuorum()
     {
-        if (_controller is null && _node.ZooKeeper is { } zooKeeper)
+        if (_controller is null && _node.ZooKeeper?.TakeOverSeenMetadata(_node, _storage, _source) is { } obstacle)
         {
-            _source.Subscribe(zooKeeper.TakeOverSeenMetadata(_node, _storage));
+            _failure.Fail(obstacle);
         }
-
-        if (_controller is null || Runtime.TryListen(_controller.Handlers, isController: true))
+        else if (_controller is null || Runtime.TryListen(_controller.Handlers, isController: true))
         {
             _source.Start(OnCaughtUp);
         }

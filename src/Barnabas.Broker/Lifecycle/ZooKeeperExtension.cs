@@ -29,8 +29,8 @@ public abstract class ZooKeeperExtension
         NodeServices node, KRaftMetadataSource source, string clusterId);
 
     /// <summary>Makes a broker in KRaft mode require the metadata that it has seen in ZooKeeper mode. Blocks.</summary>
-    /// <returns>To be subscribed.</returns>
-    internal abstract IMetadataSubscriber TakeOverSeenMetadata(NodeServices node, NodeStorage storage);
+    /// <returns>Why the broker must not start; null if it may.</returns>
+    internal abstract string? TakeOverSeenMetadata(NodeServices node, NodeStorage storage, KRaftMetadataSource source);
 
     /// <summary>Records what a broker in KRaft mode needs if the migration is rolled back.</summary>
     internal abstract IMetadataSubscriber CreateRollbackRecorder(NodeServices node, NodeStorage storage);

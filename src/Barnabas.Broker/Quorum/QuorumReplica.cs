@@ -341,7 +341,7 @@ internal sealed class QuorumReplica
             // The contradiction is the reason that the operator needs.
         }
 
-        throw new LogDirectoryException(MetadataLineage.Explain(contradiction, _log.Directory));
+        throw new LogDirectoryException(MetadataLineage.Explain(contradiction, EndOffset > 0 ? _log.Directory : null));
     }
 
     private QuorumInput Outcome(bool isTaken) =>
@@ -357,6 +357,7 @@ internal sealed class QuorumReplica
                 && own.Offset <= batch.LastOffset.Value && batch.IsCrcValid())
             {
                 StopIf(MetadataLineage.OfBatch(own, batch));
+                _log.Markers.ClearContradicted();
                 return true;
             }
         }

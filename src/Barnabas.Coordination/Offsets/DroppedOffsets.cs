@@ -7,7 +7,7 @@ namespace Barnabas.Coordination;
 /// would take for offsets of the next topic with that name. One for each partition of <c>__consumer_offsets</c>; it
 /// outlives the shards, since every new leader epoch reloads them. Only from that partition's mailbox.
 /// </summary>
-internal sealed class DroppedOffsets(RecentDeletions deletions)
+internal sealed class DroppedOffsets(RecentDeletions deletions, long startedAtMs, long logEndAtStart)
 {
     /// <summary>Single records, so that no later commit is ever affected.</summary>
     private readonly HashSet<Entry> _entries = [];
@@ -74,7 +74,7 @@ internal sealed class DroppedOffsets(RecentDeletions deletions)
         {
             HashSet<string> names = [.. deleted.Select(static topic => topic.Name)];
             bool IsOfDeleted(string topic, CommittedOffset committed) => committed.Terms.TopicHint.IsZero
-                ? committed.CommitTimestampMs < deletions.StartedAtMs
+                ? committed.CommitTimestampMs < startedAtMs && committed.RecordOffset < logEndAtStart
                 : deleted.Contains(new DeletedTopic(topic, committed.Terms.TopicHint));
 
             _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional, IsOfDeleted));

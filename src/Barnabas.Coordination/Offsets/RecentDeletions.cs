@@ -4,15 +4,12 @@ namespace Barnabas.Coordination;
 /// The last topics whose deletion this node was told of, for partitions that it leads only later: their leader of that
 /// time may have failed before its tombstones were replicated. Thread-safe.
 /// </summary>
-/// <param name="startedAtMs">See <see cref="GroupCoordinatorOptions.StartedAtMs"/>.</param>
-internal sealed class RecentDeletions(ICoordinatorTopics topics, long startedAtMs)
+internal sealed class RecentDeletions(ICoordinatorTopics topics)
 {
     private const int KeptMax = 10_000;
 
     private readonly Lock _gate = new();
     private readonly Queue<DeletedTopic> _deleted = new();
-
-    public long StartedAtMs => startedAtMs;
 
     public void Add(IReadOnlyList<DeletedTopic> deleted)
     {

@@ -368,6 +368,9 @@ public sealed class QuorumCore
             case QuorumRequest.EndEpoch when reply.Error == ErrorCode.None:
                 _notNotified.RemoveAll(voter => voter.Id == request.To);
                 break;
+            case QuorumRequest.Fetch { IsCheck: false } when reply.Error == ErrorCode.None && _fetch.MustCheck:
+                // It was sent to find the leader, which must be checked before anything is taken from it (I-61).
+                break;
             case QuorumRequest.Fetch or QuorumRequest.FetchSnapshot
                 when Role == QuorumRole.Follower && request.To == Leader:
                 bool reportsCommits = request is QuorumRequest.Fetch { IsCheck: false }

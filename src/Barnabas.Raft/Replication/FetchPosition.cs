@@ -20,7 +20,8 @@ internal readonly record struct FetchPosition(LogPosition? Diverging, SnapshotId
             return latest is { EndOffset: > 0 } ? new FetchPosition(null, latest) : default;
         }
 
-        if (log.EarliestSnapshot is { } earliest
+        // A log that was never trimmed has all epochs, and a replica that checks it (I-61) needs the record.
+        if (log is { StartOffset: > 0, EarliestSnapshot: { } earliest }
             && (end.EndOffset < log.StartOffset
                 || (end.EndOffset == log.StartOffset && end.Epoch != earliest.Epoch)
                 || end.Epoch < earliest.Epoch))

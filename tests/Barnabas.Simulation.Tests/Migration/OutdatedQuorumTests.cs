@@ -123,12 +123,21 @@ public sealed class OutdatedQuorumTests
         Assert.Equal(["active", "behind"], status.MigrationBrokers.Select(static broker => broker.State));
     }
 
-    [Fact]
-    public void A_first_start_in_KRaft_mode_refuses_them_although_ZooKeeper_is_down()
+    /// <summary>After a restart, the copy's next epoch is the one that the broker has seen.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_first_start_in_KRaft_mode_refuses_them_without_ZooKeeper(bool restartsAfterCopy, bool staysInKRaft)
     {
         DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
         Retain(rig, "1000000");
         List<SimulatedSnapshot?> older = Copy(rig.Quorum);
+        if (restartsAfterCopy)
+        {
+            rig.Quorum.Restart();
+        }
+
         Retain(rig, "-1");
         rig.Stop(2);
         rig.Stop(1);
@@ -144,8 +153,10 @@ public sealed class OutdatedQuorumTests
         Assert.Contains("contradict", rig.Cluster[1].Failure);
         rig.Cluster[1].Stop(SimulatedEnd.Kill);
         rig.Cluster.Ensemble.Heal();
+        rig.Quorum.Controllers[0].OwnProperties = "metadata.log.max.snapshot.interval.ms=10000";
         StartFrom(rig.Quorum, latest);
-        rig.Start(1);
+        rig.Cluster.World.RunFor(AWhile);
+        rig.Start(1, staysInKRaft);
         rig.Start(2, inKRaftMode: true);
         rig.Quorum.AssertSameMetadata();
         Assert.Equal(1, rig.AwaitInSync(2));
@@ -173,6 +184,15 @@ public sealed class OutdatedQuorumTests
         rig.Cluster.World.RunFor(TimeSpan.FromMinutes(6));
 
         Assert.Contains("may be from an older copy too", string.Concat(rig.Cluster[1].Problems));
+        rig.Stop(1);
+        rig.Configure(1, inKRaftMode: true);
+        rig.Cluster[1].Start();
+        rig.Cluster.Await(() => rig.Cluster[1].Failure is not null);
+        Assert.Contains("no controller has accepted it since", rig.Cluster[1].Failure);
+        rig.Cluster[1].Stop(SimulatedEnd.Kill);
+        rig.Configure(1, inKRaftMode: false);
+        rig.Cluster[1].Start();
+        rig.Cluster.World.RunFor(AWhile);
         rig.Quorum.Stop();
         rig.Quorum.ReleaseTree();
         rig.Cluster.World.RunFor(TimeSpan.FromMinutes(6));

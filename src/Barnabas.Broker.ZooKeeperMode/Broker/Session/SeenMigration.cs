@@ -40,7 +40,14 @@ internal sealed class SeenMigration
     public bool IsUnchecked => _latest is not null && _controller == ControlOrigin.None;
 
     /// <summary>The broker starts from a tree that lacks what it has seen.</summary>
-    public void OnRestoredTree() => _hasRestoredTree = true;
+    public void OnRestoredTree()
+    {
+        _hasRestoredTree = true;
+        if (_latest is { } latest)
+        {
+            _file.MarkRestored(latest);
+        }
+    }
 
     /// <summary>From any thread.</summary>
     public void AddTo(BrokerHeartbeatRequest heartbeat) =>

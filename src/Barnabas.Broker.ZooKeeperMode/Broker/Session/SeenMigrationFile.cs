@@ -12,12 +12,16 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Stores the position of <see cref="SeenMigration"/>, and passes it between the modes. In KRaft mode the
 /// <see cref="AppliedRecordFiles"/> have it, and this file only tells of which migration. Blocks.
 /// </summary>
-/// <remarks>The first line is the content of <c>/migration</c>. A second one marks a start in KRaft mode.</remarks>
+/// <remarks>The first line is the content of <c>/migration</c>. A second one may be a mark.</remarks>
 internal sealed class SeenMigrationFile(LogDirectories directories, IDisk disk) : IMetadataSubscriber
 {
     public const string Name = ".barnabas-seen-migration";
 
+    /// <summary>The broker has started in KRaft mode since.</summary>
     private const string KRaftMark = "kraft";
+
+    /// <summary>It has started from a restored tree since, and no controller has accepted it.</summary>
+    private const string RestoredMark = "restored";
 
     private readonly MirroredFile _file = new MirroredFile(directories, Name).ResetAfterKafka();
     private readonly AppliedRecordFiles _applied = new(disk, directories.All);
@@ -53,17 +57,31 @@ internal sealed class SeenMigrationFile(LogDirectories directories, IDisk disk) 
     /// <summary>False if it must be retried.</summary>
     public bool TryWrite(MigrationZnode? seen) => _file.Write(seen is null ? [] : [TextOf(seen)]);
 
+    public void MarkRestored(MigrationZnode seen) => _file.Write([TextOf(seen), RestoredMark]);
+
     /// <summary>Before a start in KRaft mode, which then follows only a leader that has the record.</summary>
-    public void HandOver()
+    /// <returns>Why the broker must not start; null if it may.</returns>
+    public string? HandOver()
     {
         List<string> lines = _file.Read();
-        if (!lines.Contains(KRaftMark)
-            && Latest(lines) is { } seen
-            && MetadataLineage.PartitionsIn(directories.All).Any()
-            && _applied.TrySet(AppliedRecord.Later(_applied.Read(), RecordOf(seen))))
+        if (Latest(lines) is not { } seen || !MetadataLineage.PartitionsIn(directories.All).Any())
+        {
+            return null;
+        }
+
+        if (lines.Contains(RestoredMark))
+        {
+            return "This broker has found ZooKeeper restored from a backup, and no controller has accepted it since. "
+                + "Start it in ZooKeeper mode first, where its log says what it waits for. If you know that the "
+                + $"controllers have their latest metadata, remove {Name} from each log directory instead";
+        }
+
+        if (!lines.Contains(KRaftMark) && _applied.TrySet(AppliedRecord.Later(_applied.Read(), RecordOf(seen))))
         {
             _file.Write([TextOf(seen), KRaftMark]);
         }
+
+        return null;
     }
 
     /// <summary>In KRaft mode. Records of an outdated log must not be held against the right one later.</summary>

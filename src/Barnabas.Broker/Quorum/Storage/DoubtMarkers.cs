@@ -21,6 +21,16 @@ internal sealed class DoubtMarkers(IDisk disk, string directory)
 
     public void MarkContradicted() => Create(_contradicted);
 
+    /// <summary>A leader has shown the applied record, so its snapshots continue this log.</summary>
+    public void ClearContradicted()
+    {
+        if (WasContradicted)
+        {
+            disk.DeleteFile(_contradicted);
+            disk.SyncDirectory(directory);
+        }
+    }
+
     public void Clear()
     {
         if (IsCatchingUp || WasContradicted)

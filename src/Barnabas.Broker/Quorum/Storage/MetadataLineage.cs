@@ -12,12 +12,17 @@ namespace Barnabas.Broker;
 internal static class MetadataLineage
 {
     /// <summary>The reason with which the node stops.</summary>
-    public static string Explain(string contradiction, string logFolder) =>
+    /// <param name="logFolder">Null if this node's log is empty.</param>
+    public static string Explain(string contradiction, string? logFolder) =>
         $"The metadata of the active controller contradict what this node knows to be committed: {contradiction}. "
         + "The controllers were formatted again or rolled back, or their voters were edited. Nothing was deleted here. "
-        + "Decide which metadata to keep. To keep this node's: stop all nodes, and discard the metadata of those that "
-        + "followed that controller; if this node is no voter, also format a voter again and give it a copy of "
-        + $"{logFolder}. To keep the controller's: discard those of this node; partitions that the controller does "
+        + "Decide which metadata to keep. To keep this node's: "
+        + (logFolder is null
+            ? "its own log is empty, so start the controllers from their latest directories; during a migration, "
+                + "follow 'Controllers from an older copy' in the manual"
+            : "stop all nodes, and discard the metadata of those that followed that controller; if this node is no "
+                + $"voter, also format a voter again and give it a copy of {logFolder}")
+        + ". To keep the controller's: discard those of this node; partitions that the controller does "
         + "not know are then set aside. "
         + $"To discard a node's metadata, remove its folder {MetadataLocation.Folder}, and the file "
         + $"{AppliedRecordFiles.Name} from each of its log directories";

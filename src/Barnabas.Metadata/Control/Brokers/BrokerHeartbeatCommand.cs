@@ -51,15 +51,7 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         }
 
         BrokerRegistration broker = step.RequireBroker(Request.BrokerId, Request.BrokerEpoch);
-        if (Math.Max(Request.OfflineLogDirs.Count, Request.CordonedLogDirs?.Count ?? 0)
-            > RegisterBrokerCommand.DirectoriesMax
-            || Request.UnwritableLogDirs.Count > RegisterBrokerCommand.DirectoriesMax)
-        {
-            throw new ControllerException(
-                ErrorCode.InvalidRequest,
-                $"A broker cannot have more than {RegisterBrokerCommand.DirectoriesMax} log directories.");
-        }
-
+        RequireFewDirectories();
         if (step.Image.Migration.Rollback == RollbackState.Done)
         {
             // A broker that has not heard from ZooKeeper's controller yet would wait minutes for this consent.
@@ -110,6 +102,18 @@ public sealed class BrokerHeartbeatCommand(BrokerHeartbeatRequest request)
         Response.IsFenced = to is BrokerStanding.Fenced or BrokerStanding.ShutDownNow;
         Response.ShouldShutDown = to == BrokerStanding.ShutDownNow;
         _entersControlledShutdown = to == BrokerStanding.ControlledShutdown ? session : null;
+    }
+
+    private void RequireFewDirectories()
+    {
+        if (Math.Max(Request.OfflineLogDirs.Count, Request.CordonedLogDirs?.Count ?? 0)
+            > RegisterBrokerCommand.DirectoriesMax
+            || Request.UnwritableLogDirs.Count > RegisterBrokerCommand.DirectoriesMax)
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidRequest,
+                $"A broker cannot have more than {RegisterBrokerCommand.DirectoriesMax} log directories.");
+        }
     }
 
     /// <summary>Only one kind in a step, because they may change the same partitions. Reports are repeated.</summary>
