@@ -41,7 +41,7 @@ internal static class GroupSetup
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
                 StartedAtMs = node.StartedAtMs,
                 LogEndsAtStart = replicas.Topics.Partitions()
-                    .Where(static own => own.Id.Topic == InternalTopics.ConsumerOffsets)
+                    .Where(static own => own.IsOnline && own.Id.Topic == InternalTopics.ConsumerOffsets)
                     .DistinctBy(static own => own.Id.Partition)
                     .ToDictionary(static own => own.Id.Partition, static own => own.Log.LogEndOffset.Value),
             },

@@ -28,6 +28,26 @@ public sealed class DamagedCoordinatorTests
         AssertTakeover(Damage);
     }
 
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
+    public void A_broker_starts_although_its_replica_cannot_be_opened(string mode)
+    {
+        Start(mode, true, "offsets.topic.replication.factor=2");
+        SimulatedBroker follower = _cluster.Brokers.First(broker => broker != Leader);
+        Assert.True(follower.Close(TimeSpan.FromSeconds(60)));
+        using (IDiskFile file = follower.Node.Disk.Open($"/data/{Offsets}-0/partition.metadata", FileOpening.ReadWrite))
+        {
+            file.Write("junk"u8, 0);
+        }
+
+        follower.Start();
+        _world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal((true, null), (follower.IsReady, follower.Failure));
+        Assert.Equal((ErrorCode.None, Committed), FetchOffset());
+    }
+
     // A read of 1,000 bytes ends with one of these batches.
     [Theory]
     [InlineData(5, 65_536)]
