@@ -68,13 +68,16 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
     private RemoteRetention? Read()
     {
         PartitionLog log = leadership.Partition.Log;
+        (Offset start, bool hasGap) = (log.LogStartOffset, log.HasGap);
+        long passed = hasGap ? log.Local.CountBytesBeginningBefore(start) : 0;
         // The start before the size: a segment that is deleted in between is not counted twice.
         return leadership is { IsCurrent: true, Segments: { } segments }
             && !log.IsRetentionPaused
             && leadership.Partition.IsConfirmed(context.Now)
-                ? new(RemoteLineage.Of(segments, log), log.LogStartOffset, log.FirstSegmentBase, log.SizeInBytes)
+                ? new(RemoteLineage.Of(segments, log), start, log.FirstSegmentBase, log.SizeInBytes)
                 {
-                    HasGap = log.HasGap,
+                    HasGap = hasGap,
+                    PassedBytes = passed,
                 }
                 : null;
     }

@@ -33,6 +33,10 @@ public readonly struct LocalTier
         }
     }
 
+    /// <summary>The size of the segments that begin before an offset.</summary>
+    public long CountBytesBeginningBefore(Offset offset) => _log.Contents.Segments.All
+        .TakeWhile(segment => segment.BaseOffset < offset).Sum(static segment => (long)segment.Size);
+
     /// <summary>Sets the range that needs no upload; null while it is unknown.</summary>
     public void SetCopied(CopiedRange? range) => _log.Copied = range;
 

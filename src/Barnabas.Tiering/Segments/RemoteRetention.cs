@@ -11,6 +11,9 @@ public readonly record struct RemoteRetention(
     /// <summary>True if uploads have stopped at a gap, so that the first local segment may never be replaced.</summary>
     public bool HasGap { get; init; }
 
+    /// <summary>With a gap, the part of <see cref="LocalBytes"/> in segments that begin before the log start.</summary>
+    public long PassedBytes { get; init; }
+
     /// <summary>The log start offset that <c>retention.ms</c> and <c>retention.bytes</c> allow.</summary>
     public Offset Expire(LogConfig config, long nowMs)
     {
@@ -69,7 +72,7 @@ public readonly record struct RemoteRetention(
         }
 
         // Segments that overlap the local log expire too, if that keeps enough without their records.
-        long local = LocalBytes;
+        long local = LocalBytes - PassedBytes;
         return Lineage.From(start).TakeWhile(piece => (local -= piece.Segment.Size) >= retentionBytes)
             .LastOrDefault()?.End ?? start;
     }

@@ -110,6 +110,20 @@ public sealed class RemoteSegmentsTests
     }
 
     [Fact]
+    public void With_a_gap_local_segments_that_await_their_deletion_do_not_expire_further_ones()
+    {
+        Add(0, 10);
+        Add(10, 20);
+        RemoteRetention retention = new(Lineage((0, 0)), LogStart: new(10), LocalStart: Offset.Zero, LocalBytes: 50)
+        {
+            HasGap = true,
+            PassedBytes = 10,
+        };
+
+        Assert.Equal(10, retention.Expire(new() { RetentionBytes = 40 }, nowMs: 0).Value);
+    }
+
+    [Fact]
     public void An_orphan_stays_until_its_records_are_deleted()
     {
         _segments.Apply(new(new Uuid(9, 9), Offset.Zero, new(15), 15, 0, [default]));
