@@ -154,7 +154,8 @@ public sealed class TieredStorage
         PartitionLog log = partition.Log;
         RemoteLineage? lineage = leadership.Segments is { } segments ? RemoteLineage.Of(segments, log) : null;
         log.Local.SetCopied(lineage?.CopiedFrom(log.Local.Start));
-        log.Local.SetNothingStoredBelow(log.HasGap && lineage is not null
+        // A follower waits for its leader, which may have the missing records and upload them.
+        log.Local.SetNothingStoredBelow(log.HasGap && leadership.IsCurrent && lineage is not null
             ? new RemoteRetention(lineage, log.LogStartOffset, LocalStart: log.GapEnd, LocalBytes: 0).FindFirstStored()
             : Offset.Zero);
         if (_discarded.MayDelete(leadership.Id))

@@ -96,6 +96,19 @@ public sealed class TieredGapTests
     }
 
     [Fact]
+    public void A_follower_does_not_pass_its_gap_before_the_leader()
+    {
+        StopAtGap([2, 3]);
+        _rig.Bucket.IsDown = true;
+        _rig.FailOver();
+        _rig.Nodes.Run(2);
+        _rig.Alter("retention.ms=20000");
+        _rig.Pass(30);
+
+        Assert.Equal((3, 0L, 0L), (_rig.Leader, _rig.Log(3).LogStartOffset.Value, _rig.Log(2).LogStartOffset.Value));
+    }
+
+    [Fact]
     public void A_gap_that_is_declared_to_be_from_compaction_is_uploaded()
     {
         StopAtGap([2]);
