@@ -26,7 +26,9 @@ internal readonly record struct FetchPosition(LogPosition? Diverging, SnapshotId
                 || (end.EndOffset == log.StartOffset && end.Epoch != earliest.Epoch)
                 || end.Epoch < earliest.Epoch))
         {
-            return new FetchPosition(null, latest);
+            // An older epoch within this log has diverged, which only the earliest snapshot shows (I-61).
+            bool hasDiverged = end.Epoch < earliest.Epoch && end.EndOffset >= earliest.EndOffset - 1;
+            return new FetchPosition(null, hasDiverged ? earliest : latest);
         }
 
         LogPosition known = log.EndOfEpoch(end.Epoch);

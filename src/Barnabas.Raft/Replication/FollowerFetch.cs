@@ -131,10 +131,7 @@ internal sealed class FollowerFetch(IQuorumLog log)
         LogPosition applied = log.Applied;
         bool isMissing = reply.Diverging is not null
             || (reply.HighWatermark >= 0 && reply.HighWatermark < applied.EndOffset)
-            || (reply.Snapshot is { } snapshot
-                && (snapshot.EndOffset >= applied.EndOffset
-                    ? snapshot.Epoch < applied.Epoch
-                    : snapshot.EndOffset < applied.EndOffset - 1));
+            || (reply.Snapshot is { } snapshot && Excludes(snapshot, applied));
         if (isMissing)
         {
             Contradiction = $"the leader lacks the record at offset {applied.EndOffset - 1} of epoch {applied.Epoch}";
@@ -166,6 +163,12 @@ internal sealed class FollowerFetch(IQuorumLog log)
             Advance();
         }
     }
+
+    /// <summary>True if a log that has the record would not answer its check with this snapshot.</summary>
+    private static bool Excludes(SnapshotId snapshot, LogPosition applied) =>
+        (snapshot.EndOffset >= applied.EndOffset && snapshot.Epoch < applied.Epoch)
+        || (snapshot.EndOffset <= applied.EndOffset && snapshot.Epoch > applied.Epoch)
+        || snapshot.EndOffset < applied.EndOffset - 1;
 
     private void Advance() =>
         HighWatermark = Math.Max(HighWatermark, Math.Min(_leaderHighWatermark, log.End.EndOffset));
