@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Records;
@@ -63,7 +65,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _dropped =
         [
             .. Enumerable.Range(0, options.OffsetsTopicPartitions).Select(partition => new DroppedOffsets(
-                _deletions, options.StartedAtMs, options.LogEndsAtStart.GetValueOrDefault(partition))),
+                partition, _deletions, options.StartedAtMs, options.LogEndsAtStart.GetValueOrDefault(partition))),
         ];
         _drivers = new(mailboxes.Select(mailbox =>
         {
@@ -134,10 +136,19 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     }
 
     /// <summary>Deletes the committed offsets of deleted topics.</summary>
-    public void OnTopicsDeleted(IReadOnlyList<DeletedTopic> topics)
+    public void OnTopicsDeleted(IReadOnlyList<DeletedTopic> topics) =>
+        OnTopicsDeleted(topics, ReadOnlyDictionary<int, long>.Empty);
+
+    /// <summary>The same, with what identifies their offsets in partitions that this node leads only later.</summary>
+    /// <param name="topics">The deleted topics.</param>
+    /// <param name="earlierEpochEnds">
+    /// By partition of <c>__consumer_offsets</c>, the end of the records whose leader was replaced before the deletion.
+    /// </param>
+    public void OnTopicsDeleted(IReadOnlyList<DeletedTopic> topics, IReadOnlyDictionary<int, long> earlierEpochEnds)
     {
         // First, so that a load either finds them or ends before the call.
-        _deletions.Add(topics);
+        long nowMs = _time.UnixMilliseconds;
+        _deletions.Add(topics.Select(topic => new RecentDeletion(topic, nowMs, earlierEpochEnds)));
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
             DroppedOffsets dropped = _dropped[i];

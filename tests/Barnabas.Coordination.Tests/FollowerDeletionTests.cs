@@ -83,6 +83,25 @@ public sealed class FollowerDeletionTests
     }
 
     [Fact]
+    public void So_are_those_of_a_leader_that_was_replaced_before_the_deletion()
+    {
+        _world.Topics.Ids["orders"] = Uuid.Zero;
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 0, 5));
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 1, 2));
+        _world.Coordinator.OnLeadershipLost(_group.Partition, new LeaderEpoch(2));
+        _world.Run();
+        _world.Topics.Ids["orders"] = OtherId;
+
+        _world.Coordinator.OnTopicsDeleted(
+            [new DeletedTopic("orders", TestTopics.Orders)], new Dictionary<int, long> { [_group.Partition] = 4 });
+        _world.Run();
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Run();
+
+        Assert.Equal([-1, 2, 8], Offsets(_world));
+    }
+
+    [Fact]
     public void A_topic_that_is_back_with_its_id_keeps_them()
     {
         DeleteAsFollower();

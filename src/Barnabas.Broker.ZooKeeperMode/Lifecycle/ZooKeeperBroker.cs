@@ -1,5 +1,6 @@
 using System.Net;
 
+using Barnabas.Coordination;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
@@ -83,7 +84,7 @@ internal sealed class ZooKeeperBroker
         {
             Updated = OnUpdated,
             Forgotten = source.Entities.Forget,
-            Deleted = deleted => Runtime!.Broker!.Groups.OnTopicsDeleted(deleted),
+            Deleted = OnTopicsDeleted,
         };
         Runtime = new NodeRuntime(node, storage, _shared, source, _replicas.Services, failure, whenReady);
         Gauges = new BrokerGauges(_shared, _replicas.Services, quorum: null)
@@ -115,6 +116,9 @@ internal sealed class ZooKeeperBroker
         _seen.Watch();
         _source.Start(OnEntities);
     }
+
+    private void OnTopicsDeleted(List<DeletedTopic> deleted, MetadataImage before) =>
+        Runtime.Broker!.Groups.OnTopicsDeleted(deleted, OffsetsLogEnds.Before(before, _replicas.Services.Topics));
 
     private void OnOlderTree()
     {
@@ -236,12 +240,23 @@ internal sealed class ZooKeeperBroker
 
     private void Start(ZnodeTree tree)
     {
-        if (!Runtime.IsClosing && !_failure.HasFailed)
+        if (Runtime.IsClosing || _failure.HasFailed)
+        {
+            return;
+        }
+
+        try
         {
             _source.Problems.Clear(Topics);
             OpenLogs(tree);
             CatchUp();
             StartBroker();
+        }
+        catch (Exception failure)
+        {
+            // The mailbox only logs it, and the process would stay up without listening.
+            _failure.Fail($"The broker cannot open its logs or start its services: {failure.Message}");
+            throw;
         }
     }
 

@@ -259,7 +259,8 @@ internal sealed class MetadataApplier(
         {
             // Not earlier, because until then offsets can be committed for them.
             Groups?.OnTopicsDeleted(
-                [.. delta.DeletedTopics.Select(static deleted => new DeletedTopic(deleted.Value.Name, deleted.Key))]);
+                [.. delta.DeletedTopics.Select(static deleted => new DeletedTopic(deleted.Value.Name, deleted.Key))],
+                OffsetsLogEnds.Before(delta.Before, topics));
             coordinators.OnTopicsDeleted();
         }
 

@@ -55,6 +55,7 @@ internal static class RegistrationSetup
             Name = UncleanRecovery.FeatureName,
             MaxSupportedVersion = UncleanRecovery.FeatureLevelMax,
         });
+        request.Features.Add(new BrokerRegistrationRequest.Feature { Name = OffsetsTakeover.FeatureName });
         foreach (LogDirectory directory in directories.All.Where(static directory => directory.OfflineReason is null))
         {
             request.LogDirs.Add(directory.Id);

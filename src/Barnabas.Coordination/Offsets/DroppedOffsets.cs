@@ -7,7 +7,7 @@ namespace Barnabas.Coordination;
 /// would take for offsets of the next topic with that name. One for each partition of <c>__consumer_offsets</c>; it
 /// outlives the shards, since every new leader epoch reloads them. Only from that partition's mailbox.
 /// </summary>
-internal sealed class DroppedOffsets(RecentDeletions deletions, long startedAtMs, long logEndAtStart)
+internal sealed class DroppedOffsets(int ownPartition, RecentDeletions deletions, long startedAtMs, long logEndAtStart)
 {
     /// <summary>Single records, so that no later commit is ever affected.</summary>
     private readonly HashSet<Entry> _entries = [];
@@ -72,12 +72,12 @@ internal sealed class DroppedOffsets(RecentDeletions deletions, long startedAtMs
         // Not by name, since another leader may have accepted commits for a new topic that this node has not heard of.
         if (deletions.StillDeleted() is { Count: > 0 } deleted)
         {
-            HashSet<string> names = [.. deleted.Select(static topic => topic.Name)];
             bool IsOfDeleted(string topic, CommittedOffset committed) => committed.Terms.TopicHint.IsZero
-                ? committed.CommitTimestampMs < startedAtMs && committed.RecordOffset < logEndAtStart
-                : deleted.Contains(new DeletedTopic(topic, committed.Terms.TopicHint));
+                ? (committed.CommitTimestampMs < startedAtMs && committed.RecordOffset < logEndAtStart)
+                    || deleted[topic].Any(deletion => deletion.Follows(ownPartition, committed))
+                : deleted[topic].Any(deletion => deletion.Topic.Id == committed.Terms.TopicHint);
 
-            _entries.UnionWith(WithoutTopicId(names.Contains, offsets, transactional, IsOfDeleted));
+            _entries.UnionWith(WithoutTopicId(deleted.Contains, offsets, transactional, IsOfDeleted));
         }
     }
 

@@ -9,30 +9,32 @@ internal sealed class RecentDeletions(ICoordinatorTopics topics)
     private const int KeptMax = 10_000;
 
     private readonly Lock _gate = new();
-    private readonly Queue<DeletedTopic> _deleted = new();
+    private readonly Queue<RecentDeletion> _deleted = new();
 
-    public void Add(IReadOnlyList<DeletedTopic> deleted)
+    public void Add(IEnumerable<RecentDeletion> deletions)
     {
         lock (_gate)
         {
-            foreach (DeletedTopic topic in deleted.Where(static topic => !topic.Id.IsZero))
+            foreach (RecentDeletion deletion in deletions.Where(static deletion => !deletion.Topic.Id.IsZero))
             {
                 if (_deleted.Count == KeptMax)
                 {
                     _deleted.Dequeue();
                 }
 
-                _deleted.Enqueue(topic);
+                _deleted.Enqueue(deletion);
             }
         }
     }
 
     /// <summary>Without those that exist again with the same id, as after a deletion that was withdrawn.</summary>
-    public HashSet<DeletedTopic> StillDeleted()
+    public ILookup<string, RecentDeletion> StillDeleted()
     {
         lock (_gate)
         {
-            return [.. _deleted.Where(topic => !topics.TryGetName(topic.Id, out _))];
+            return _deleted
+                .Where(deletion => !topics.TryGetName(deletion.Topic.Id, out _))
+                .ToLookup(static deletion => deletion.Topic.Name, StringComparer.Ordinal);
         }
     }
 }

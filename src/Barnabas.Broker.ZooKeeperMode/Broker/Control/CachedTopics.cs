@@ -27,8 +27,11 @@ internal sealed class CachedTopics(
     /// <summary>Called after each request.</summary>
     public required Action Updated { get; init; }
 
-    /// <summary>Called with topics that the controller says are deleted, or that a quorum no longer has.</summary>
-    public required Action<List<DeletedTopic>> Deleted { get; init; }
+    /// <summary>
+    /// Called with topics that the controller says are deleted, or that a quorum no longer has, and with an image from
+    /// before their deletion.
+    /// </summary>
+    public required Action<List<DeletedTopic>, MetadataImage> Deleted { get; init; }
 
     /// <summary>Called with each topic that is neither in the image nor on this broker any more.</summary>
     public required Action<string> Forgotten { get; init; }
@@ -73,8 +76,8 @@ internal sealed class CachedTopics(
         _announced.UnionWith(request.TopicStates.Select(static topic => topic.TopicId));
         if (deleted.Count > 0)
         {
-            Deleted(deleted.ConvertAll(name =>
-                new DeletedTopic(name, before.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero)));
+            Uuid IdOf(string name) => before.Topics.TryGet(name, out TopicImage? topic) ? topic.Id : Uuid.Zero;
+            Deleted(deleted.ConvertAll(name => new DeletedTopic(name, IdOf(name))), before);
             ForgetUnused(deleted);
             _announced.RemoveWhere(id => !images.Image.Topics.TryGet(id, out _));
         }
@@ -149,7 +152,7 @@ internal sealed class CachedTopics(
 
         if (deleted.Count > 0)
         {
-            Deleted(deleted);
+            Deleted(deleted, MetadataImage.Empty);
         }
     }
 

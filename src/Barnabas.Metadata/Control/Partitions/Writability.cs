@@ -12,20 +12,21 @@ internal static class Writability
         OfDirectory(step, broker, DirectoryId.Unassigned);
 
     public static bool OfReplica(ControllerStep step, BrokerId broker, TopicIdPartition id, Uuid directory) =>
-        OfDirectory(step, broker, directory) && SessionOf(step, broker)?.UnwritableReplicas?.Contains(id) != true;
+        SessionOf(step, broker) is not { } session
+        || ((!session.IsSilent || OffsetsTakeover.MustWait(step, broker, id))
+            && IsDiskWritable(step, broker, session, directory)
+            && session.UnwritableReplicas?.Contains(id) != true);
 
     /// <param name="directory">One that the broker has not registered stands for any of its directories.</param>
-    public static bool OfDirectory(ControllerStep step, BrokerId broker, Uuid directory)
-    {
-        BrokerSession? session = SessionOf(step, broker);
-        if (session is { IsSilent: true })
-        {
-            return false;
-        }
+    public static bool OfDirectory(ControllerStep step, BrokerId broker, Uuid directory) =>
+        SessionOf(step, broker) is not { } session
+        || (!session.IsSilent && IsDiskWritable(step, broker, session, directory));
 
-        if (session?.UnwritableDirectories is not { Count: > 0 } unwritable)
+    private static bool IsDiskWritable(ControllerStep step, BrokerId broker, BrokerSession session, Uuid directory)
+    {
+        if (session.UnwritableDirectories is not { Count: > 0 } unwritable)
         {
-            return session is not { IsUnwritable: true };
+            return !session.IsUnwritable;
         }
 
         BrokerRegistration registration = step.Image.Brokers[broker];

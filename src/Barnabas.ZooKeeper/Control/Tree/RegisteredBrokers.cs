@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 
@@ -72,8 +73,11 @@ internal sealed class RegisteredBrokers(ZnodeTree tree, TermMemory memory)
         // A disk that was restored from a snapshot is intact, but for an earlier epoch.
         bool isIntact = intactEpoch >= 0
             && !(Previous(id) is { } previous && previous.Epoch != epoch && previous.Epoch != intactEpoch);
+        ImmutableSortedDictionary<string, VersionRange> features =
+            registration.Features.SetItem(UncleanRecovery.FeatureName, default);
+        features = broker.HasOffsetsTakeover ? features.SetItem(OffsetsTakeover.FeatureName, default) : features;
         return new Registered(
-            registration with { Features = registration.Features.SetItem(UncleanRecovery.FeatureName, default) },
+            registration with { Features = features },
             isIntact ? BrokerRestart.Intact : BrokerRestart.InDoubt);
     }
 

@@ -17,6 +17,9 @@ public sealed record BrokerZnode(ImmutableArray<Endpoint> Endpoints, string? Rac
     /// </summary>
     public long? PreviousEpoch { get; init; }
 
+    /// <summary>Only written with <see cref="PreviousEpoch"/>. See <see cref="OffsetsTakeover"/>.</summary>
+    public bool HasOffsetsTakeover { get; init; }
+
     public static Decoded<BrokerZnode> Decode(string path, byte[]? data) => ZnodeJson.Decode(
         path,
         data,
@@ -26,6 +29,7 @@ public sealed record BrokerZnode(ImmutableArray<Endpoint> Endpoints, string? Rac
             json.Has("timestamp") ? json.QuotedLong("timestamp") : -1)
         {
             PreviousEpoch = json.Has("barnabas") ? json.GetProperty("barnabas").Long("previous_epoch") : null,
+            HasOffsetsTakeover = json.Has("barnabas") && json.GetProperty("barnabas").Has("offsets_takeover"),
         });
 
     /// <summary>The broker as an unfenced member of an image.</summary>
@@ -74,6 +78,11 @@ public sealed record BrokerZnode(ImmutableArray<Endpoint> Endpoints, string? Rac
         {
             json.WriteStartObject("barnabas");
             json.WriteNumber("previous_epoch", previous);
+            if (HasOffsetsTakeover)
+            {
+                json.WriteBoolean("offsets_takeover", true);
+            }
+
             json.WriteEndObject();
         }
     });
