@@ -24,6 +24,7 @@ internal static class QuorumSetup
             ListenerName = configuration.ControllerListenerNames[0],
             BootstrapServers = BootstrapServers(configuration),
             JoinsVoters = quorum.JoinsVoters,
+            IsOnlyBroker = !configuration.Roles.HasFlag(ProcessRoles.Controller),
             ElectionTimeout = quorum.ElectionTimeout,
             DeathDetectionEnabled = quorum.DeathDetectionEnabled,
             ElectionBackoffMax = quorum.ElectionBackoffMax,

@@ -26,6 +26,9 @@ internal sealed record MetadataQuorumOptions
     /// <summary><c>controller.quorum.auto.join.enable</c>.</summary>
     public bool JoinsVoters { get; init; }
 
+    /// <summary>True for a node without the controller role, which never votes.</summary>
+    public bool IsOnlyBroker { get; init; }
+
     /// <summary>
     /// <c>controller.quorum.bootstrap.servers</c>: used to find the leader while the voters are unknown.
     /// </summary>

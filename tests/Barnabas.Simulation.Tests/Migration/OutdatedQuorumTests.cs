@@ -163,6 +163,80 @@ public sealed class OutdatedQuorumTests
     }
 
     [Fact]
+    public void A_broker_that_has_refused_their_higher_epoch_follows_the_latest_ones()
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        rig.Stop(2);
+        rig.Stop(1);
+        rig.Start(1, inKRaftMode: true);
+        List<SimulatedSnapshot?> older = Copy(rig.Quorum);
+        Retain(rig, "-1");
+        rig.Stop(1);
+        List<SimulatedSnapshot?> latest = Copy(rig.Quorum);
+        rig.Cluster.Ensemble.Stop(0);
+        StartFrom(rig.Quorum, older);
+        for (int i = 0; i < 3; i++)
+        {
+            rig.Cluster.World.RunFor(AWhile);
+            rig.Quorum.Restart();
+        }
+
+        rig.Cluster[1].Start();
+        rig.Cluster.Await(() => rig.Cluster[1].Failure is not null);
+        Assert.Contains("contradict", rig.Cluster[1].Failure);
+        rig.Cluster[1].Stop(SimulatedEnd.Kill);
+        rig.Cluster.Ensemble.Heal();
+        StartFrom(rig.Quorum, latest);
+
+        rig.Start(1, inKRaftMode: true);
+        rig.Start(2, inKRaftMode: true);
+        Assert.Equal(1, rig.AwaitInSync(2));
+    }
+
+    [Fact]
+    public void A_changed_position_in_the_tree_blocks_the_latest_ones_only_until_it_is_deleted()
+    {
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        rig.Pause();
+        List<SimulatedSnapshot?> latest = Copy(rig.Quorum);
+        rig.Quorum.Stop();
+        string changed = rig.Cluster.Tree.Get(ZnodePaths.Migration)!.Text!
+            .Replace("_offset\":", "_offset\":9", StringComparison.Ordinal);
+        rig.Cluster.Tree.Put(ZnodePaths.Migration, changed);
+        StartFrom(rig.Quorum, latest);
+        rig.Quorum.WaitFor(MigrationPhases.Blocked, "checksum");
+
+        rig.Cluster.Tree.Delete(ZnodePaths.Migration);
+
+        rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        Retain(rig, "-1");
+    }
+
+    [Fact]
+    public void A_damaged_position_of_a_broker_does_not_block_the_latest_ones()
+    {
+        const string path = $"{Data}/.barnabas-seen-migration";
+        DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();
+        rig.Pause();
+        rig.Stop(2);
+        using (IDiskFile file = rig.Cluster[2].Node.Disk.Open(path, FileOpening.CreateOrKeep))
+        {
+            byte[] content = new byte[file.Length];
+            file.Read(content, 0);
+            ReadOnlySpan<byte> key = "barnabas_timestamp\":"u8;
+            int digit = content.AsSpan().IndexOf(key);
+            Assert.True(digit >= 0);
+            file.Write("9"u8, digit + key.Length);
+            file.Sync();
+        }
+
+        rig.Start(2);
+
+        Assert.Equal(1, rig.AwaitInSync(2));
+        Retain(rig, "-1");
+    }
+
+    [Fact]
     public void A_broker_with_a_restored_tree_waits_if_the_log_is_too_short_to_tell()
     {
         DualWriteRig rig = new DualWriteRig().WithTopic().Migrate();

@@ -72,13 +72,17 @@ internal sealed class LoadedMetadata
             }
         }
 
+        ElectionState? saved = log.LoadState();
         var loaded = new LoadedMetadata(log, voters, image, delta)
         {
             // Once a snapshot has a state, the bootstrap records are never needed, so their file may be damaged.
             Bootstrap = image.Version is null
                 ? BootstrapFiles.Load(disk, directory.Path, log)
                 : BootstrapMetadata.Default,
-            Election = log.LoadState(),
+            // The epoch of a leader that was refused can be above that of the right one. Only voters must keep it.
+            Election = options.IsOnlyBroker && log.Markers.WasContradicted && saved is not null
+                ? ElectionState.Initial
+                : saved,
         };
         log.Read(Math.Max(image.Offset + 1, log.StartOffset), loaded.Add);
         AppliedRecordFiles applied = new(disk, all);

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Barnabas.Kernel;
 
 namespace Barnabas.ZooKeeper;
@@ -27,7 +29,7 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
         : ZnodeJson.Decode(ZnodePaths.Migration, data, static json =>
         {
             ZnodeJson.Require(json.Int("version") == 0, "'version' is not 0");
-            return new MigrationZnode(
+            MigrationZnode znode = new(
                 json.Int("kraft_controller_id"),
                 json.Int("kraft_controller_epoch"),
                 json.Long("kraft_metadata_offset"),
@@ -36,6 +38,12 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
                 Id = json.Has("barnabas_id") && Uuid.TryParse(json.Text("barnabas_id"), out Uuid id) ? id : default,
                 MetadataTimestampMs = json.Has("barnabas_timestamp") ? json.Long("barnabas_timestamp") : -1,
             };
+            // A wrong position would freeze the latest controllers for good (I-89).
+            ZnodeJson.Require(
+                !json.Has("barnabas_checksum") || json.Long("barnabas_checksum") == znode.Checksum(),
+                "its position does not match its checksum. Undo the edit, or, if the controllers have their latest "
+                + "directories, delete the znode");
+            return znode;
         });
 
     public byte[] Encode() => ZnodeJson.Encode(json =>
@@ -53,6 +61,10 @@ public sealed record MigrationZnode(int ControllerId, int ControllerEpoch, long 
         if (MetadataTimestampMs >= 0)
         {
             json.WriteNumber("barnabas_timestamp", MetadataTimestampMs);
+            json.WriteNumber("barnabas_checksum", Checksum());
         }
     });
+
+    private uint Checksum() => Crc32C.Compute(Encoding.ASCII.GetBytes(string.Create(
+        CultureInfo.InvariantCulture, $"{Id} {MetadataOffset} {MetadataEpoch} {MetadataTimestampMs}")));
 }
