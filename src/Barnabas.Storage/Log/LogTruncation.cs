@@ -137,7 +137,7 @@ internal static class LogTruncation
             Func<Segment, long> timestamp = static segment => segment.Timestamps.MaxOrLastModified();
             result = Decide(log, services, nowMs, timestamp);
             bool areRemote = log.Config.Tiering is { IsCopyDisabled: false };
-            if (areRemote && ExpireUpToGap(log, services, nowMs, timestamp) is { Segments: > 0 } expired)
+            if (ExpireUpToGap(log, services, nowMs, timestamp) is { Segments: > 0 } expired)
             {
                 (result, areRemote) = (expired, false);
             }
@@ -145,11 +145,9 @@ internal static class LogTruncation
             {
                 result = result with { Segments = CountCopied(log, flusher, services, result.Segments, nowMs) };
             }
-            else if (result.Segments == log.Contents.Segments.All.Length
-                && !TryRoll(log, flusher, services.Entropy, nowMs))
+            else
             {
-                // Deleting the sealed segments makes room for the next attempt.
-                result = result with { Segments = result.Segments - 1 };
+                result = result with { Segments = CountExpired(log, flusher, services, result.Segments, nowMs) };
             }
 
             if (result.Segments > 0)
@@ -169,6 +167,28 @@ internal static class LogTruncation
         log.Contents.Snapshots.DeleteFiles(snapshots);
         return result;
     }
+
+    /// <summary>
+    /// How many of the segments that are due may go, although the log start offset then passes them. An active segment
+    /// that is due is rolled.
+    /// </summary>
+    private static int CountExpired(LogState log, LogFlusher flusher, LogServices services, int due, long nowMs)
+    {
+        if (due == log.Contents.Segments.All.Length && !TryRoll(log, flusher, services.Entropy, nowMs))
+        {
+            // Deleting the sealed segments makes room for the next attempt.
+            due--;
+        }
+
+        // Remote storage may have younger records of the gap. The leader's expiry of remote segments, and then its
+        // ExpireUpToGap, raise the log start offset instead.
+        return HasTieredGap(log)
+            ? Math.Clamp(SegmentStore.Floor(log.Contents.Segments.All, log.Marks.LogStart), 0, due)
+            : due;
+    }
+
+    private static bool HasTieredGap(LogState log) =>
+        log.Config.Tiering is not null && log.Health.GapEnd > log.LocalStart;
 
     /// <summary>
     /// How many of the segments that are due are not needed here. Below the recovery point their epochs are durable. An
@@ -199,7 +219,7 @@ internal static class LogTruncation
     {
         Segment[] segments = log.Contents.Segments.All;
         Offset gapEnd = log.Health.GapEnd;
-        if (gapEnd <= log.LocalStart || segments[0].BaseOffset > log.Marks.LogStart || log.NothingStoredBelow < gapEnd)
+        if (!HasTieredGap(log) || segments[0].BaseOffset > log.Marks.LogStart || log.NothingStoredBelow < gapEnd)
         {
             return null;
         }
