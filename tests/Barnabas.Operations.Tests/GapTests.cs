@@ -18,6 +18,18 @@ public sealed class GapTests
         Assert.Equal(steps, finding.Remedies.Select(static remedy => remedy.Kind));
     }
 
+    [Theory]
+    [InlineData(new[] { 1 }, RemedyKind.CopyReplica)]
+    [InlineData(new[] { 1, 2, 3 }, RemedyKind.RestoreFiles)]
+    public void In_a_tiered_topic_a_file_that_was_copied_in_is_taken_out_first(int[] lacking, RemedyKind next)
+    {
+        ClusterStatus cluster = WithGaps(lacking);
+        cluster = cluster with { Topics = [.. cluster.Topics.Select(static topic => topic with { RemoteBytes = 1 })] };
+        HealthFinding finding = Assert.Single(ClusterHealth.Check(cluster).Findings);
+        Assert.Contains("remote storage may have", finding.Cause, StringComparison.Ordinal);
+        Assert.Equal([RemedyKind.CheckRemoteStore, next], finding.Remedies.Select(static remedy => remedy.Kind));
+    }
+
     [Fact]
     public void No_folder_is_moved_while_the_complete_replica_is_down()
     {

@@ -16,6 +16,18 @@ internal sealed class SegmentCopier(
     RemoteWorkers workers,
     TieredLeadership leadership)
 {
+    private const string CopiedIn =
+        "If a file was copied in before the first local segment, stop the node, move that file out again and keep it";
+
+    private const string UploadedAdvice =
+        $" here, but they were uploaded. {CopiedIn}. Otherwise put the files back, or let a complete replica lead. "
+        + "Neither delete records nor accept the gap: that would destroy the uploaded records";
+
+    private const string LostAdvice =
+        $". Put the files back, or let a complete replica lead. {CopiedIn}. If the topic was compacted earlier, "
+        + "nothing may be lost: see 'Deleted segment files' in the manual. The last resort is delete-records, which "
+        + "deletes all records below its offset, on all replicas, in remote storage and in the backup";
+
     /// <summary>A write that has timed out may still arrive, and would then be left behind.</summary>
     private static readonly TimeSpan RemovalDelay = TimeSpan.FromSeconds(30);
 
@@ -105,7 +117,7 @@ internal sealed class SegmentCopier(
         switch (reached)
         {
             case Stage.Chosen:
-                workers.Run(() => Check(local), next);
+                workers.Run(() => Check(segments, local), next);
                 break;
             case Stage.Checked:
                 metadata.Publish(segments, [segment], RemoteSegmentState.CopyStarted, next);
@@ -139,7 +151,7 @@ internal sealed class SegmentCopier(
         (_segment, _stage) = (null, Stage.Chosen);
     }
 
-    private void Check(SealedSegment local)
+    private void Check(RemoteSegments segments, SealedSegment local)
     {
         if (_retry.Problem is not null)
         {
@@ -147,12 +159,11 @@ internal sealed class SegmentCopier(
             context.Store.Objects.Probe();
         }
 
-        if (local.FindDamage() is { } damage)
+        if (local.FindDamage(out Offset? missingFrom) is { } damage)
         {
-            throw new StoreException(
-                StoreError.SourceUnreadable,
-                $"{damage}. Put the files back, let a complete replica lead, or give up these and all earlier records "
-                + "with delete-records");
+            bool isUploaded = missingFrom is { } from
+                && RemoteLineage.Of(segments, leadership.Partition.Log).CopiedFrom(from).End >= local.End;
+            throw new StoreException(StoreError.SourceUnreadable, damage + (isUploaded ? UploadedAdvice : LostAdvice));
         }
     }
 

@@ -294,7 +294,8 @@ internal sealed class ReplicaLogs(
                 events.ClusterImpaired($"The replica of {id} lacks segments, and consumers skip the gap while it "
                     + "leads. The other replicas keep what they have. 'barnabas cluster health' tells how to copy it "
                     + "again. Make a complete replica the leader before you lower the retention of the topic, or the "
-                    + "others may delete their records of the gap");
+                    + "others may delete their records of the gap"
+                    + (config.Tiering is null ? "" : ". If remote storage has the gap, it may close by itself"));
             }
         }
 

@@ -65,20 +65,27 @@ internal static class GapChecks
             && ReplicaTrouble.OfStorage(broker, replica) is null);
         bool leads = partition.Leader is { } leader && lacking.Contains(leader);
         int[] shorter = Brokers(static replica => replica.IsGapInferred);
-        string cause = (shorter.Length < lacking.Length ? "segment files were deleted or truncated; " : "")
+        bool isTiered = cluster.Topics.Any(topic => topic.RemoteBytes is not null && topic.Name == partition.Topic);
+        string origin = isTiered
+            ? "segment files were deleted, truncated or copied in, or the topic was compacted earlier; "
+            : "segment files were deleted or truncated; ";
+        string cause = (shorter.Length < lacking.Length ? origin : "")
             + (shorter.Length > 0 ? $"{DescribeShorter(shorter)}; " : "")
             + (leads ? "consumers do not get those records from this leader; " : "")
             + (suspects.Length > 0 ? $"{Nodes("broker", suspects)} may have copied the gap, judging by size; " : "")
             + (absent.Length > 0 && sources.Length > 0 ? $"{Nodes("broker", absent)} cannot be compared; " : "")
             + (sources.Length > 0 ? string.Join("; ", DescribeSources(cluster, sources))
                 : others.Length > 0 ? $"only {Nodes("broker", others)} may have the records"
-                : "no replica is complete");
+                : "no replica is complete")
+            + (isTiered ? "; apart from the replicas, remote storage may have them" : "");
+        IEnumerable<Remedy> repair =
+            sources.Length > 0 ? Copy(lacking, sources[0], suspects, absent) : [WithoutSource(lacking, others)];
         return HealthFinding.Of(
             leads && sources.Length > 0 ? Severity.Critical : Severity.Warning,
             "partition-incomplete",
             $"Older records are missing on {Nodes("broker", lacking)}",
             cause,
-            sources.Length > 0 ? Copy(lacking, sources[0], suspects, absent) : [WithoutSource(lacking, others)]) with
+            isTiered ? repair.Prepend(InTieredTopic(lacking)) : repair) with
         {
             Nodes = lacking,
             IsInferred = shorter.Length == lacking.Length,
@@ -107,6 +114,15 @@ internal static class GapChecks
                 + "with barnabas log-dirs --describe";
         }
     }
+
+    private static Remedy InTieredTopic(int[] lacking) => new(
+        RemedyKind.CheckRemoteStore,
+        "If a file was copied in before the first local segment, stop the broker, move that file out again and keep "
+        + "it: uploaded records after it only look like a gap. Copy such a file in only with all files between them. "
+        + "Do not lower retention or use delete-records, which delete remote records too")
+    {
+        Nodes = lacking,
+    };
 
     private static Remedy MoveLeader(int broker) => Remedy.ForNode(
         RemedyKind.MoveLeader,

@@ -91,7 +91,8 @@ internal static class StoreChecks
         Unused =>
             "Set that key, and keep it until the objects are gone. Those that a restore has inherited always stay",
         "failing reads" or "returning damaged data" or "missing segments" =>
-            "Fix that cause. Put a missing or damaged object back, or give up its records with delete-records",
+            "Fix that cause. Put a missing or damaged object back. The last resort is delete-records, which deletes "
+            + "all records below its offset, on all replicas, in remote storage and in the backup",
         "failing deletions" => "Fix that cause. Meanwhile expired segments stay in the store",
         _ => "Fix that cause. Meanwhile writes go on, and segments stay on the disks until they are uploaded",
     };

@@ -94,6 +94,12 @@ internal sealed class SegmentGaps(IDisk disk)
             string cause = isTorn
                 ? "ends within a batch"
                 : "ends there. This is expected only if the topic was compacted earlier";
+            if (log.Config.Tiering is not null)
+            {
+                cause += isTorn ? "" : ", or if that file was copied in";
+                cause += ". Remote storage may have them; see 'barnabas cluster health'";
+            }
+
             log.Health.OnLoss($"Offsets {end} to {next.Value - 1} are missing: segment {segment.BaseOffset} {cause}");
         }
     }

@@ -50,7 +50,11 @@ public sealed class SealedSegment
 
     /// <summary>Checks every batch, because the upload will replace the copies of all replicas.</summary>
     /// <returns>Null if the segment is intact.</returns>
-    public string? FindDamage()
+    public string? FindDamage() => FindDamage(out _);
+
+    /// <inheritdoc cref="FindDamage()"/>
+    /// <param name="missingFrom">Where its records end, if it lacks only those from there to its end.</param>
+    public string? FindDamage(out Offset? missingFrom)
     {
         RequirePresent();
         using FileUse shared = Own.UseFile();
@@ -72,6 +76,7 @@ public sealed class SealedSegment
             next = batch.NextOffset;
         }
 
+        missingFrom = scanner.End == ScanEnd.Complete && next < End && !mayHaveKnownGap ? next : null;
         return scanner.End != ScanEnd.Complete ? $"segment {Start} is damaged near offset {next}"
             : next < End && !wasCompacted ? $"offsets {next} to {End.Value - 1} are missing"
             : mayHaveKnownGap || MayBeKnownGap(next, End) ? $"records below offset {_log.Health.GapEnd} are missing"

@@ -258,7 +258,8 @@ public sealed class LogBackup(LogFolder folder, ISegmentStore store, LeaderEpoch
             _published = null;
             throw Failure(
                 $"its log has lost records below offset {log.GapEnd}, which its backup has not reached. Make a "
-                + $"complete replica the leader. To give them up, delete {folder.Location}");
+                + "complete replica the leader. To give them up, and whatever else only its backup has, "
+                + $"delete {folder.Location}");
         }
     }
 

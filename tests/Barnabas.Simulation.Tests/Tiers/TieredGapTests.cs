@@ -18,11 +18,7 @@ public sealed class TieredGapTests
     public void Files_that_are_put_back_are_uploaded(bool wasCompacted)
     {
         StopAtGap([2], wasCompacted);
-        WhileStopped(() =>
-        {
-            using IDiskFile file = Disk.Open(PathOf(3, "log"), FileOpening.CreateOrKeep);
-            file.Write(_lost, 0);
-        });
+        WhileStopped(() => PutBack(3));
 
         AssertTiered(TieredRig.Range(0, 10));
     }
@@ -108,6 +104,106 @@ public sealed class TieredGapTests
         Assert.Equal((3, 0L, 0L), (_rig.Leader, _rig.Log(3).LogStartOffset.Value, _rig.Log(2).LogStartOffset.Value));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Without_uploads_retention_keeps_younger_records_of_the_gap(bool areLaterOnesOld)
+    {
+        Assign([2]);
+        long old = _rig.Nodes.Time.UnixMilliseconds - 3_500_000;
+        _rig.Produce(3, timestamp: old);
+        _rig.Produce(3);
+        _rig.Produce(3, timestamp: areLaterOnesOld ? old : null);
+        _rig.Produce(1);
+        UploadThreeSegments();
+        Lose(3);
+        _rig.Alter("retention.ms=3000000");
+        _rig.Pass(30);
+        Assert.Equal((3L, 2), (_rig.List(-2), _rig.RemoteSegments));
+
+        _rig.Bucket.IsDown = true;
+        WhileStopped(static () => { });
+        _rig.Pass(30);
+        _rig.Bucket.IsDown = false;
+        _rig.Alter("remote.log.copy.disable=false");
+        _rig.Await(() => !_rig.Log(2).HasGap);
+        Assert.Equal(TieredRig.Range(3, 10), _rig.ReadAll());
+    }
+
+    [Fact]
+    public void Without_uploads_a_follower_passes_its_gap_with_the_leader()
+    {
+        _rig.Produce(3, timestamp: _rig.Nodes.Time.UnixMilliseconds - 3_500_000);
+        _rig.Produce(7);
+        Lose(3);
+        _rig.Alter("retention.ms=3000000");
+        _rig.Pass(30);
+        Assert.Equal((3, 3L, 3L), (_rig.Leader, _rig.Log(3).LogStartOffset.Value, _rig.Log(2).LogStartOffset.Value));
+
+        _rig.Alter("retention.ms=1000");
+        _rig.AwaitTiered();
+    }
+
+    [Theory]
+    [InlineData("retention.ms=20000", false)]
+    [InlineData("retention.ms=20000", true)]
+    [InlineData("retention.bytes=250", false)]
+    [InlineData("retention.bytes=250", true)]
+    public void Without_uploads_retention_goes_on_after_the_gap(string limit, bool isUploaded)
+    {
+        Assign([2]);
+        _rig.Produce(10);
+        if (isUploaded)
+        {
+            UploadThreeSegments();
+        }
+
+        Lose(3);
+        _rig.Bucket.IsDown = true;
+        _rig.Alter(limit);
+        _rig.Produce(6);
+        _rig.Pass(60);
+
+        int start = limit.Contains("bytes") ? 12 : 16;
+        Assert.Equal(start, _rig.Log(2).FirstSegmentBase.Value);
+        Assert.Equal(TieredRig.Range(start, 16), _rig.ReadAll());
+    }
+
+    [Fact]
+    public void The_advice_says_what_delete_records_deletes()
+    {
+        StopAtGap([2]);
+
+        Assert.Contains(Details(), static detail => detail.Contains("compacted earlier")
+            && detail.Contains("deletes all records below its offset, on all replicas, in remote storage"));
+    }
+
+    [Fact]
+    public void A_file_that_was_copied_in_before_uploaded_records_is_to_be_taken_out()
+    {
+        Assign([2]);
+        _rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
+        _rig.Produce(3);
+        _rig.AwaitTiered();
+        _rig.Alter("remote.log.copy.disable=true local.retention.ms=-2");
+        _rig.Produce(10);
+        _folder = _rig.Log(2).Identity.Directory;
+        WhileStopped(() => TakeOut(3));
+        _rig.Alter("remote.log.copy.disable=false local.retention.ms=1");
+        _rig.AwaitTiered();
+        WhileStopped(() => PutBack(3));
+        _rig.Pass(45);
+
+        string advice = Assert.Single(Details(), static detail => detail.Contains("offsets 6 to 12 are missing"));
+        Assert.Contains("but they were uploaded. If a file was copied in", advice);
+        Assert.DoesNotContain("delete-records", advice);
+
+        WhileStopped(() => TakeOut(3));
+        _rig.Pass(5);
+        Assert.False(_rig.Log(2).HasGap);
+        Assert.Equal(0, _rig.Fetch(6)[0].ErrorCode);
+    }
+
     [Fact]
     public void A_gap_that_is_declared_to_be_from_compaction_is_uploaded()
     {
@@ -157,13 +253,7 @@ public sealed class TieredGapTests
         _folder = _rig.Log(2).Identity.Directory;
         WhileStopped(() =>
         {
-            using (IDiskFile file = Disk.Open(PathOf(3, "log"), FileOpening.Read))
-            {
-                _lost = new byte[file.Length];
-                file.Read(_lost, 0);
-            }
-
-            Disk.DeleteFile(PathOf(3, "log"));
+            TakeOut(3);
             if (wasCompacted)
             {
                 Disk.Open(PathOf(10, "compacted"), FileOpening.CreateOrKeep).Dispose();
@@ -181,9 +271,42 @@ public sealed class TieredGapTests
 
         Assert.Equal((2, 0, 0L), (_rig.Leader, _rig.RemoteSegments, _rig.Log(2).Local.Start.Value));
         Assert.True(_rig.Log(2).HasGap);
-        Assert.Contains(
-            _rig.Nodes.Ask<DescribeClusterResponse>(2, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons,
-            static reason => reason.Detail?.Contains("are missing. Put the files back") == true);
+        Assert.Contains(Details(), static detail => detail.Contains("are missing. Put the files back"));
+    }
+
+    private IEnumerable<string> Details() => _rig.Nodes
+        .Ask<DescribeClusterResponse>(2, new DescribeClusterRequest { IncludeReasons = true }, 2).Reasons
+        .Select(static reason => reason.Detail).OfType<string>();
+
+    private void UploadThreeSegments()
+    {
+        _rig.Alter("remote.log.copy.disable=false");
+        _rig.Await(() => _rig.Log(2).Local.CopiedEnd.Value == 9);
+        _rig.Alter("remote.log.copy.disable=true");
+    }
+
+    private void Lose(int segment)
+    {
+        _folder = _rig.Log(2).Identity.Directory;
+        WhileStopped(() => TakeOut(segment));
+        Assert.True(_rig.Log(2).HasGap);
+    }
+
+    private void TakeOut(int segment)
+    {
+        using (IDiskFile file = Disk.Open(PathOf(segment, "log"), FileOpening.Read))
+        {
+            _lost = new byte[file.Length];
+            file.Read(_lost, 0);
+        }
+
+        Disk.DeleteFile(PathOf(segment, "log"));
+    }
+
+    private void PutBack(int segment)
+    {
+        using IDiskFile file = Disk.Open(PathOf(segment, "log"), FileOpening.CreateOrKeep);
+        file.Write(_lost, 0);
     }
 
     private void WhileStopped(Action change)
