@@ -19,7 +19,7 @@ public sealed class LeaderCheckTests
         int epoch, long endOffset, bool isMissing)
     {
         TrimmedLog log = new(new LogPosition(epoch, endOffset));
-        var position = FetchPosition.Of(new LogPosition(epoch, endOffset - 1), log);
+        var position = FetchPosition.Of(new LogPosition(epoch, endOffset - 1), log, isCheck: true);
         QuorumReply reply = new(ErrorCode.None, 3, new BrokerId(1))
         {
             HighWatermark = log.End.EndOffset,
@@ -33,12 +33,15 @@ public sealed class LeaderCheckTests
         Assert.Equal(isMissing, fetch.Contradiction is not null);
     }
 
-    [Fact]
-    public void A_replica_that_is_only_behind_gets_the_latest_snapshot()
+    /// <summary>Nothing else reads the earliest one, so it may be damaged without anybody noticing.</summary>
+    [Theory]
+    [InlineData(40)]
+    [InlineData(94)]
+    public void A_replica_that_is_behind_or_has_diverged_gets_the_latest_snapshot(long end)
     {
         TrimmedLog log = new(default);
 
-        Assert.Equal(log.LatestSnapshot, FetchPosition.Of(new LogPosition(2, 40), log).Snapshot);
+        Assert.Equal(log.LatestSnapshot, FetchPosition.Of(new LogPosition(2, end), log, isCheck: false).Snapshot);
     }
 
     private sealed class TrimmedLog(LogPosition applied) : IQuorumLog

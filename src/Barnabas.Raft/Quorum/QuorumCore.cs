@@ -309,7 +309,7 @@ public sealed class QuorumCore
             return;
         }
 
-        var position = FetchPosition.Of(fetch.LogEnd, _log);
+        var position = FetchPosition.Of(fetch.LogEnd, _log, isCheck: fetch.Replica.Id.Value < 0);
         if (position.IsValid && fetch.Replica.Id.Value >= 0)
         {
             _progress.OnFetch(fetch.Replica, fetch.LogEnd.EndOffset, _log.End.EndOffset, Voters, _now);

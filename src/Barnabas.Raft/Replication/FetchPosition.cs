@@ -11,7 +11,9 @@ internal readonly record struct FetchPosition(LogPosition? Diverging, SnapshotId
     public bool IsValid => Diverging is null && Snapshot is null;
 
     /// <param name="end">The end of the replica's log.</param>
-    public static FetchPosition Of(LogPosition end, IQuorumLog log)
+    /// <param name="log">The leader's log.</param>
+    /// <param name="isCheck">True for a fetch without a replica id, which compares a snapshot's id only.</param>
+    public static FetchPosition Of(LogPosition end, IQuorumLog log, bool isCheck)
     {
         SnapshotId? latest = log.LatestSnapshot;
         if (end.EndOffset == 0)
@@ -27,7 +29,7 @@ internal readonly record struct FetchPosition(LogPosition? Diverging, SnapshotId
                 || end.Epoch < earliest.Epoch))
         {
             // An older epoch within this log has diverged, which only the earliest snapshot shows (I-61).
-            bool hasDiverged = end.Epoch < earliest.Epoch && end.EndOffset >= earliest.EndOffset - 1;
+            bool hasDiverged = isCheck && end.Epoch < earliest.Epoch && end.EndOffset >= earliest.EndOffset - 1;
             return new FetchPosition(null, hasDiverged ? earliest : latest);
         }
 
