@@ -111,6 +111,32 @@ public sealed class ToldDamageTests
         Assert.Contains($"Offsets {missing.BaseOffset} to ", Assert.Single(_lost), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Without_uploads_a_tiered_log_expires_only_after_it_was_checked_for_gaps(bool hasGap)
+    {
+        TestLog test = Filled(segmentBytes: 1000);
+        test.Directory.Close(1);
+        if (hasGap)
+        {
+            test.Disk.DeleteFile(test.Open().Contents.Segments.All[1].Path);
+        }
+
+        ForgetPositions(test);
+        TieringConfig tiering = new(-1, -1) { IsCopyDisabled = true };
+        test = test.Restart(config: test.Config with { RetentionMs = 1, Tiering = tiering });
+        PartitionLog log = Reopen(test);
+        log.UpdateHighWatermark(log.LogEndOffset);
+
+        log.DeleteOldSegments(TestLog.Now + 1000);
+        Assert.Equal(Offset.Zero, log.LogStartOffset);
+        test.Directory.FindGaps();
+        log.DeleteOldSegments(TestLog.Now + 1000);
+
+        Assert.Equal(hasGap ? Offset.Zero : log.LogEndOffset, log.LogStartOffset);
+    }
+
     /// <summary>
     /// The batch that the last entry of its index names is the one that was cut: what lies before it is still there.
     /// </summary>

@@ -118,7 +118,8 @@ internal static class GapChecks
     private static Remedy InTieredTopic(int[] lacking) => new(
         RemedyKind.CheckRemoteStore,
         "If a file was copied in before the first local segment, stop the broker, move that file out again and keep "
-        + "it: uploaded records after it only look like a gap. Copy such a file in only with all files between them. "
+        + "it: uploaded records after it only look like a gap. If the partition has other replicas, continue with the "
+        + "next step too. If uploads are off, turn them on: that ends the gap if all its records were uploaded. "
         + "Do not lower retention or use delete-records, which delete remote records too")
     {
         Nodes = lacking,

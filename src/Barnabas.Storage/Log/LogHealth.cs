@@ -8,6 +8,7 @@ internal sealed class LogHealth(TopicPartition partition, LogHost host)
     private string? _offlineReason;
     private bool _hasReportedDamage;
     private bool _hasLostRecords;
+    private bool _awaitsGapCheck;
     private long _gapEnd;
     private long _compactedTo;
 
@@ -19,6 +20,13 @@ internal sealed class LogHealth(TopicPartition partition, LogHost host)
 
     /// <summary>The end of the last gap that deleted segment files have left; zero if none is known.</summary>
     public Offset GapEnd => new(Volatile.Read(ref _gapEnd));
+
+    /// <summary>True from the opening until <see cref="SegmentGaps"/> has checked all segments.</summary>
+    public bool AwaitsGapCheck
+    {
+        get => Volatile.Read(ref _awaitsGapCheck);
+        set => Volatile.Write(ref _awaitsGapCheck, value);
+    }
 
     /// <summary>
     /// The end of the log when its topic ceased to be compacted; zero if it never did. Below it, any replica may lack

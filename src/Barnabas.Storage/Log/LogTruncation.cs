@@ -181,8 +181,8 @@ internal static class LogTruncation
         }
 
         // Remote storage may have younger records of the gap. The leader's expiry of remote segments, and then its
-        // ExpireUpToGap, raise the log start offset instead.
-        return HasTieredGap(log)
+        // ExpireUpToGap, raise the log start offset instead. The check first: it reports a gap before it ends.
+        return (log.Config.Tiering is not null && log.Health.AwaitsGapCheck) || HasTieredGap(log)
             ? Math.Clamp(SegmentStore.Floor(log.Contents.Segments.All, log.Marks.LogStart), 0, due)
             : due;
     }

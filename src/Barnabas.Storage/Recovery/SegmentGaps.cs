@@ -37,6 +37,7 @@ internal sealed class SegmentGaps(IDisk disk)
     {
         if (log.SegmentCount > 1)
         {
+            log.Health.AwaitsGapCheck = true;
             _logs.Enqueue((log, log.Config.Append.IsCompacted ? new Offset(long.MaxValue) : cleanedTo));
         }
     }
@@ -49,6 +50,7 @@ internal sealed class SegmentGaps(IDisk disk)
             if (!CheckNext(opened.Log, opened.CleanedTo))
             {
                 _logs.TryDequeue(out _);
+                opened.Log.Health.AwaitsGapCheck = false;
                 _checkedTo = Offset.Zero;
                 _hasReported = false;
             }
