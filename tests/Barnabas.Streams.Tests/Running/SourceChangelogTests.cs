@@ -52,13 +52,17 @@ public sealed class SourceChangelogTests : IAsyncLifetime
                 .Where(static name => !name.StartsWith("__", StringComparison.Ordinal)).Order());
     }
 
+    /// <summary>
+    /// The first instance may stop during a rebalance, which refuses its last commit. Only transactions then keep the
+    /// counts exact.
+    /// </summary>
     [Fact]
     public async Task Standby_tasks_follow_them_and_take_over()
     {
         await _topics.WriteAsync("towns", [("ann", "Rome", 1L), ("bob", "Rome", 1L)]);
-        await using StreamsApplication first = Start("one", onDisk: true);
+        await using StreamsApplication first = Start("one", onDisk: true, ProcessingGuarantee.ExactlyOnce);
         await UntilAsync([first], ("Rome", 2));
-        await using StreamsApplication second = Start("two", onDisk: true);
+        await using StreamsApplication second = Start("two", onDisk: true, ProcessingGuarantee.ExactlyOnce);
         using (CancellationTokenSource limit = new(Patience))
         {
             StoreQuery rows = new("people") { WithStandbys = true };
@@ -95,7 +99,8 @@ public sealed class SourceChangelogTests : IAsyncLifetime
             .Values.Contains(true);
     }
 
-    private StreamsApplication Start(string instance, bool onDisk)
+    private StreamsApplication Start(
+        string instance, bool onDisk, ProcessingGuarantee guarantee = ProcessingGuarantee.AtLeastOnce)
     {
         StreamsBuilder builder = new();
         builder.Table<string, string>("towns", null, "people").GroupBy(static (person, town) => (town, person))
@@ -103,11 +108,17 @@ public sealed class SourceChangelogTests : IAsyncLifetime
         return new StreamsApplication(
             builder.Build(TopologyOptimizations.ReuseSourceTopics), new StreamsOptions("application", Client)
             {
+                Guarantee = guarantee,
                 StandbyReplicas = 1,
                 CommitInterval = TimeSpan.FromMilliseconds(100),
                 StoreEngine = onDisk ? new RocksDbEngine() : null,
                 StateDirectory = Path.Combine(_folder.FullName, instance),
-                Consumer = static consumer => consumer with { HeartbeatInterval = TimeSpan.FromMilliseconds(200) },
+                // A member tries to leave for one heartbeat interval. After that the group waits for its session.
+                Consumer = static consumer => consumer with
+                {
+                    HeartbeatInterval = TimeSpan.FromMilliseconds(200),
+                    SessionTimeout = TimeSpan.FromSeconds(10),
+                },
             });
     }
 }
