@@ -128,20 +128,41 @@ public sealed class FollowerDeletionTests
     }
 
     [Fact]
-    public void A_commit_that_fits_only_without_hints_is_written()
+    public void Hints_do_not_count_for_the_size_of_a_commit()
     {
-        OffsetTerms terms = new(TestTopics.Orders, null);
-        CoordinatorRecord record = GroupRecords.Offset("g", "orders", 0, new(-1, 7, -1, "", 1, terms), false);
-        int Size(int limit)
-        {
-            int next = 0;
-            CoordinatorBatchWriter writer = new(new GroupCoordinatorOptions().Codecs);
-            return writer.Write(CoordinatorResult.Write([record]), ref next, limit, timestamp: 1).Length;
-        }
+        CommittedOffset committed = new(-1, 5, -1, "", 1, new OffsetTerms(Uuid.Zero, null));
+        CoordinatorResult plain = CoordinatorResult.Write([GroupRecords.Offset("g", "orders", 0, committed, false)]);
+        int next = 0;
+        int size = new CoordinatorBatchWriter(_world.Options.Codecs).Write(plain, ref next, 1000, timestamp: 1).Length;
 
-        int full = Size(limit: 1000);
+        _world.Log.BatchBytesMax = size - 1;
+        Assert.NotEqual(ErrorCode.None, _group.Commit("orders", 0, 5));
+        _world.Log.BatchBytesMax = size;
+        Assert.Equal(ErrorCode.None, _group.Commit("orders", 0, 5));
+        DeleteAsFollower();
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Run();
+        _world.Topics.Ids["orders"] = OtherId;
 
-        Assert.InRange(Size(full - 1), full / 2, full - 16);
+        Assert.Equal([-1, -1, 8], Offsets(_world));
+    }
+
+    [Theory]
+    [InlineData(1, -1)]
+    [InlineData(6, 7)]
+    public void A_deletion_is_forgotten_only_after_many_more_and_some_minutes(int minutes, long offset)
+    {
+        DeleteAsFollower();
+        _world.Pass(TimeSpan.FromMinutes(minutes));
+        _world.Coordinator.OnTopicsDeleted(
+            [.. Enumerable.Range(1, 10_000).Select(static number => new DeletedTopic($"t{number}", new(3, number)))]);
+        _world.Run();
+
+        _world.GainAll(new LeaderEpoch(3));
+        _world.Run();
+        _world.Topics.Ids["orders"] = OtherId;
+
+        Assert.Equal([offset, offset, 8], Offsets(_world));
     }
 
     private static List<long> Offsets(GroupWorld world)

@@ -6,7 +6,10 @@ namespace Barnabas.Coordination;
 /// </summary>
 internal sealed class RecentDeletions(ICoordinatorTopics topics)
 {
-    private const int KeptMax = 10_000;
+    private const int KeptMin = 10_000;
+
+    /// <summary>However many there are: one request can delete more, and overload the leader.</summary>
+    private const long KeptMsMin = 5 * 60_000;
 
     private readonly Lock _gate = new();
     private readonly Queue<RecentDeletion> _deleted = new();
@@ -17,7 +20,7 @@ internal sealed class RecentDeletions(ICoordinatorTopics topics)
         {
             foreach (RecentDeletion deletion in deletions.Where(static deletion => !deletion.Topic.Id.IsZero))
             {
-                if (_deleted.Count == KeptMax)
+                while (_deleted.Count >= KeptMin && deletion.HeardAtMs - _deleted.Peek().HeardAtMs > KeptMsMin)
                 {
                     _deleted.Dequeue();
                 }

@@ -14,13 +14,20 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
 
     /// <summary>
     /// Writes records beginning at <paramref name="next"/>, and advances it. Empty if they do not fit: all of them if
-    /// they are atomic, otherwise the first one.
+    /// they are atomic, otherwise the first one. Topic hints do not count, so that every commit that fits in Apache
+    /// Kafka fits here.
     /// </summary>
     public Memory<byte> Write(in CoordinatorResult result, ref int next, int limit, long timestamp)
     {
-        Memory<byte> batch = Write(result, ref next, limit, timestamp, hasHints: true);
-        // Every commit that fits in Apache Kafka must fit here.
-        return batch.IsEmpty ? Write(result, ref next, limit, timestamp, hasHints: false) : batch;
+        int first = next;
+        int end = result.Records.Count;
+        Memory<byte> batch = Write(BuilderFor(limit), result, ref next, end, timestamp, hasHints: true);
+        if (!batch.IsEmpty || Write(_builder, result, ref next, end, timestamp, hasHints: false).IsEmpty)
+        {
+            return batch;
+        }
+
+        return Write(new RecordBatchBuilder(codecs, Array.MaxLength), result, ref first, next, timestamp, true);
     }
 
     /// <summary>Writes a transaction marker; empty if it does not fit.</summary>
@@ -28,25 +35,25 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         EndTransactionBatch.Write(
             BuilderFor(limit), ended.Producer, ended.Marker!.Value, ended.CoordinatorEpoch, timestamp);
 
-    private Memory<byte> Write(in CoordinatorResult result, ref int next, int limit, long timestamp, bool hasHints)
+    private Memory<byte> Write(
+        RecordBatchBuilder builder, in CoordinatorResult result, ref int next, int end, long timestamp, bool hasHints)
     {
-        IReadOnlyList<CoordinatorRecord> records = result.Records;
-        BuilderFor(limit).Reset(result.Transaction is { } transaction
+        builder.Reset(result.Transaction is { } transaction
             ? new RecordBatchTemplate { Producer = transaction.Producer, IsTransactional = true }
             : new RecordBatchTemplate());
         int first = next;
-        while (next < records.Count && TryAppend(records[next], timestamp, hasHints))
+        while (next < end && TryAppend(builder, result.Records[next], timestamp, hasHints))
         {
             next++;
         }
 
-        if (next == first || (result.IsAtomic && next < records.Count))
+        if (next == first || (result.IsAtomic && next < end))
         {
             next = first;
             return Memory<byte>.Empty;
         }
 
-        return _builder.Build();
+        return builder.Build();
     }
 
     private RecordBatchBuilder BuilderFor(int limit)
@@ -61,7 +68,7 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         return _builder;
     }
 
-    private bool TryAppend(CoordinatorRecord record, long timestamp, bool hasHint)
+    private bool TryAppend(RecordBatchBuilder builder, CoordinatorRecord record, long timestamp, bool hasHint)
     {
         try
         {
@@ -84,7 +91,7 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
                 CoordinatorRecordCodec.WriteValue(ref writer, value);
             }
 
-            return _builder.TryAppend(
+            return builder.TryAppend(
                 timestamp,
                 _scratch.AsSpan(0, keySize),
                 record.IsTombstone ? OptionalBytes.Null : _scratch.AsSpan(keySize, size - keySize),

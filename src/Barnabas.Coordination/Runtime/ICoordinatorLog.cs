@@ -9,7 +9,9 @@ public interface ICoordinatorLog
     /// <summary>False if batches with a wrong checksum or out of order are loaded, as in Apache Kafka.</summary>
     bool ChecksCrcs => true;
 
-    /// <summary>The maximum size of a batch in bytes (<c>max.message.bytes</c> of the topic).</summary>
+    /// <summary>
+    /// The maximum size of a batch in bytes (<c>max.message.bytes</c> of the topic), without its topic hints.
+    /// </summary>
     int MaxBatchBytes(int partition);
 
     /// <summary>

@@ -20,7 +20,7 @@ internal static class BatchRules
             return Invalid($"The base offset of a producer's batch must be 0, not {batch.BaseOffset}");
         }
 
-        if (batch.Size > rules.MaxMessageBytes)
+        if (IsTooLarge(batch, rules, context))
         {
             return ValidationResult.Refuse(
                 ErrorCode.MessageTooLarge,
@@ -49,6 +49,10 @@ internal static class BatchRules
             _ => null,
         };
     }
+
+    /// <summary>A coordinator applies the limit to its own records, since it does not count their headers.</summary>
+    public static bool IsTooLarge(RecordBatch batch, AppendRules rules, in AppendContext context) =>
+        batch.Size > rules.MaxMessageBytes && (context.Origin != AppendOrigin.Coordinator || batch.IsControl);
 
     /// <summary>
     /// Checks the timestamps of a batch whose records are not read: the base timestamp, which is that of the first

@@ -229,7 +229,7 @@ public sealed class RecordBatchValidator(CompressionCodecs codecs, RecordScratch
         }
 
         Memory<byte> built = builder.Build();
-        if (built.Length > rules.MaxMessageBytes)
+        if (BatchRules.IsTooLarge(new RecordBatch(built.Span), rules, context))
         {
             return ValidationResult.Refuse(
                 ErrorCode.MessageTooLarge,

@@ -91,6 +91,16 @@ public class LeaderAppendTests : ValidatorTestBase
     }
 
     [Theory]
+    [InlineData(CompressionType.None)]
+    [InlineData(CompressionType.Gzip)]
+    public void A_coordinator_applies_the_topics_size_to_its_records_itself(CompressionType sent)
+    {
+        byte[] batch = Of(sent, new TestRecord(Now, null, new byte[10_000]));
+        var rules = new AppendRules { Compression = CompressionType.None, MaxMessageBytes = 5_000 };
+        Assert.Equal(ErrorCode.None, Validate(batch, rules, AppendOrigin.Coordinator).Error);
+    }
+
+    [Theory]
     [MemberData(nameof(TypesAndNone))]
     public void Offsets_that_stand_still_are_written_anew(CompressionType type)
     {
