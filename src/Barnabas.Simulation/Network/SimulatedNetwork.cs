@@ -27,11 +27,13 @@ public sealed class SimulatedNetwork : INetwork
     private const int FirstFreePort = 20_000;
 
     private readonly SimulatedLife _life;
+    private readonly SimulatedTime _time;
     private readonly SimulatedReactor[] _reactors;
 
     internal SimulatedNetwork(SimulatedLife life, SimulatedTime time, int reactors)
     {
         _life = life;
+        _time = time;
         _reactors = new SimulatedReactor[reactors];
         for (int i = 0; i < reactors; i++)
         {
@@ -40,6 +42,8 @@ public sealed class SimulatedNetwork : INetwork
     }
 
     public IReadOnlyList<IReactor> Reactors => _reactors;
+
+    public IReactor SpareReactor => field ??= new SimulatedReactor(_life, _time, "spare-reactor");
 
     public IListener Listen(IPEndPoint local, IConnectionAcceptor acceptor)
     {

@@ -12,6 +12,7 @@ public sealed class EpollNetwork : INetwork, IDisposable
     private readonly EpollReactor[] _reactors;
     private readonly TransportOptions _options;
     private readonly Lock _gate = new();
+    private EpollNetwork? _spare;
     private bool _isDisposed;
     private long _connections;
     private uint _dealt;
@@ -31,6 +32,25 @@ public sealed class EpollNetwork : INetwork, IDisposable
     }
 
     public IReadOnlyList<IReactor> Reactors => _reactors;
+
+    public IReactor SpareReactor
+    {
+        get
+        {
+            lock (_gate)
+            {
+                try
+                {
+                    return (_isDisposed ? this : _spare ??= new(_options with { Reactors = 1, Turns = new() }))[0];
+                }
+                catch (NetworkException)
+                {
+                    // The process is out of file descriptors.
+                    return this[0];
+                }
+            }
+        }
+    }
 
     /// <summary>The load of all reactors. Used under its lock, by each reactor at most once a second.</summary>
     internal ReactorBalance Balance { get; }
@@ -63,6 +83,7 @@ public sealed class EpollNetwork : INetwork, IDisposable
             _isDisposed = true;
         }
 
+        _spare?.Dispose();
         foreach (EpollReactor reactor in _reactors)
         {
             reactor.Dispose();

@@ -11,6 +11,7 @@ namespace Barnabas.Platform;
 public sealed class SocketNetwork : INetwork, IDisposable
 {
     private readonly SocketReactor[] _reactors;
+    private readonly SocketReactor _spare;
     private readonly TransportOptions _options;
     private readonly Lock _gate = new();
     private readonly List<SocketListener> _listeners = [];
@@ -21,6 +22,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
     public SocketNetwork(TransportOptions options)
     {
         _options = options;
+        _spare = new SocketReactor(this, "spare-reactor", options);
         _reactors = new SocketReactor[options.Reactors];
         for (int i = 0; i < _reactors.Length; i++)
         {
@@ -29,6 +31,8 @@ public sealed class SocketNetwork : INetwork, IDisposable
     }
 
     public IReadOnlyList<IReactor> Reactors => _reactors;
+
+    public IReactor SpareReactor => _spare;
 
     public IListener Listen(IPEndPoint local, IConnectionAcceptor acceptor)
     {
@@ -80,6 +84,7 @@ public sealed class SocketNetwork : INetwork, IDisposable
         }
 
         Array.ForEach(listeners, static listener => listener.Dispose());
+        _spare.Dispose();
         Array.ForEach(_reactors, static reactor => reactor.Dispose());
     }
 
