@@ -80,6 +80,21 @@ def delete_topic(port: int, topic: str) -> int:
     return response.int16()
 
 
+def commit(port: int, group: str, topic: str, offset: int) -> int:
+    partition = struct.pack(">iq", 0, offset) + string("")
+    response = send(port, 8, 5, string(group) + int32(-1) + string("") + array([string(topic) + array([partition])]))
+    response.take(16 + len(string(topic)))
+    return response.int16()
+
+
+def committed(port: int, group: str, topic: str) -> int | None:
+    """-1 if the group has no offset. None if the broker refuses."""
+    response = send(port, 9, 1, string(group) + array([string(topic) + array([int32(0)])]))
+    response.take(12 + len(string(topic)))
+    offset, _, error = int.from_bytes(response.take(8), "big", signed=True), response.string(), response.int16()
+    return None if error else offset
+
+
 def set_config(port: int, topic: str, key: str, value: str) -> int:
     resource = TOPIC_RESOURCE + string(topic) + array([string(key) + b"\0" + string(value)])
     response = send(port, 44, 0, array([resource]) + b"\0")

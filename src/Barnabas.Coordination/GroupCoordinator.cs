@@ -24,6 +24,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     private readonly RecentDeletions _deletions;
     private readonly DroppedOffsets[] _dropped;
     private readonly TimeProvider _time;
+    private int _pendingRemovals;
 
     /// <summary>A coordinator on a single mailbox.</summary>
     public GroupCoordinator(
@@ -93,6 +94,9 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
 
     public CoordinatorCounters RuntimeCounters { get; } = new();
 
+    /// <summary>True from the deletion of a topic until the removal of its offsets is appended.</summary>
+    public bool IsRemovingOffsets => Volatile.Read(ref _pendingRemovals) > 0;
+
     /// <summary>The state of a loaded partition. Only from the mailbox.</summary>
     internal GroupShard? Shard(int partition) => _drivers.Of(partition).Shard(partition);
 
@@ -152,7 +156,9 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         for (int i = 0; i < _options.OffsetsTopicPartitions; i++)
         {
             DroppedOffsets dropped = _dropped[i];
+            Interlocked.Increment(ref _pendingRemovals);
             _drivers.Submit(new DropTopicsCall(i, topics, () => dropped.Postpone(topics, _time.UnixMilliseconds)));
+            _drivers.Of(i).Submit(new ActionItem(() => Interlocked.Decrement(ref _pendingRemovals)));
         }
     }
 

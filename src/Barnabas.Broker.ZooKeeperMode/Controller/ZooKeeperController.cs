@@ -25,6 +25,7 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     private volatile bool _isRetentionPaused;
     private ProbeResponder? _responder;
     private long _session;
+    private bool _isSuspended;
     private bool _isStopped;
 
     public ZooKeeperController(ControllerContext context)
@@ -68,8 +69,21 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
             Withdraw();
             _session = sessionId;
             _responder = new ProbeResponder(_context, sessionId);
-            _election = new ControllerElection(_context, sessionId, OnDecided);
-            _election.Check();
+            RunForController();
+        }
+    }));
+
+    /// <summary>While suspended, this broker is no candidate. The caller removes its <c>/controller</c>.</summary>
+    public void SetSuspended(bool isSuspended) => _context.Mailbox.Post(new ActionItem(() =>
+    {
+        _isSuspended = isSuspended;
+        if (isSuspended)
+        {
+            EndCandidacy("a network thread is blocked");
+        }
+        else if (_responder is not null && _election is null)
+        {
+            RunForController();
         }
     }));
 
@@ -146,11 +160,22 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
         }
     }
 
-    private void Withdraw()
+    private void RunForController()
     {
-        Resign("it is stopping");
+        _election = _isSuspended ? null : new ControllerElection(_context, _session, OnDecided);
+        _election?.Check();
+    }
+
+    private void EndCandidacy(string reason)
+    {
+        Resign(reason);
         _election?.Close();
         _election = null;
+    }
+
+    private void Withdraw()
+    {
+        EndCandidacy("it is stopping");
         _responder?.Close();
         _responder = null;
     }

@@ -38,6 +38,7 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
     private ZooKeeperSilence? _silence;
+    private SessionKeeper? _keeper;
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
@@ -375,8 +376,7 @@ internal sealed class ZooKeeperBroker
         long previousEpoch = _directories.All.All(static directory => directory.WasCleanShutdown)
             ? MigratingEpoch.InQuorum(_directories, _replicas.Previous.IntactEpoch)
             : -1;
-        BrokerRegistrationRequest request =
-            RegistrationSetup.OfBroker(_node.Configuration, _directories, open, _node.Incarnation, previousEpoch);
+        BrokerRegistrationRequest request = RegistrationSetup.OfBroker(_node, _directories, open, previousEpoch);
         Endpoint[] endpoints = [.. request.Listeners.Select(static candidate =>
             new Endpoint(candidate.Name, candidate.Host, candidate.Port, candidate.SecurityProtocol))];
         BrokerMembership member = new(
@@ -396,7 +396,10 @@ internal sealed class ZooKeeperBroker
         return _registration = new ZooKeeperRegistration(
             member,
             new Predecessor(_source.Brokers, _node.Self, _replicas.Unproven.All, timeout, _source.Mailbox),
-            () => new BrokerZnode([.. endpoints], request.Rack, _node.Seams.Time.UnixMilliseconds),
+            () => new BrokerZnode([.. endpoints], request.Rack, _node.Seams.Time.UnixMilliseconds)
+            {
+                HasOffsetsTakeover = _node.AnnouncesOffsetsTakeover,
+            },
             quorum,
             listener)
         {
@@ -417,6 +420,13 @@ internal sealed class ZooKeeperBroker
     {
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
         UnwritableDirectories unwritable = _replicas.Services.Unwritable;
+        unwritable.MustStay = _source.Brokers.MustStay;
+        _keeper = new SessionKeeper(_source.Client, _node.Seams, mailbox, _node.Events)
+        {
+            MustStay = unwritable.MustStay,
+            SuspendController = _source.LocalController.SetSuspended,
+        };
+        _keeper.Start();
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)
@@ -487,6 +497,7 @@ internal sealed class ZooKeeperBroker
         }
 
         _silence?.Stop();
+        _keeper?.Stop();
         _requests.Stop();
         _seen.Stop();
         _unwritten.Stop();

@@ -155,7 +155,10 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         QuorumSettings settings = _node.Configuration.Quorum;
         TimeSpan timeout = settings.BrokerSessionTimeout / 2;
         ControllerChannel channel =
-            new(_voters, _node.Self, _node.Peers, $"node-{_node.Self}-heartbeat", timeout, heartbeats);
+            new(_voters, _node.Self, _node.Peers, $"node-{_node.Self}-heartbeat", timeout, heartbeats)
+            {
+                UsesSpareReactor = unwritable.MustStay,
+            };
         return new QuorumMembership(
             channel,
             heartbeats,

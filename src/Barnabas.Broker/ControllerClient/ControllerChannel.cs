@@ -23,7 +23,7 @@ internal sealed class ControllerChannel(
     IMailbox home) : IControllerChannel
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(BrokerId Leader, bool IsForwarded), PeerChannel> _channels = [];
+    private readonly Dictionary<(BrokerId Leader, bool IsForwarded, bool IsSpare), PeerChannel> _channels = [];
 
     /// <summary>A channel to the leader of the quorum.</summary>
     public ControllerChannel(
@@ -37,6 +37,9 @@ internal sealed class ControllerChannel(
     /// records, too.
     /// </summary>
     public bool AwaitsBroker { get; init; } = true;
+
+    /// <summary>True while commands must get through although a disk blocks the reactors.</summary>
+    public Func<bool> UsesSpareReactor { get; init; } = static () => false;
 
     public BrokerId Leader => locator.Leader;
 
@@ -62,12 +65,15 @@ internal sealed class ControllerChannel(
             return null;
         }
 
+        bool isSpare = UsesSpareReactor();
         lock (_lock)
         {
-            if (!_channels.TryGetValue((leader, isForwarded), out PeerChannel? channel))
+            if (!_channels.TryGetValue((leader, isForwarded, isSpare), out PeerChannel? channel))
             {
-                channel = network.Open(name, () => locator.AddressOf(leader));
-                _channels.Add((leader, isForwarded), channel);
+                channel = isSpare
+                    ? network.OpenOnSpare(name, () => locator.AddressOf(leader))
+                    : network.Open(name, () => locator.AddressOf(leader));
+                _channels.Add((leader, isForwarded, isSpare), channel);
             }
 
             return channel;

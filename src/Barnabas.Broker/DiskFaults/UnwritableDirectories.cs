@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Replication;
 using Barnabas.Storage;
 
@@ -6,7 +7,7 @@ namespace Barnabas.Broker;
 
 /// <summary>
 /// The log directories of a broker that are full or hang. The controller gives their partitions to replicas that can
-/// write (I-54). From any thread.
+/// write (I-54), unless a group coordinator has to wait for its disk. From any thread.
 /// </summary>
 /// <param name="metadata">
 /// The directory of the metadata log; null with ZooKeeper. If it cannot be written, none counts as writable.
@@ -16,9 +17,17 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private const string Stalled = "This broker cannot follow the metadata because of its disk. It takes no records "
         + "and sends clients to other brokers";
 
+    private const string Waits = "This broker keeps its partitions, since it coordinates groups whose next coordinator "
+        + "may be Apache Kafka or an earlier release. Stop it if the disk does not recover";
+
+    private static readonly TimeSpan WaitCheckInterval = TimeSpan.FromSeconds(1);
+
     private volatile DiskWatch[] _watches = [];
     private volatile StallWatch? _stalls;
     private volatile bool _isMetadataLogFull;
+    private volatile bool _yieldsToHang;
+    private volatile bool _isStopped;
+    private ActionTimer? _waitCheck;
 
     /// <summary>Raised on the mailbox of the watches, which never blocks on a disk.</summary>
     public event Action? Changed;
@@ -26,45 +35,35 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     /// <summary>See <see cref="StallWatch"/>. No directory counts as writable then.</summary>
     public bool IsStalled => _stalls is { IsStalled: true };
 
+    /// <summary>See <see cref="OffsetsTakeover.MustStay"/>. Set before the start; called on any thread.</summary>
+    public Func<bool> MustStay { get; set; } = static () => false;
+
     public bool IsEmpty => !IsStalled && !Impaired.Any();
 
+    /// <summary>Also true during a hang that the broker waits out.</summary>
+    public bool HasProblems => IsStalled || Faulty.Any();
+
     public bool ContainsAll =>
-        directories.All.All(directory => directory.OfflineReason is not null || CauseOf(directory) is not null);
+        directories.All.All(directory => directory.OfflineReason is not null || Contains(directory));
 
     /// <summary>One sentence for each directory, and one for a stall.</summary>
     public IReadOnlyList<string> Problems =>
-        [.. Impaired.Select(static watch => watch.Problem).Append(IsStalled ? Stalled : null).OfType<string>()];
+        [.. Faulty.Select(watch => Describe(watch, watch.Fault)).Append(IsStalled ? Stalled : null).OfType<string>()];
 
-    public IEnumerable<Uuid> Ids =>
-        directories.All.Where(directory => CauseOf(directory) is not null).Select(static directory => directory.Id);
+    public IEnumerable<Uuid> Ids => directories.All.Where(Contains).Select(static directory => directory.Id);
 
-    private IEnumerable<DiskWatch> Impaired =>
+    private IEnumerable<DiskWatch> Faulty =>
         _watches.Where(static watch => watch is { Fault: not DiskFault.None, Directory.OfflineReason: null });
 
-    /// <summary>Why a directory counts as unwritable, which may be the fault of another; null if it does not.</summary>
-    public (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory)
-    {
-        bool isStalled = IsStalled;
-        foreach (DiskWatch watch in Impaired.OrderBy(watch => watch.Directory != directory))
-        {
-            DiskFault fault = watch.Fault;
-            if (watch.Describe(fault) is { } problem
-                && (watch.Directory == directory
-                    || watch.Directory == metadata
-                    || (isStalled && fault == DiskFault.Hangs)))
-            {
-                return (problem, fault);
-            }
-        }
+    /// <summary>Those whose replicas give way.</summary>
+    private IEnumerable<DiskWatch> Impaired => Faulty.Where(watch => _yieldsToHang || watch.Fault != DiskFault.Hangs);
 
-        return isStalled ? (Stalled, _isMetadataLogFull ? DiskFault.Full : DiskFault.Hangs) : null;
-    }
+    /// <summary>Why a directory cannot be written, which may be the fault of another; null if it can.</summary>
+    public (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory) => CauseOf(directory, Faulty);
 
     /// <summary>A replica without a log counts if no directory could take it.</summary>
     public bool Contains(Partition partition) => !IsEmpty
-        && (partition.IsOnline && directories.Holding(partition.Log) is { } home
-            ? CauseOf(home) is not null
-            : ContainsAll);
+        && (partition.IsOnline && directories.Holding(partition.Log) is { } home ? Contains(home) : ContainsAll);
 
     /// <summary>Blocks: a broker that starts without room must not join an ISR.</summary>
     /// <param name="mailbox">Never blocks on a disk.</param>
@@ -78,16 +77,12 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
             Changed = OnStall,
         };
         _stalls = stalls;
+        _waitCheck = new ActionTimer(() => OnChanged(mailbox, watch: null));
         _watches = [.. directories.All.Union(metadata is null ? [] : [metadata]).Select(directory =>
             new DiskWatch(directory, seams.Scheduler, mailbox, hangTimeout)
             {
                 LooksForHangs = () => hangTimeout > TimeSpan.Zero && hasPeers(),
-                Changed = watch =>
-                {
-                    stalls.Check();
-                    Changed?.Invoke();
-                    Log(watch);
-                },
+                Changed = watch => OnChanged(mailbox, watch),
             })];
         Array.ForEach(_watches, watch => watch.Start(checksRoom: hasPeers()));
         stalls.Check();
@@ -102,8 +97,54 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
 
     public void Stop()
     {
+        _isStopped = true;
         Array.ForEach(_watches, static watch => watch.Stop());
         _stalls?.Stop();
+    }
+
+    private bool Contains(LogDirectory directory) => CauseOf(directory, Impaired) is not null;
+
+    private (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory, IEnumerable<DiskWatch> watches)
+    {
+        bool isStalled = IsStalled;
+        foreach (DiskWatch watch in watches.OrderBy(watch => watch.Directory != directory))
+        {
+            DiskFault fault = watch.Fault;
+            if (Describe(watch, fault) is { } problem
+                && (watch.Directory == directory
+                    || watch.Directory == metadata
+                    || (isStalled && fault == DiskFault.Hangs)))
+            {
+                return (problem, fault);
+            }
+        }
+
+        return isStalled ? (Stalled, _isMetadataLogFull ? DiskFault.Full : DiskFault.Hangs) : null;
+    }
+
+    private string? Describe(DiskWatch watch, DiskFault fault) =>
+        IsWaitedOut(fault) ? $"{watch.Describe(fault)}. {Waits}" : watch.Describe(fault);
+
+    private bool IsWaitedOut(DiskFault fault) => fault == DiskFault.Hangs && !_yieldsToHang;
+
+    /// <summary>Once the broker gives way to a hang, it does so until that ends.</summary>
+    /// <param name="watch">Null if only <see cref="MustStay"/> may have changed.</param>
+    private void OnChanged(IMailbox mailbox, DiskWatch? watch)
+    {
+        DiskWatch? hanging = Faulty.FirstOrDefault(static faulty => faulty.Fault == DiskFault.Hangs);
+        bool yielded = _yieldsToHang;
+        _yieldsToHang = hanging is not null && (yielded || !MustStay());
+        if (hanging is not null && !_yieldsToHang && !_isStopped)
+        {
+            mailbox.Arm(_waitCheck!, WaitCheckInterval);
+        }
+
+        if ((watch ?? (_yieldsToHang && !yielded ? hanging : null)) is { } changed)
+        {
+            _stalls!.Check();
+            Changed?.Invoke();
+            Log(changed);
+        }
     }
 
     private void OnStall()
@@ -121,9 +162,11 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
 
     private void Log(DiskWatch watch)
     {
-        if (watch.Problem is { } problem)
+        if (Describe(watch, watch.Fault) is { } problem)
         {
-            events.ClusterImpaired($"{problem}. In-sync replicas on other brokers take over until it can be written");
+            events.ClusterImpaired(IsWaitedOut(watch.Fault)
+                ? problem
+                : $"{problem}. In-sync replicas on other brokers take over until it can be written");
         }
         else
         {

@@ -112,6 +112,13 @@ public sealed class BrokerNode
         init => _node = _node with { ReportsUnwritable = value };
     }
 
+    /// <summary>For simulations: false leaves that feature out of the registration, as Apache Kafka does.</summary>
+    public bool AnnouncesOffsetsTakeover
+    {
+        get => _node.AnnouncesOffsetsTakeover;
+        init => _node = _node with { AnnouncesOffsetsTakeover = value };
+    }
+
     /// <summary>Null before <see cref="Open"/>; with ZooKeeper, until the node has found its cluster.</summary>
     public BrokerGauges? Gauges => _opened?.Gauges;
 

@@ -94,6 +94,10 @@ internal sealed class BrokerServer
     public void StartCoordinators()
     {
         _replicas.Applier.Groups = Groups;
+        // A broker that was down during the deletion would not remove the offsets if it took over.
+        _replicas.Brokers.DelaysJoining = id => Groups.IsRemovingOffsets
+            && _replicas.Topics.Find(new TopicPartition(InternalTopics.ConsumerOffsets, id.Partition))?.TopicId
+                == id.TopicId;
         Groups.Start();
         Transactions.Start();
         _replicas.Coordinators.Add(InternalTopics.ConsumerOffsets, Groups);

@@ -40,7 +40,8 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             Refused = node.Refused,
             CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
         };
-        Controller = OpenChannel("controller", RequestTimeout, node.Control, awaitsBroker: true);
+        Controller = new ControllerChannel(
+            Quorum, node.Self, node.Peers, $"node-{node.Self}-controller", RequestTimeout, node.Control);
         _silence = node.Configuration.Quorum.SilenceTimeout > TimeSpan.Zero
             ? new SilenceDetector(node.Configuration, Quorum, node.Peers, node.Seams, events.ClusterChanged)
             : null;
@@ -94,11 +95,12 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         long previousEpoch =
             Image.Migration.IsUnfinished ? MigratingEpoch.InQuorum(_directories, intactEpoch) : intactEpoch;
         _directories.All[0].WriteIncarnation(_node.Incarnation);
+        Replicas.Unwritable.MustStay = MustStay;
         KRaftRegistration registration = new(
             Quorum,
-            OpenChannel("heartbeat", configuration.Quorum.BrokerSessionTimeout / 2, mailbox, awaitsBroker: false),
+            OpenHeartbeatChannel(mailbox),
             mailbox,
-            RegistrationSetup.OfBroker(configuration, _directories, endpoints, _node.Incarnation, previousEpoch),
+            RegistrationSetup.OfBroker(_node, _directories, endpoints, previousEpoch),
             configuration.Quorum,
             _directories,
             Replicas.Unwritable,
@@ -125,14 +127,18 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         Quorum.Stop(whenStopped);
     }
 
-    /// <param name="purpose">Part of the client id.</param>
-    /// <param name="home">Where commands wait.</param>
-    /// <param name="awaitsBroker">See <see cref="ControllerChannel.AwaitsBroker"/>.</param>
-    private ControllerChannel OpenChannel(string purpose, TimeSpan timeout, IMailbox home, bool awaitsBroker) =>
-        new(Quorum, _node.Self, _node.Peers, $"node-{_node.Configuration.NodeId}-{purpose}", timeout, home)
+    private bool MustStay() => OffsetsTakeover.MustStay(Image, _node.Self);
+
+    private ControllerChannel OpenHeartbeatChannel(IMailbox home)
+    {
+        TimeSpan timeout = _node.Configuration.Quorum.BrokerSessionTimeout / 2;
+        HeartbeatLocator locator = new(Quorum, _node.Self, MustStay);
+        return new(locator, _node.Self, _node.Peers, $"node-{_node.Self}-heartbeat", timeout, home)
         {
-            AwaitsBroker = awaitsBroker,
+            AwaitsBroker = false,
+            UsesSpareReactor = MustStay,
         };
+    }
 
     private void OnReachChanged(string? problem)
     {

@@ -12,6 +12,7 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
 
     private readonly Lock _lock = new();
     private readonly List<PeerChannel> _channels = [];
+    private ReactorWorkspace? _spare;
     private bool _isClosed;
     private int _next;
 
@@ -49,19 +50,29 @@ internal sealed class PeerNetwork(NodeSeams seams, ReactorWorkspaces workspaces,
         IReadOnlyList<IReactor> reactors = seams.Network.Reactors;
         lock (_lock)
         {
-            return OpenOn(beside?.Reactor ?? reactors[_next++ % reactors.Count], name, address);
+            return OpenIn(workspaces.Of(beside?.Reactor ?? reactors[_next++ % reactors.Count]), name, address);
         }
     }
 
     /// <summary>A channel on the first reactor, which does not count in the distribution.</summary>
     public PeerChannel OpenForPings(BrokerId self, Func<PeerAddress?> address) =>
-        OpenOn(seams.Network.Reactors[0], $"node-{self}-ping", address);
+        OpenIn(workspaces.Of(seams.Network.Reactors[0]), $"node-{self}-ping", address);
 
-    private PeerChannel OpenOn(IReactor reactor, string name, Func<PeerAddress?> address)
+    /// <summary>A channel on the <see cref="INetwork.SpareReactor"/>.</summary>
+    public PeerChannel OpenOnSpare(string name, Func<PeerAddress?> address)
+    {
+        IReactor reactor = seams.Network.SpareReactor;
+        lock (_lock)
+        {
+            return OpenIn(_spare ??= new ReactorWorkspace(reactor, reactor, reactor), name, address);
+        }
+    }
+
+    private PeerChannel OpenIn(ReactorWorkspace workspace, string name, Func<PeerAddress?> address)
     {
         lock (_lock)
         {
-            PeerChannel channel = new(this, workspaces.Of(reactor), name, address);
+            PeerChannel channel = new(this, workspace, name, address);
             _channels.Add(channel);
             if (_isClosed)
             {

@@ -121,6 +121,9 @@ internal sealed class MetadataQuorum : IControllerChannel
     /// </summary>
     public string? UnavailableReason => Volatile.Read(ref _member)?.Reach.UnavailableReason;
 
+    /// <summary>Those with a known address. From any thread.</summary>
+    public IEnumerable<BrokerId> Voters => _addresses.Voters;
+
     /// <inheritdoc cref="QuorumReach.IsInContact"/>
     public bool IsInContact => Volatile.Read(ref _member)?.Reach.IsInContact == true;
 

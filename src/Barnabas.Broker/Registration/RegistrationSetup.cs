@@ -12,20 +12,19 @@ namespace Barnabas.Broker;
 internal static class RegistrationSetup
 {
     /// <param name="open">The open listeners with their actual ports.</param>
-    /// <param name="incarnation">A new one for each start.</param>
     /// <param name="previousEpoch">See <see cref="PreviousBroker"/>.</param>
     public static BrokerRegistrationRequest OfBroker(
-        NodeConfiguration configuration,
+        NodeServices node,
         LogDirectories directories,
         IReadOnlyList<(string Name, IPEndPoint Local)> open,
-        Uuid incarnation,
         long previousEpoch)
     {
+        NodeConfiguration configuration = node.Configuration;
         BrokerRegistrationRequest request = new()
         {
             BrokerId = configuration.NodeId,
             ClusterId = directories.ClusterId,
-            IncarnationId = incarnation,
+            IncarnationId = node.Incarnation,
             Rack = configuration.Rack,
             PreviousBrokerEpoch = previousEpoch,
         };
@@ -55,7 +54,11 @@ internal static class RegistrationSetup
             Name = UncleanRecovery.FeatureName,
             MaxSupportedVersion = UncleanRecovery.FeatureLevelMax,
         });
-        request.Features.Add(new BrokerRegistrationRequest.Feature { Name = OffsetsTakeover.FeatureName });
+        if (node.AnnouncesOffsetsTakeover)
+        {
+            request.Features.Add(new BrokerRegistrationRequest.Feature { Name = OffsetsTakeover.FeatureName });
+        }
+
         foreach (LogDirectory directory in directories.All.Where(static directory => directory.OfflineReason is null))
         {
             request.LogDirs.Add(directory.Id);

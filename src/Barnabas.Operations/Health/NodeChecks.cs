@@ -122,10 +122,12 @@ internal static class NodeChecks
         foreach (UnwritableDirectory directory in
             broker.UnwritableDirectories.DistinctBy(static directory => directory.Reason))
         {
+            // The reason says whether a broker waits for a hanging disk.
+            bool givesWay = !directory.IsFromTest && directory.Fault != WriteFault.Hangs;
             yield return (ReplicaTrouble.Of(id, directory) with { Cause = directory.Reason }).ToFinding(
                 Severity.Critical,
                 "disk-unwritable",
-                $"Broker {id} cannot write to a disk{(directory.IsFromTest ? "" : ", so its replicas give way")}");
+                $"Broker {id} cannot write to a disk{(givesWay ? ", so its replicas give way" : "")}");
         }
 
         foreach (DiskStatus disk in broker.Disks)

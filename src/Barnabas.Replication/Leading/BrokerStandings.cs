@@ -91,6 +91,9 @@ public sealed class BrokerStandings(BrokerId self)
     /// </summary>
     public Func<Partition, bool> IsYielding { get; set; } = static _ => false;
 
+    /// <summary>True for a partition whose followers cannot join the ISR just now. Set before the start.</summary>
+    public Func<TopicIdPartition, bool> DelaysJoining { get; set; } = static _ => false;
+
     /// <summary>False if this broker may have been replaced unawares, for another reason than silence.</summary>
     public bool IsConfirmed(MonotonicTime now) => ConfirmedUntil > now && !IsLeaving && !IsStalled;
 

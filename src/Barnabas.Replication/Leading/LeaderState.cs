@@ -233,7 +233,8 @@ internal sealed class LeaderState
     private bool MayJoin(FollowerProgress follower) =>
         follower.BrokerEpoch is { } epoch
         && _brokers.MayBeInSync(follower.Id, epoch)
-        && !_brokers.IsOffline(Id, follower.Id);
+        && !_brokers.IsOffline(Id, follower.Id)
+        && !_brokers.DelaysJoining(Id);
 
     private IsrProposal Propose(ImmutableArray<BrokerId> isr)
     {

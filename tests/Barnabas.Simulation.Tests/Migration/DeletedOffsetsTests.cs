@@ -75,6 +75,29 @@ public sealed class DeletedOffsetsTests
         Assert.Equal(-1, Committed());
     }
 
+    [Fact]
+    public void A_coordinator_beside_Kafka_keeps_both_its_sessions_while_its_reactors_are_blocked()
+    {
+        _rig.Stop(2);
+        Cluster[2].AnnouncesOffsetsTakeover = false;
+        _rig.Start(2);
+        _rig.Pause();
+        CreateOffsetsTopic(minInSync: 1, 1, 2);
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [2]));
+        Commit();
+        _rig.Pause();
+        long epoch = Cluster.EpochOf(1);
+
+        Cluster[1].Node.BlockAll("reactor", TimeSpan.FromSeconds(60));
+        Delete(Topic);
+        Cluster.World.RunFor(TimeSpan.FromSeconds(55));
+        Assert.Equal((epoch, false), (Cluster.EpochOf(1), _rig.Quorum.Image.Brokers[new BrokerId(1)].Fenced));
+        Cluster.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(ErrorCode.None, Cluster.CreateTopic(1, [2]));
+        Assert.Equal((epoch, -1), (Cluster.EpochOf(1), Committed()));
+    }
+
     private void Prepare()
     {
         _rig.Pause();

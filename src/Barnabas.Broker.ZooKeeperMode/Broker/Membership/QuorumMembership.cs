@@ -39,7 +39,7 @@ internal sealed class QuorumMembership
         [
             new() { Name = Feature.KRaftVersionName, MaxSupportedVersion = 1 },
             new() { Name = UncleanRecovery.FeatureName },
-            new() { Name = OffsetsTakeover.FeatureName },
+            .. request.Features.Where(static feature => feature.Name == OffsetsTakeover.FeatureName),
             new()
             {
                 Name = MetadataVersion.FeatureName,

@@ -45,7 +45,7 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
             member.Controller, member.Brokers, quorum, member.Self, member.Mailbox, listener.OnMayStop);
         _registrar = new TreeRegistrar(member.Session, predecessor, member.Self, member.Mailbox, member.Problems)
         {
-            Content = () => content() with { PreviousEpoch = member.Previous.IntactEpoch, HasOffsetsTakeover = true },
+            Content = () => content() with { PreviousEpoch = member.Previous.IntactEpoch },
             LastEpoch = () => member.Brokers.OwnEpoch < 0 ? member.Brokers.LastEpochOf(member.Self) : -1,
             Registered = OnRegistered,
             Taken = OnTaken,

@@ -86,6 +86,13 @@ internal sealed class ClusterBrokers
 
     public bool IsBarnabas(BrokerId id) => id == _self || _registered.GetValueOrDefault(id).IsBarnabas;
 
+    /// <summary>
+    /// See <see cref="OffsetsTakeover.MustStay"/>. A broker in KRaft mode has no znode, so it counts as one without the
+    /// feature. From any thread.
+    /// </summary>
+    public bool MustStay() =>
+        OffsetsTakeover.MustStay(_images.Image, _self, id => _registered.GetValueOrDefault(id).HasOffsetsTakeover);
+
     /// <summary>Reads the registrations, now and whenever they change in this session.</summary>
     public void Watch() => _session.Current?.GetChildren(ZnodePaths.BrokerIds, OnChildren, _watch);
 
@@ -203,8 +210,9 @@ internal sealed class ClusterBrokers
         {
             if (ZnodePaths.TryParseNumber(ZnodePaths.NameOf(node.Path), out int id))
             {
-                bool isBarnabas = BrokerZnode.Decode(node.Path, node.Data).Value?.PreviousEpoch is not null;
-                byId[new BrokerId(id)] = new Registered(node.Czxid, isBarnabas);
+                BrokerZnode? broker = BrokerZnode.Decode(node.Path, node.Data).Value;
+                byId[new BrokerId(id)] =
+                    new(node.Czxid, broker?.PreviousEpoch is not null, broker is { HasOffsetsTakeover: true });
                 _lastEpochs[new BrokerId(id)] = node.Czxid;
             }
         }
@@ -213,7 +221,7 @@ internal sealed class ClusterBrokers
         RegistrationsChanged?.Invoke();
     }
 
-    private readonly record struct Registered(long Epoch, bool IsBarnabas);
+    private readonly record struct Registered(long Epoch, bool IsBarnabas, bool HasOffsetsTakeover);
 
     private sealed record Latest(ControlOrigin Origin);
 }

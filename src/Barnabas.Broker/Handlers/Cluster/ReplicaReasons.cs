@@ -64,7 +64,7 @@ internal sealed class ReplicaReasons(
     {
         if (partition is { IsOnline: true, HasFailed: false })
         {
-            return !unwritable.IsEmpty
+            return unwritable.HasProblems
                 && directories.Holding(partition.Log) is { } home
                 && unwritable.CauseOf(home) is { } cause
                     ? Unwritable(cause)

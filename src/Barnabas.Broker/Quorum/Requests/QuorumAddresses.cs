@@ -18,6 +18,8 @@ internal sealed class QuorumAddresses(MetadataQuorumOptions options)
     private VoterSet? _set;
     private volatile LeaderAddress? _announced;
 
+    public IEnumerable<BrokerId> Voters => Volatile.Read(ref _voters).Keys;
+
     /// <summary>Null if unknown.</summary>
     public VoterEndpoint? Find(BrokerId node)
     {

@@ -13,7 +13,7 @@ internal static class Writability
 
     public static bool OfReplica(ControllerStep step, BrokerId broker, TopicIdPartition id, Uuid directory) =>
         SessionOf(step, broker) is not { } session
-        || ((!session.IsSilent || OffsetsTakeover.MustWait(step, broker, id))
+        || ((!session.IsSilent || OffsetsTakeover.MustWait(step.Image, broker, id))
             && IsDiskWritable(step, broker, session, directory)
             && session.UnwritableReplicas?.Contains(id) != true);
 

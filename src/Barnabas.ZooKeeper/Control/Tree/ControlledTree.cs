@@ -53,7 +53,7 @@ public sealed partial class ControlledTree
         _brokers = new RegisteredBrokers(tree, memory);
         _overwritten = new OverwrittenStates(tree, memory, options);
         _adoption = new TopicAdoption(tree, memory, options, _overwritten);
-        _deletions = new TopicDeletions(memory);
+        _deletions = new TopicDeletions(memory, () => OffsetsTakeover.Coordinators(Image));
         _outdated = new OutdatedStates(memory);
         _requests = new AdminRequests(tree, memory, Execute);
         _passwords = new PasswordEncoder(new PasswordEncoderOptions(), options.Entropy);
@@ -197,6 +197,11 @@ public sealed partial class ControlledTree
         if ((request, response) is (StopReplicaRequest stops, StopReplicaResponse stopped))
         {
             return _deletions.OnStopped(broker.Id, stops, stopped);
+        }
+
+        if (request is UpdateMetadataRequest update)
+        {
+            return _deletions.OnAnnounced(broker.Id, update);
         }
 
         if ((request, response) is not (LeaderAndIsrRequest roles, LeaderAndIsrResponse taken))

@@ -7,9 +7,10 @@ namespace Barnabas.ZooKeeper;
 
 /// <summary>
 /// The topics that are marked for deletion. Their znodes stay, and their names are taken, until every broker has
-/// confirmed that its replicas are deleted: otherwise it would serve them as part of a new topic.
+/// confirmed that its replicas are deleted: otherwise it would serve them as part of a new topic. The group
+/// coordinators must have learned of the deletion too, since the next controller announces only what is still marked.
 /// </summary>
-internal sealed class TopicDeletions(TermMemory memory)
+internal sealed class TopicDeletions(TermMemory memory, Func<IEnumerable<BrokerId>> coordinators)
 {
     private const string Subject = "deletions";
     private const int NamesMax = 5;
@@ -19,17 +20,17 @@ internal sealed class TopicDeletions(TermMemory memory)
     public ImmutableSortedDictionary<Uuid, TopicImage> Topics { get; private set; } =
         ImmutableSortedDictionary<Uuid, TopicImage>.Empty;
 
-    /// <summary>The topics of which no replica is left.</summary>
+    /// <summary>The topics that wait for no broker.</summary>
     public IEnumerable<string> Confirmed =>
-        _deletions.Where(static entry => entry.Value.Awaited.Count == 0).Select(static entry => entry.Key);
+        _deletions.Where(entry => !Missing(entry.Value).Any()).Select(static entry => entry.Key);
 
     public bool Contains(string topic) => _deletions.ContainsKey(topic);
 
     public void Add(TopicImage topic)
     {
-        IEnumerable<BrokerId> replicas =
-            ControlMessages.PartitionsOf(topic).SelectMany(static item => item.Partition.Replicas);
-        _deletions[topic.Name] = new Deletion(topic.Id, [.. replicas], []);
+        SortedSet<BrokerId> replicas =
+            [.. ControlMessages.PartitionsOf(topic).SelectMany(static item => item.Partition.Replicas)];
+        _deletions[topic.Name] = new Deletion(topic.Id, replicas, [], []) { HasPartitions = replicas.Count > 0 };
         Topics = Topics.SetItem(topic.Id, topic);
     }
 
@@ -43,8 +44,8 @@ internal sealed class TopicDeletions(TermMemory memory)
 
     /// <summary>Why a topic of this name cannot be created yet.</summary>
     public string Describe(string topic) =>
-        _deletions.TryGetValue(topic, out Deletion? deletion) && deletion.Awaited.Count > 0
-            ? $"Topic '{topic}' is marked for deletion, which waits for broker {string.Join(", ", deletion.Awaited)}."
+        _deletions.TryGetValue(topic, out Deletion? deletion) && Missing(deletion).Any()
+            ? $"Topic '{topic}' is marked for deletion, which waits for broker {string.Join(", ", Missing(deletion))}."
             : $"Topic '{topic}' is marked for deletion.";
 
     /// <summary>True if the response concerns a deletion.</summary>
@@ -63,6 +64,23 @@ internal sealed class TopicDeletions(TermMemory memory)
             {
                 isConcerned = true;
                 _ = failed.Contains(topic.TopicName) ? deletion.Failed.Add(broker) : deletion.Awaited.Remove(broker);
+            }
+        }
+
+        return isConcerned;
+    }
+
+    /// <summary>A broker has accepted the request. True if that may complete a deletion.</summary>
+    public bool OnAnnounced(BrokerId broker, UpdateMetadataRequest request)
+    {
+        bool isConcerned = false;
+        foreach (UpdateMetadataRequest.UpdateMetadataTopicState topic in request.TopicStates)
+        {
+            if (_deletions.TryGetValue(topic.TopicName, out Deletion? deletion)
+                && deletion.Id == topic.TopicId
+                && topic.PartitionStates is [{ Leader: ControlMessages.DuringDeletion }, ..])
+            {
+                isConcerned |= deletion.Informed.Add(broker) && deletion.Awaited.Count == 0;
             }
         }
 
@@ -102,5 +120,15 @@ internal sealed class TopicDeletions(TermMemory memory)
         }
     }
 
-    private sealed record Deletion(Uuid Id, SortedSet<BrokerId> Awaited, HashSet<BrokerId> Failed);
+    /// <summary>A topic without partitions is not announced.</summary>
+    private IEnumerable<BrokerId> Missing(Deletion deletion) =>
+        deletion.Awaited.Count > 0 || !deletion.HasPartitions
+            ? deletion.Awaited
+            : coordinators().Except(deletion.Informed);
+
+    private sealed record Deletion(
+        Uuid Id, SortedSet<BrokerId> Awaited, HashSet<BrokerId> Failed, HashSet<BrokerId> Informed)
+    {
+        public required bool HasPartitions { get; init; }
+    }
 }

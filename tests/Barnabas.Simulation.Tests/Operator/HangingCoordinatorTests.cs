@@ -1,0 +1,214 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// A topic is deleted while the disk of a group coordinator hangs. Beside Apache Kafka, only that coordinator would
+/// remove the offsets.
+/// </summary>
+public sealed class HangingCoordinatorTests
+{
+    private const string Offsets = "__consumer_offsets";
+    private const string Topic = "orders";
+
+    private static readonly TimeSpan Forever = TimeSpan.FromHours(1);
+
+    private readonly SimulatedWorld _world = new(1);
+    private ScriptedClient _client = null!;
+    private SimulatedCluster _cluster = null!;
+    private SimulatedBroker _coordinator = null!;
+    private SimulatedBroker _other = null!;
+
+    /// <summary>The mode, whether the coordinator is the controller, and the threads that the disk blocks.</summary>
+    public static TheoryData<string, bool, string> Hangs => new()
+    {
+        { "kraft", false, "coordinator" },
+        { "kraft", false, "metadata" },
+        { "kraft", false, "reactor" },
+        { "combined", false, "reactor" },
+        { "combined", true, "reactor" },
+        { "zookeeper", false, "coordinator" },
+        { "zookeeper", false, "metadata" },
+        { "zookeeper", false, "reactor" },
+        { "zookeeper", true, "metadata" },
+        { "zookeeper", true, "reactor" },
+    };
+
+    private SimulatedBroker? Controller =>
+        _cluster.Nodes.Find(static node => node.IsReady && node.Gauges.IsActiveController);
+
+    private SimulatedBroker Admin => _cluster.Controller ?? _other;
+
+    private PartitionImage State => _other.Image.Topics.TryGet(Offsets, out TopicImage? topic)
+        ? _other.Image.FindPartition(new TopicIdPartition(topic.Id, 0))!
+        : throw new InvalidOperationException("The topic is missing.");
+
+    [Theory]
+    [MemberData(nameof(Hangs))]
+    public void Beside_Kafka_it_stays_and_removes_them(string mode, bool isController, string threads)
+    {
+        Start(mode, isController, isMixed: true);
+        LeaderEpoch epoch = State.LeaderEpoch;
+
+        Hang(threads, Forever);
+        _world.RunFor(TimeSpan.FromSeconds(15));
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(60));
+        Assert.Equal((_coordinator.Id, epoch), (State.Leader.Value, State.LeaderEpoch));
+        Assert.Contains(_coordinator.Problems, static problem => problem.Contains("keeps its partitions"));
+        _client.CreateTopic(Admin, "meanwhile", [_other.Id]);
+
+        Hang(threads, TimeSpan.Zero);
+        Await(() => _cluster.IsWhole() && _coordinator.Problems.Count == 0);
+        CreateAgain();
+        Assert.Equal((_coordinator.Id, epoch), (State.Leader.Value, State.LeaderEpoch));
+        Assert.Equal(-1, Committed(_coordinator));
+    }
+
+    [Theory]
+    [MemberData(nameof(Hangs))]
+    public void Otherwise_its_successor_removes_them(string mode, bool isController, string threads)
+    {
+        Start(mode, isController, isMixed: false);
+
+        Hang(threads, Forever);
+        _world.RunFor(TimeSpan.FromSeconds(15));
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(60));
+
+        Assert.Equal(_other.Id, State.Leader.Value);
+        CreateAgain();
+        Assert.Equal(-1, Committed(_other));
+    }
+
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
+    public void It_gives_way_once_Kafka_is_gone(string mode)
+    {
+        Start(mode, isController: false, isMixed: true);
+        Hang("coordinator", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.True(_other.Close(TimeSpan.FromSeconds(60)));
+        _other.AnnouncesOffsetsTakeover = true;
+        _other.Start();
+
+        Await(() => _other.IsReady && State.Leader.Value == _other.Id);
+    }
+
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
+    public void A_broker_that_has_missed_the_deletion_joins_only_after_the_removal(string mode)
+    {
+        Start(mode, isController: false, isMixed: false);
+        _coordinator.Node.BlockAll("coordinator", Forever);
+        Delete();
+        Assert.True(_other.Close(TimeSpan.FromSeconds(60)));
+        _other.Start();
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.DoesNotContain(new BrokerId(_other.Id), State.Isr);
+
+        _coordinator.Node.BlockAll("coordinator", TimeSpan.Zero);
+        Await(_cluster.IsWhole);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_learns_of_the_deletion_from_the_next_controller(bool isController)
+    {
+        Start("zookeeper", isController, isMixed: true);
+        Hang("metadata", Forever);
+        // The request that announces this topic is not answered, so the next one waits in the controller.
+        _client.CreateTopic(Admin, "before", [_other.Id]);
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        _cluster.Ensemble!.Store.Delete(ZnodePaths.Controller);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+
+        Hang("metadata", TimeSpan.Zero);
+        CreateAgain();
+        Assert.Equal(-1, Committed(_coordinator));
+    }
+
+    private void Start(string mode, bool isController, bool isMixed)
+    {
+        ClusterLayout layout = mode switch
+        {
+            "zookeeper" => new(0, 0, 3) { ZooKeepers = 1 },
+            "combined" => new(3, 0, 0),
+            _ => new(0, 1, 2),
+        };
+        _cluster = new SimulatedCluster(_world, layout, new Findings(_world));
+        _client = new ScriptedClient(_world);
+        _cluster.Nodes.ForEach(static node => node.Start());
+        Await(() => _cluster.IsWhole() && Controller is not null);
+        SimulatedBroker[] others = [.. _cluster.Brokers.Where(node => node != Controller)];
+        (_coordinator, _other) = (isController ? Controller! : others[0], others[1]);
+        Assert.True(_other.Close(TimeSpan.FromSeconds(60)));
+        _other.AnnouncesOffsetsTakeover = !isMixed;
+        _other.Start();
+        Await(_cluster.IsWhole);
+        Assert.Equal(isController, Controller == _coordinator);
+
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = Offsets, NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.AddRange(Enumerable.Range(0, SimulatedBroker.OffsetsPartitions).Select(number =>
+            new CreateTopicsRequest.CreatableReplicaAssignment
+            {
+                PartitionIndex = number,
+                BrokerIds = [_coordinator.Id, _other.Id],
+            }));
+        CreateTopicsRequest request = new() { TimeoutMs = 5000, Topics = [topic] };
+        Assert.Equal(0, _client.Ask<CreateTopicsResponse>(Admin, request, 7).Topics[0].ErrorCode);
+        CreateAgain();
+        OffsetCommitRequest commit = new()
+        {
+            GroupId = "g",
+            Topics = [new() { Name = Topic, Partitions = [new() { CommittedOffset = 6 }] }],
+        };
+        Assert.Equal(0, _client.Ask<OffsetCommitResponse>(_coordinator, commit, 8).Topics[0].Partitions[0].ErrorCode);
+        Assert.Equal(6, Committed(_coordinator));
+        // Every directory has been probed once by then.
+        _world.RunFor(TimeSpan.FromSeconds(6));
+    }
+
+    private void Hang(string threads, TimeSpan time)
+    {
+        _coordinator.Node.BlockAll("disk-probe", time);
+        _coordinator.Node.BlockAll(threads, time);
+    }
+
+    private void Delete()
+    {
+        DeleteTopicsRequest request = new() { TopicNames = [Topic], TimeoutMs = 0 };
+        _client.Ask<DeleteTopicsResponse>(Admin, request, 5);
+        Await(() => !_other.Image.Topics.TryGet(Topic, out _));
+    }
+
+    private void CreateAgain()
+    {
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        CreateTopicsRequest.CreatableTopic topic = new() { Name = Topic, NumPartitions = -1, ReplicationFactor = -1 };
+        topic.Assignments.Add(new() { BrokerIds = [_other.Id] });
+        CreateTopicsRequest request = new() { Topics = [topic] };
+        Assert.Equal(0, _client.Ask<CreateTopicsResponse>(Admin, request, 7).Topics[0].ErrorCode);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+    }
+
+    private long Committed(SimulatedBroker node)
+    {
+        OffsetFetchRequest request = new()
+        {
+            Groups = [new() { GroupId = "g", Topics = [new() { Name = Topic, PartitionIndexes = [0] }] }],
+        };
+        return _client.Ask<OffsetFetchResponse>(node, request, 8).Groups[0].Topics[0].Partitions[0].CommittedOffset;
+    }
+
+    private void Await(Func<bool> condition) =>
+        Assert.True(_world.RunUntil(condition, TimeSpan.FromSeconds(90)), _cluster.Describe());
+}
