@@ -38,6 +38,7 @@ public sealed class SimulatedNetwork : INetwork
         for (int i = 0; i < reactors; i++)
         {
             _reactors[i] = new SimulatedReactor(life, time, $"reactor-{i}");
+            life.Mailboxes.Add(_reactors[i]);
         }
     }
 

@@ -23,7 +23,17 @@ internal sealed class SimulatedReactor(SimulatedLife life, SimulatedTime time, s
     }
 
     /// <summary>Runs work as a turn of this reactor, then notifies the handlers of closed connections.</summary>
-    public void Serve(Action work) => RunTurn(work);
+    public void Serve(Action work)
+    {
+        if (IsBlocked)
+        {
+            Post(new ActionItem(work));
+        }
+        else
+        {
+            RunTurn(work);
+        }
+    }
 
     public void NoteClosed(SimulatedConnection connection) => _closed.Enqueue(connection);
 

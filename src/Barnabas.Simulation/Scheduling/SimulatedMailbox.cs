@@ -51,6 +51,8 @@ internal class SimulatedMailbox : IMailbox
     /// <summary>True if other mailboxes can run a turn of this one.</summary>
     protected virtual bool TakesVisitors => !_isBlocking;
 
+    protected bool IsBlocked => World.Now < _blockedUntil;
+
     protected SimulatedLife Life { get; }
 
     protected SimulatedTime Time { get; }
@@ -92,8 +94,7 @@ internal class SimulatedMailbox : IMailbox
     public bool TryEnter()
     {
         // Busy every other time, so that both ways are taken.
-        if (!TakesVisitors || IsCurrent || !_queue.IsEmpty || World.Now < _blockedUntil
-            || World.Random.OneIn(2))
+        if (!TakesVisitors || IsCurrent || !_queue.IsEmpty || IsBlocked || World.Random.OneIn(2))
         {
             return false;
         }
