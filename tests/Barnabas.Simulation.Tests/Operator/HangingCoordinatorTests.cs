@@ -35,6 +35,7 @@ public sealed class HangingCoordinatorTests
         { "zookeeper", false, "reactor" },
         { "zookeeper", true, "metadata" },
         { "zookeeper", true, "reactor" },
+        { "zookeeper without pings", true, "reactor" },
     };
 
     private SimulatedBroker? Controller =>
@@ -141,6 +142,8 @@ public sealed class HangingCoordinatorTests
         ClusterLayout layout = mode switch
         {
             "zookeeper" => new(0, 0, 3) { ZooKeepers = 1 },
+            "zookeeper without pings" =>
+                new(0, 0, 3) { ZooKeepers = 1, Properties = "barnabas.death.detection.enable=false" },
             "combined" => new(3, 0, 0),
             _ => new(0, 1, 2),
         };
