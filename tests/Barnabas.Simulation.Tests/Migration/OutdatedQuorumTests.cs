@@ -31,6 +31,8 @@ public sealed class OutdatedQuorumTests
 
         Retain(rig, "-1");
         List<SimulatedSnapshot?> latest = Copy(rig.Quorum);
+        // That depends on whether the first broker was in sync again when the second one was restarted.
+        int leader = rig.Cluster.Leader;
 
         StartFrom(rig.Quorum, older);
         rig.Cluster.World.RunFor(AWhile);
@@ -42,7 +44,7 @@ public sealed class OutdatedQuorumTests
         Assert.Contains(Reason, rig.Quorum.Ask(MigrationAction.Finalize).ErrorMessage);
         Assert.Contains(Reason, rig.Quorum.Ask(MigrationAction.Rollback).ErrorMessage);
         Assert.All(rig.Cluster.Brokers, static broker => Assert.Contains(Reason, string.Concat(broker.Problems)));
-        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(leader));
 
         StartFrom(rig.Quorum, latest);
         rig.Quorum.AssertSameMetadata();
