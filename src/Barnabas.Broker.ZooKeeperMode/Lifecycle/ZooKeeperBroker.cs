@@ -376,7 +376,8 @@ internal sealed class ZooKeeperBroker
         long previousEpoch = _directories.All.All(static directory => directory.WasCleanShutdown)
             ? MigratingEpoch.InQuorum(_directories, _replicas.Previous.IntactEpoch)
             : -1;
-        BrokerRegistrationRequest request = RegistrationSetup.OfBroker(_node, _directories, open, previousEpoch);
+        BrokerRegistrationRequest request = RegistrationSetup.OfBroker(
+            _node.Configuration, _directories, open, _node.Incarnation, previousEpoch, _node.HasOffsetsTakeover);
         Endpoint[] endpoints = [.. request.Listeners.Select(static candidate =>
             new Endpoint(candidate.Name, candidate.Host, candidate.Port, candidate.SecurityProtocol))];
         BrokerMembership member = new(
@@ -398,7 +399,7 @@ internal sealed class ZooKeeperBroker
             new Predecessor(_source.Brokers, _node.Self, _replicas.Unproven.All, timeout, _source.Mailbox),
             () => new BrokerZnode([.. endpoints], request.Rack, _node.Seams.Time.UnixMilliseconds)
             {
-                HasOffsetsTakeover = _node.AnnouncesOffsetsTakeover,
+                HasOffsetsTakeover = _node.HasOffsetsTakeover,
             },
             quorum,
             listener)

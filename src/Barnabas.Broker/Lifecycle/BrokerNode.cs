@@ -113,10 +113,10 @@ public sealed class BrokerNode
     }
 
     /// <summary>For simulations: false leaves that feature out of the registration, as Apache Kafka does.</summary>
-    public bool AnnouncesOffsetsTakeover
+    public bool HasOffsetsTakeover
     {
-        get => _node.AnnouncesOffsetsTakeover;
-        init => _node = _node with { AnnouncesOffsetsTakeover = value };
+        get => _node.HasOffsetsTakeover;
+        init => _node = _node with { HasOffsetsTakeover = value };
     }
 
     /// <summary>Null before <see cref="Open"/>; with ZooKeeper, until the node has found its cluster.</summary>

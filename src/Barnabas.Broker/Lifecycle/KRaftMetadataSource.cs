@@ -100,7 +100,8 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             Quorum,
             OpenHeartbeatChannel(mailbox),
             mailbox,
-            RegistrationSetup.OfBroker(_node, _directories, endpoints, previousEpoch),
+            RegistrationSetup.OfBroker(
+                configuration, _directories, endpoints, _node.Incarnation, previousEpoch, _node.HasOffsetsTakeover),
             configuration.Quorum,
             _directories,
             Replicas.Unwritable,

@@ -77,8 +77,8 @@ internal sealed record NodeServices(
     /// <summary>See <see cref="BrokerNode.ReportsUnwritable"/>.</summary>
     public bool ReportsUnwritable { get; init; } = true;
 
-    /// <summary>See <see cref="BrokerNode.AnnouncesOffsetsTakeover"/>.</summary>
-    public bool AnnouncesOffsetsTakeover { get; init; } = true;
+    /// <summary>See <see cref="BrokerNode.HasOffsetsTakeover"/>.</summary>
+    public bool HasOffsetsTakeover { get; init; } = true;
 
     /// <summary>How connections to a kind of listener of other nodes are secured.</summary>
     public PeerSecurity SecurityOf(PeerListener listener)

@@ -12,19 +12,21 @@ namespace Barnabas.Broker;
 internal static class RegistrationSetup
 {
     /// <param name="open">The open listeners with their actual ports.</param>
+    /// <param name="incarnation">A new one for each start.</param>
     /// <param name="previousEpoch">See <see cref="PreviousBroker"/>.</param>
     public static BrokerRegistrationRequest OfBroker(
-        NodeServices node,
+        NodeConfiguration configuration,
         LogDirectories directories,
         IReadOnlyList<(string Name, IPEndPoint Local)> open,
-        long previousEpoch)
+        Uuid incarnation,
+        long previousEpoch,
+        bool hasOffsetsTakeover)
     {
-        NodeConfiguration configuration = node.Configuration;
         BrokerRegistrationRequest request = new()
         {
             BrokerId = configuration.NodeId,
             ClusterId = directories.ClusterId,
-            IncarnationId = node.Incarnation,
+            IncarnationId = incarnation,
             Rack = configuration.Rack,
             PreviousBrokerEpoch = previousEpoch,
         };
@@ -54,7 +56,7 @@ internal static class RegistrationSetup
             Name = UncleanRecovery.FeatureName,
             MaxSupportedVersion = UncleanRecovery.FeatureLevelMax,
         });
-        if (node.AnnouncesOffsetsTakeover)
+        if (hasOffsetsTakeover)
         {
             request.Features.Add(new BrokerRegistrationRequest.Feature { Name = OffsetsTakeover.FeatureName });
         }

@@ -79,7 +79,7 @@ public sealed class DeletedOffsetsTests
     public void A_coordinator_beside_Kafka_keeps_both_its_sessions_while_its_reactors_are_blocked()
     {
         _rig.Stop(2);
-        Cluster[2].AnnouncesOffsetsTakeover = false;
+        Cluster[2].HasOffsetsTakeover = false;
         _rig.Start(2);
         _rig.Pause();
         CreateOffsetsTopic(minInSync: 1, 1, 2);

@@ -110,8 +110,8 @@ internal sealed class SimulatedBroker
     /// <summary>See <see cref="BrokerNode.ReportsUnwritable"/>; for the next start.</summary>
     public bool ReportsUnwritable { get; set; } = true;
 
-    /// <summary>See <see cref="BrokerNode.AnnouncesOffsetsTakeover"/>; for the next start.</summary>
-    public bool AnnouncesOffsetsTakeover { get; set; } = true;
+    /// <summary>See <see cref="BrokerNode.HasOffsetsTakeover"/>; for the next start.</summary>
+    public bool HasOffsetsTakeover { get; set; } = true;
 
     /// <summary>The log messages of this process.</summary>
     public List<string> Events { get; } = [];
@@ -165,7 +165,7 @@ internal sealed class SimulatedBroker
             // A third of the processes append nearly all replicated records on other threads.
             PeerBufferBytes = (Id + Starts) % 3 == 0 ? 128 : null,
             ReportsUnwritable = ReportsUnwritable,
-            AnnouncesOffsetsTakeover = AnnouncesOffsetsTakeover,
+            HasOffsetsTakeover = HasOffsetsTakeover,
             OpenObjectStore = _ => Bucket!,
         };
         _broker.Open(() => IsReady = true, reason => Failure = reason);

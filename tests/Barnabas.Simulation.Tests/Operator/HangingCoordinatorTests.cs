@@ -95,7 +95,7 @@ public sealed class HangingCoordinatorTests
         _world.RunFor(TimeSpan.FromSeconds(30));
 
         Assert.True(_other.Close(TimeSpan.FromSeconds(60)));
-        _other.AnnouncesOffsetsTakeover = true;
+        _other.HasOffsetsTakeover = true;
         _other.Start();
 
         Await(() => _other.IsReady && State.Leader.Value == _other.Id);
@@ -154,7 +154,7 @@ public sealed class HangingCoordinatorTests
         SimulatedBroker[] others = [.. _cluster.Brokers.Where(node => node != Controller)];
         (_coordinator, _other) = (isController ? Controller! : others[0], others[1]);
         Assert.True(_other.Close(TimeSpan.FromSeconds(60)));
-        _other.AnnouncesOffsetsTakeover = !isMixed;
+        _other.HasOffsetsTakeover = !isMixed;
         _other.Start();
         Await(_cluster.IsWhole);
         Assert.Equal(isController, Controller == _coordinator);
