@@ -171,9 +171,19 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         _drivers.Submit(new SyncGroupCall(PartitionFor(request.GroupId), request, context, replyTo));
 
     /// <summary>Heartbeat and OffsetCommit; <paramref name="exchange"/> contains the request.</summary>
-    public void Submit(GroupExchange exchange, IReplyTo<ErrorCode> replyTo) =>
-        _drivers.SubmitShort(exchange.Begin(
-            GroupPartition.Of(exchange.Claim.GroupId, _options.OffsetsTopicPartitions), _topics, replyTo));
+    public void Submit(GroupExchange exchange, IReplyTo<ErrorCode> replyTo)
+    {
+        CoordinatorCall<GroupShard> call = exchange.Begin(
+            GroupPartition.Of(exchange.Claim.GroupId, _options.OffsetsTopicPartitions), _topics, replyTo);
+        if (_options.SparesCallers())
+        {
+            _drivers.Submit(call);
+        }
+        else
+        {
+            _drivers.SubmitShort(call);
+        }
+    }
 
     /// <summary>ConsumerGroupHeartbeat, versions 0 and 1.</summary>
     public void ConsumerGroupHeartbeat(

@@ -142,4 +142,7 @@ public sealed record GroupCoordinatorOptions
     /// For records that other brokers have written, or an earlier <c>offsets.topic.compression.codec</c>.
     /// </summary>
     public CompressionCodecs Codecs { get; init; } = new();
+
+    /// <summary>True while no commit may run on its caller's thread, which a hanging disk would block.</summary>
+    public Func<bool> SparesCallers { get; init; } = static () => false;
 }

@@ -147,6 +147,25 @@ public sealed class FollowerDeletionTests
         Assert.Equal([-1, -1, 8], Offsets(_world));
     }
 
+    [Fact]
+    public void A_large_commit_stays_within_the_limit_by_compression()
+    {
+        OffsetTerms terms = new(TestTopics.Orders, null);
+        CoordinatorResult commit = CoordinatorResult.Write(
+            [
+                .. Enumerable.Range(0, 100).Select(number =>
+                    GroupRecords.Offset("g", "t", number, new(-1, number, -1, "", 1, terms), false)),
+            ],
+            completion: null);
+        CoordinatorBatchWriter writer = new(new CompressionCodecs(new GzipCodec()));
+        int next = 0;
+
+        Memory<byte> batch = writer.Write(commit, ref next, 5000, timestamp: 1);
+
+        Assert.Equal(100, next);
+        Assert.InRange(batch.Length, 100, 5000);
+    }
+
     [Theory]
     [InlineData(1, -1)]
     [InlineData(6, 7)]

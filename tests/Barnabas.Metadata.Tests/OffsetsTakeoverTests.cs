@@ -16,7 +16,7 @@ public sealed class OffsetsTakeoverTests
     [InlineData(1, 1)]
     [InlineData(2, 1)]
     [InlineData(3, 2)]
-    public void The_coordinator_stays_if_an_in_sync_replica_would_miss_a_deletion(int lacking, int coordinator)
+    public void The_coordinator_stays_if_a_replica_would_miss_a_deletion(int lacking, int coordinator)
     {
         ControllerOptions options = new() { ClusterId = ControllerContext.ClusterId, NodeId = new BrokerId(3) };
         TreeObserver observer = new(options, new PlainConfigs(), new SimulatedRandom(1), default);

@@ -25,20 +25,34 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private volatile DiskWatch[] _watches = [];
     private volatile StallWatch? _stalls;
     private volatile bool _isMetadataLogFull;
-    private volatile bool _yieldsToHang;
+    private volatile HangState _hang;
     private volatile bool _isStopped;
     private ActionTimer? _waitCheck;
 
     /// <summary>Raised on the mailbox of the watches, which never blocks on a disk.</summary>
     public event Action? Changed;
 
-    /// <summary>See <see cref="StallWatch"/>. No directory counts as writable then.</summary>
+    private enum HangState
+    {
+        None,
+
+        /// <summary>The broker keeps its partitions, until the hang and any stall have ended.</summary>
+        Waiting,
+
+        /// <summary>The broker gives way, until the hang has ended.</summary>
+        Yielding,
+    }
+
+    /// <summary>See <see cref="StallWatch"/>. No directory can be written then.</summary>
     public bool IsStalled => _stalls is { IsStalled: true };
+
+    /// <summary>True during a stall for which the broker gives up its partitions.</summary>
+    public bool YieldsToStall => IsStalled && (_hang != HangState.Waiting || _isMetadataLogFull);
 
     /// <summary>See <see cref="OffsetsTakeover.MustStay"/>. Set before the start; called on any thread.</summary>
     public Func<bool> MustStay { get; set; } = static () => false;
 
-    public bool IsEmpty => !IsStalled && !Impaired.Any();
+    public bool IsEmpty => !YieldsToStall && !Impaired.Any();
 
     /// <summary>Also true during a hang that the broker waits out.</summary>
     public bool HasProblems => IsStalled || Faulty.Any();
@@ -56,10 +70,10 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
         _watches.Where(static watch => watch is { Fault: not DiskFault.None, Directory.OfflineReason: null });
 
     /// <summary>Those whose replicas give way.</summary>
-    private IEnumerable<DiskWatch> Impaired => Faulty.Where(watch => _yieldsToHang || watch.Fault != DiskFault.Hangs);
+    private IEnumerable<DiskWatch> Impaired => Faulty.Where(watch => !IsWaitedOut(watch.Fault));
 
     /// <summary>Why a directory cannot be written, which may be the fault of another; null if it can.</summary>
-    public (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory) => CauseOf(directory, Faulty);
+    public (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory) => CauseOf(directory, Faulty, IsStalled);
 
     /// <summary>A replica without a log counts if no directory could take it.</summary>
     public bool Contains(Partition partition) => !IsEmpty
@@ -73,7 +87,7 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     {
         StallWatch stalls = new(source, seams.Network.Reactors, mailbox)
         {
-            IsPossible = () => _isMetadataLogFull || Impaired.Any(static watch => watch.Fault == DiskFault.Hangs),
+            IsPossible = () => _isMetadataLogFull || Faulty.Any(static watch => watch.Fault == DiskFault.Hangs),
             Changed = OnStall,
         };
         _stalls = stalls;
@@ -102,11 +116,11 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
         _stalls?.Stop();
     }
 
-    private bool Contains(LogDirectory directory) => CauseOf(directory, Impaired) is not null;
+    private bool Contains(LogDirectory directory) => CauseOf(directory, Impaired, YieldsToStall) is not null;
 
-    private (string Problem, DiskFault Fault)? CauseOf(LogDirectory directory, IEnumerable<DiskWatch> watches)
+    private (string Problem, DiskFault Fault)? CauseOf(
+        LogDirectory directory, IEnumerable<DiskWatch> watches, bool isStalled)
     {
-        bool isStalled = IsStalled;
         foreach (DiskWatch watch in watches.OrderBy(watch => watch.Directory != directory))
         {
             DiskFault fault = watch.Fault;
@@ -125,21 +139,22 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private string? Describe(DiskWatch watch, DiskFault fault) =>
         IsWaitedOut(fault) ? $"{watch.Describe(fault)}. {Waits}" : watch.Describe(fault);
 
-    private bool IsWaitedOut(DiskFault fault) => fault == DiskFault.Hangs && !_yieldsToHang;
+    private bool IsWaitedOut(DiskFault fault) => fault == DiskFault.Hangs && _hang != HangState.Yielding;
 
-    /// <summary>Once the broker gives way to a hang, it does so until that ends.</summary>
-    /// <param name="watch">Null if only <see cref="MustStay"/> may have changed.</param>
+    /// <param name="watch">Null if only <see cref="MustStay"/> or the stall may have changed.</param>
     private void OnChanged(IMailbox mailbox, DiskWatch? watch)
     {
         DiskWatch? hanging = Faulty.FirstOrDefault(static faulty => faulty.Fault == DiskFault.Hangs);
-        bool yielded = _yieldsToHang;
-        _yieldsToHang = hanging is not null && (yielded || !MustStay());
-        if (hanging is not null && !_yieldsToHang && !_isStopped)
+        HangState before = _hang;
+        _hang = hanging is null ? (before == HangState.Waiting && IsStalled ? HangState.Waiting : HangState.None)
+            : before != HangState.Yielding && MustStay() ? HangState.Waiting
+            : HangState.Yielding;
+        if (_hang == HangState.Waiting && !_isStopped)
         {
             mailbox.Arm(_waitCheck!, WaitCheckInterval);
         }
 
-        if ((watch ?? (_yieldsToHang && !yielded ? hanging : null)) is { } changed)
+        if ((watch ?? (_hang != before ? hanging : null)) is { } changed)
         {
             _stalls!.Check();
             Changed?.Invoke();

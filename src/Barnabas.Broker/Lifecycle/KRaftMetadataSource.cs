@@ -18,6 +18,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
     private readonly LogDirectories _directories;
     private readonly Action<string> _fail;
     private readonly SilenceDetector? _silence;
+    private volatile Staying? _staying;
 
     /// <param name="fail">Called with the reason if the broker cannot register.</param>
     public KRaftMetadataSource(NodeServices node, NodeStorage storage, Action<string> fail)
@@ -38,6 +39,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             ReachChanged = OnReachChanged,
             LeaderChanged = OnLeaderChanged,
             Refused = node.Refused,
+            FetchesOnSpareReactor = MustStay,
             CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
         };
         Controller = new ControllerChannel(
@@ -128,7 +130,15 @@ internal sealed class KRaftMetadataSource : IMetadataSource
         Quorum.Stop(whenStopped);
     }
 
-    private bool MustStay() => OffsetsTakeover.MustStay(Image, _node.Self);
+    /// <summary>From any thread, and for every commit.</summary>
+    private bool MustStay()
+    {
+        MetadataImage image = Image;
+        Staying? last = _staying;
+        return (ReferenceEquals(last?.Image, image)
+            ? last
+            : _staying = new(image, OffsetsTakeover.MustStay(image, _node.Self))).MustStay;
+    }
 
     private ControllerChannel OpenHeartbeatChannel(IMailbox home)
     {
@@ -169,4 +179,6 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             _node.Events.MetadataLogHasRoom();
         }
     }
+
+    private sealed record Staying(MetadataImage Image, bool MustStay);
 }

@@ -108,6 +108,9 @@ internal sealed class MetadataQuorum : IControllerChannel
 
     public QuorumCounters Counters { get; } = new();
 
+    /// <summary>True while this node has to follow the metadata although a disk blocks the reactors.</summary>
+    public Func<bool> FetchesOnSpareReactor { get; init; } = static () => false;
+
     /// <summary>None also while this node is still the leader of the epoch but has resigned.</summary>
     public BrokerId Leader => Volatile.Read(ref _member)?.Replica.Core is { Role: not QuorumRole.Resigned } core
         ? core.Leader
@@ -372,8 +375,10 @@ internal sealed class MetadataQuorum : IControllerChannel
     {
         var self = new ReplicaKey(_options.Controller.NodeId, _directory.Id);
         var disks = new VoterDisks(self.Id, _seams, _directory, _fullDisk);
-        var peers =
-            new QuorumPeers(_options, self, _network, _addresses, disks, _mailbox, OnResponse, Counters.Traffic);
+        var peers = new QuorumPeers(_options, self, _network, _addresses, disks, _mailbox, OnResponse, Counters.Traffic)
+        {
+            FetchesOnSpareReactor = FetchesOnSpareReactor,
+        };
         var replica = new QuorumReplica(_options, _seams, self, loaded, peers, _fullDisk, Counters);
         var voters = new VoterAdministration(replica, self, _options, peers);
         return new QuorumMember

@@ -50,7 +50,7 @@ internal sealed class KRaftRegistration : IBrokerRegistration
             // A leader that has not applied the latest metadata may have been replaced without knowing it.
             Confirmed = until => quorum.WhenApplied(() => listener.OnConfirmed(until)),
             Unwritable = () => unwritable.Ids,
-            IsStalled = () => unwritable.IsStalled,
+            IsStalled = () => unwritable.YieldsToStall,
             ServesReads = () =>
                 topics.Partitions().Any(static partition => partition.CheckServing(LeaderEpoch.None) == ErrorCode.None),
             ReportsUnwritable = reportsUnwritable,

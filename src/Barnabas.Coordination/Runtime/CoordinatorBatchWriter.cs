@@ -19,15 +19,27 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
     /// </summary>
     public Memory<byte> Write(in CoordinatorResult result, ref int next, int limit, long timestamp)
     {
-        int first = next;
-        int end = result.Records.Count;
-        Memory<byte> batch = Write(BuilderFor(limit), result, ref next, end, timestamp, hasHints: true);
-        if (!batch.IsEmpty || Write(_builder, result, ref next, end, timestamp, hasHints: false).IsEmpty)
+        (int first, int end) = (next, result.Records.Count);
+        RecordBatchTemplate template = result.Transaction is { } transaction
+            ? new RecordBatchTemplate { Producer = transaction.Producer, IsTransactional = true }
+            : new RecordBatchTemplate();
+        BuilderFor(limit).Reset(template);
+        if (TryAppend(_builder, result, ref next, end, timestamp, hasHints: true))
         {
-            return batch;
+            return _builder.Build();
         }
 
-        return Write(new RecordBatchBuilder(codecs, Array.MaxLength), result, ref first, next, timestamp, true);
+        _builder.Reset(template);
+        if (!TryAppend(_builder, result, ref next, end, timestamp, hasHints: false))
+        {
+            return Memory<byte>.Empty;
+        }
+
+        // Compressed, because the batch must also fit into a segment.
+        RecordBatchBuilder large = new(codecs, Array.MaxLength);
+        large.Reset(template with { Compression = codecs.Find(CompressionType.Gzip)?.Type ?? CompressionType.None });
+        TryAppend(large, result, ref first, next, timestamp, hasHints: true);
+        return large.Build();
     }
 
     /// <summary>Writes a transaction marker; empty if it does not fit.</summary>
@@ -35,12 +47,9 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         EndTransactionBatch.Write(
             BuilderFor(limit), ended.Producer, ended.Marker!.Value, ended.CoordinatorEpoch, timestamp);
 
-    private Memory<byte> Write(
+    private bool TryAppend(
         RecordBatchBuilder builder, in CoordinatorResult result, ref int next, int end, long timestamp, bool hasHints)
     {
-        builder.Reset(result.Transaction is { } transaction
-            ? new RecordBatchTemplate { Producer = transaction.Producer, IsTransactional = true }
-            : new RecordBatchTemplate());
         int first = next;
         while (next < end && TryAppend(builder, result.Records[next], timestamp, hasHints))
         {
@@ -50,10 +59,10 @@ internal sealed class CoordinatorBatchWriter(CompressionCodecs codecs)
         if (next == first || (result.IsAtomic && next < end))
         {
             next = first;
-            return Memory<byte>.Empty;
+            return false;
         }
 
-        return builder.Build();
+        return true;
     }
 
     private RecordBatchBuilder BuilderFor(int limit)

@@ -88,6 +88,38 @@ public sealed class HangingCoordinatorTests
     [Theory]
     [InlineData("kraft")]
     [InlineData("zookeeper")]
+    public void It_takes_no_records_while_it_cannot_follow_the_metadata(string mode)
+    {
+        Start(mode, isController: false, isMixed: true);
+        _client.CreateTopic(Admin, "single", [_coordinator.Id]);
+        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+
+        Hang("metadata", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(ErrorCode.KafkaStorageError, _client.Produce(_coordinator, "single").Error);
+        Hang("metadata", TimeSpan.Zero);
+        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+    }
+
+    /// <summary>Otherwise it would answer the requests that have waited from its old metadata.</summary>
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("combined")]
+    public void It_follows_the_quorum_while_its_reactors_are_blocked(string mode)
+    {
+        Start(mode, isController: false, isMixed: true);
+        Hang("reactor", Forever);
+
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.False(_coordinator.Image.Topics.TryGet(Topic, out _));
+    }
+
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
     public void It_gives_way_once_Kafka_is_gone(string mode)
     {
         Start(mode, isController: false, isMixed: true);
@@ -209,7 +241,9 @@ public sealed class HangingCoordinatorTests
         {
             Groups = [new() { GroupId = "g", Topics = [new() { Name = Topic, PartitionIndexes = [0] }] }],
         };
-        return _client.Ask<OffsetFetchResponse>(node, request, 8).Groups[0].Topics[0].Partitions[0].CommittedOffset;
+        var group = _client.Ask<OffsetFetchResponse>(node, request, 8).Groups[0];
+        Assert.True(group.ErrorCode == 0, $"{(ErrorCode)group.ErrorCode}\n{string.Join('\n', node.Events)}");
+        return group.Topics[0].Partitions[0].CommittedOffset;
     }
 
     private void Await(Func<bool> condition) =>

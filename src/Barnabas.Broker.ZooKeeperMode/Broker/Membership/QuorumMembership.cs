@@ -54,7 +54,7 @@ internal sealed class QuorumMembership
             Refused = error => mailbox.Post(new ActionItem(() => OnRefused(error))),
             // The quorum does not know in which directory a replica is.
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
-            IsStalled = () => unwritable.IsStalled,
+            IsStalled = () => unwritable.YieldsToStall,
             AddSeen = seen.AddTo,
         };
         unwritable.Changed += _lease.ReportNow;

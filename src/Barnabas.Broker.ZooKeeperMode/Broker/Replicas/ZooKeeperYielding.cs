@@ -112,7 +112,7 @@ internal sealed class ZooKeeperYielding(
     /// <summary>On the mailbox of the watches: the metadata mailbox may be blocked.</summary>
     private void OnChanged()
     {
-        bool isStalled = unwritable.IsStalled;
+        bool isStalled = unwritable.YieldsToStall;
         if (isStalled && !_wasStalled)
         {
             // The broker registers in the next session as soon as it runs again.

@@ -26,6 +26,7 @@ internal sealed class ClusterBrokers
     private readonly Dictionary<BrokerId, long> _lastEpochs = [];
     private SortedDictionary<BrokerId, BrokerRegistration> _alive = [];
     private volatile ImmutableDictionary<BrokerId, Registered> _registered = [];
+    private volatile Staying? _staying;
     private volatile Latest _latest = new(ControlOrigin.None);
 
     public ClusterBrokers(
@@ -88,10 +89,12 @@ internal sealed class ClusterBrokers
 
     /// <summary>
     /// See <see cref="OffsetsTakeover.MustStay"/>. A broker in KRaft mode has no znode, so it counts as one without the
-    /// feature. From any thread.
+    /// feature. From any thread, and for every commit.
     /// </summary>
     public bool MustStay() =>
-        OffsetsTakeover.MustStay(_images.Image, _self, id => _registered.GetValueOrDefault(id).HasOffsetsTakeover);
+        (_staying is { } last && ReferenceEquals(last.Image, _images.Image) && last.Registrations == _registered
+            ? last
+            : _staying = Decide(_images.Image, _registered)).MustStay;
 
     /// <summary>Reads the registrations, now and whenever they change in this session.</summary>
     public void Watch() => _session.Current?.GetChildren(ZnodePaths.BrokerIds, OnChildren, _watch);
@@ -131,6 +134,11 @@ internal sealed class ClusterBrokers
             delta.Replay(broker.ToRecord(_images.Version).Message, offset: -1);
         }
     }
+
+    private Staying Decide(MetadataImage image, ImmutableDictionary<BrokerId, Registered> registrations) => new(
+        image,
+        registrations,
+        OffsetsTakeover.MustStay(image, _self, id => registrations.GetValueOrDefault(id).HasOffsetsTakeover));
 
     private IEnumerable<BrokerRegistration> Changes(MetadataImage image)
     {
@@ -222,6 +230,9 @@ internal sealed class ClusterBrokers
     }
 
     private readonly record struct Registered(long Epoch, bool IsBarnabas, bool HasOffsetsTakeover);
+
+    private sealed record Staying(
+        MetadataImage Image, ImmutableDictionary<BrokerId, Registered> Registrations, bool MustStay);
 
     private sealed record Latest(ControlOrigin Origin);
 }

@@ -23,8 +23,11 @@ internal sealed class QuorumPeers(
     /// <summary>How long a leader may delay the response to a fetch if there are no new records.</summary>
     private static readonly TimeSpan FetchWait = TimeSpan.FromMilliseconds(500);
 
-    private readonly Dictionary<(BrokerId Node, bool TakesAnyNode), PeerChannel> _channels = [];
+    private readonly Dictionary<(BrokerId Node, bool TakesAnyNode, bool IsSpare), PeerChannel> _channels = [];
     private bool _isVoter;
+
+    /// <inheritdoc cref="MetadataQuorum.FetchesOnSpareReactor"/>
+    public Func<bool> FetchesOnSpareReactor { get; init; } = static () => false;
 
     public void Update(VoterSet voters)
     {
@@ -141,7 +144,9 @@ internal sealed class QuorumPeers(
     private void Call<TResponse>(QuorumRequest request, IApiMessage message, Func<TResponse, QuorumResponse> read)
         where TResponse : class, IMessage<TResponse>, new()
     {
-        PeerChannel channel = ChannelTo(request.To, IsBrokersSearch(request));
+        // Not the votes: a node with blocked reactors could not serve as the leader.
+        bool isSpare = request is QuorumRequest.Fetch or QuorumRequest.FetchSnapshot && FetchesOnSpareReactor();
+        PeerChannel channel = ChannelTo(request.To, IsBrokersSearch(request), isSpare);
         channel.Send(new PeerCall<TResponse>(message, options.RequestTimeout, mailbox, result => turn((member, now) =>
         {
             if (result.HasResponse)
@@ -196,18 +201,17 @@ internal sealed class QuorumPeers(
         && options.StaticVoters is { } voters
         && voters.Find(self.Id) is null;
 
-    private PeerChannel ChannelTo(BrokerId node, bool takesAnyNode)
+    private PeerChannel ChannelTo(BrokerId node, bool takesAnyNode, bool isSpare = false)
     {
-        if (!_channels.TryGetValue((node, takesAnyNode), out PeerChannel? channel))
+        if (!_channels.TryGetValue((node, takesAnyNode, isSpare), out PeerChannel? channel))
         {
             BrokerId expected = takesAnyNode ? BrokerId.None : node;
-            channel = network.Open(
-                "quorum",
-                () => addresses.Find(node) is { } endpoint
-                    ? new PeerAddress(expected, endpoint.Host, endpoint.Port, PeerListener.Controller)
-                    : null);
+            PeerAddress? Address() => addresses.Find(node) is { } endpoint
+                ? new PeerAddress(expected, endpoint.Host, endpoint.Port, PeerListener.Controller)
+                : null;
+            channel = isSpare ? network.OpenOnSpare("quorum", Address) : network.Open("quorum", Address);
             channel.Traffic = traffic;
-            _channels.Add((node, takesAnyNode), channel);
+            _channels.Add((node, takesAnyNode, isSpare), channel);
         }
 
         return channel;

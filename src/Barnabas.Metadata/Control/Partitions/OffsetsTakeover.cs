@@ -24,11 +24,8 @@ public static class OffsetsTakeover
     /// <summary>True if the broker leads such a partition with a running replica that lacks the feature.</summary>
     /// <param name="hasFeature">Null if the registrations in the image list it.</param>
     public static bool MustStay(MetadataImage image, BrokerId broker, Func<BrokerId, bool>? hasFeature = null) =>
-        Partitions(image).Any(partition => partition.Leader == broker && partition.Replicas.Any(replica =>
-            replica != broker
-            && image.TryGetBroker(replica, out BrokerRegistration? registration)
-            && !registration.Fenced
-            && !(hasFeature?.Invoke(replica) ?? registration.Features.ContainsKey(FeatureName))));
+        Partitions(image).Any(partition =>
+            partition.Leader == broker && LacksFeature(image, partition.Replicas.Remove(broker), hasFeature));
 
     /// <summary>True if the broker leads this partition, and is to keep it while it is silent.</summary>
     internal static bool MustWait(MetadataImage image, BrokerId broker, TopicIdPartition id) =>
@@ -36,9 +33,14 @@ public static class OffsetsTakeover
         && topic.Id == id.TopicId
         && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
         && partition.Leader == broker
-        && partition.Isr.Any(replica =>
-            image.TryGetBroker(replica, out BrokerRegistration? registration)
-            && !registration.Features.ContainsKey(FeatureName));
+        && LacksFeature(image, partition.Replicas, hasFeature: null);
+
+    /// <summary>Also those out of sync, since one can take over with the change that lets it join.</summary>
+    private static bool LacksFeature(
+        MetadataImage image, IEnumerable<BrokerId> replicas, Func<BrokerId, bool>? hasFeature) =>
+        replicas.Any(replica => image.TryGetBroker(replica, out BrokerRegistration? registration)
+            && !registration.Fenced
+            && !(hasFeature?.Invoke(replica) ?? registration.Features.ContainsKey(FeatureName)));
 
     private static IEnumerable<PartitionImage> Partitions(MetadataImage image)
     {
