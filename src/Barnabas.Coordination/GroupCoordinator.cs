@@ -175,8 +175,9 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     {
         CoordinatorCall<GroupShard> call = exchange.Begin(
             GroupPartition.Of(exchange.Claim.GroupId, _options.OffsetsTopicPartitions), _topics, replyTo);
-        if (_options.SparesCallers())
+        if (_options.MustStay())
         {
+            // A hanging disk would block the caller's thread, and with it the news of deleted topics.
             _drivers.Submit(call);
         }
         else

@@ -143,6 +143,6 @@ public sealed record GroupCoordinatorOptions
     /// </summary>
     public CompressionCodecs Codecs { get; init; } = new();
 
-    /// <summary>True while no commit may run on its caller's thread, which a hanging disk would block.</summary>
-    public Func<bool> SparesCallers { get; init; } = static () => false;
+    /// <summary>True while a successor would serve the offsets of a deleted topic that are left in the log.</summary>
+    public Func<bool> MustStay { get; init; } = static () => false;
 }

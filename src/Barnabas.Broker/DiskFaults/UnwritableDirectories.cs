@@ -17,8 +17,9 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private const string Stalled = "This broker cannot follow the metadata because of its disk. It takes no records "
         + "and sends clients to other brokers";
 
-    private const string Waits = "This broker keeps its partitions, since it coordinates groups whose next coordinator "
-        + "may be Apache Kafka or an earlier release. Stop it if the disk does not recover";
+    private const string Waits = "This broker waits for the disk, since it coordinates groups whose next coordinator "
+        + "may be Apache Kafka or an earlier release. If the disk does not recover, stop the broker, and check for "
+        + "offsets of topics that were deleted meanwhile";
 
     private static readonly TimeSpan WaitCheckInterval = TimeSpan.FromSeconds(1);
 

@@ -39,8 +39,7 @@ internal static class GroupSetup
                 ParallelLoads = loaders,
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
-                // A broker that waits for its disk must go on learning of deleted topics.
-                SparesCallers = () => replicas.Unwritable.MustStay(),
+                MustStay = () => replicas.Unwritable.MustStay(),
                 StartedAtMs = node.StartedAtMs,
                 LogEndsAtStart = replicas.Topics.Partitions()
                     .Where(static own => own.IsOnline && own.Id.Topic == InternalTopics.ConsumerOffsets)

@@ -164,8 +164,9 @@ internal sealed class GroupShard : ICoordinatorShard
         List<CoordinatorRecord> records = Expiry.DropTopics(topics);
         Kinds.SharesIfUsed?.Changes.DropTopics(topics, records);
         // Without ids only the tombstones keep the offsets from a new topic after a restart. So, as in Kafka 3.9, they
-        // are appended although they cannot be committed yet. In ZooKeeper mode the next reader may ignore ids.
-        return CoordinatorResult.Write(records) with { IgnoresMinInSync = lacksIds || !_options.StoresTopicIds };
+        // are appended although they cannot be committed yet. The next reader may also ignore ids.
+        bool isUrgent = lacksIds || !_options.StoresTopicIds || _options.MustStay();
+        return CoordinatorResult.Write(records) with { IgnoresMinInSync = isUrgent };
     }
 
     public void OnReplayed()

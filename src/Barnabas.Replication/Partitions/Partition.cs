@@ -171,7 +171,7 @@ public sealed partial class Partition
         Span<byte> records, LeaderEpoch epoch, AppendOrigin origin, long nowMs, in TransactionClaim claim = default) =>
         Append(records, epoch, origin, needsMinInSync: true, nowMs, claim, budget: null, inspector: null, caller: null);
 
-    /// <summary>Like <see cref="AppendInEpoch"/>, also while too few replicas are in sync.</summary>
+    /// <summary>Like <see cref="AppendInEpoch"/>, also with too few in-sync replicas or during a stall.</summary>
     public AppendResult AppendIgnoringMinInSync(
         Span<byte> records, LeaderEpoch epoch, AppendOrigin origin, long nowMs) =>
         Append(records, epoch, origin, needsMinInSync: false, nowMs, default, null, null, null);
@@ -407,7 +407,7 @@ public sealed partial class Partition
     public void Remove(PartitionWaiter waiter) => _replica.Remove(waiter);
 
     /// <returns>Null if nothing that can be seen without the lock prevents an append.</returns>
-    private AppendResult? CheckWritable()
+    private AppendResult? CheckWritable(bool ignoresStall)
     {
         if (!IsOnline || HasFailed)
         {
@@ -422,7 +422,7 @@ public sealed partial class Partition
             return AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null);
         }
 
-        if (_brokers.IsStalled)
+        if (_brokers.IsStalled && !ignoresStall)
         {
             return AppendResult.Refused(
                 ErrorCode.KafkaStorageError, "The broker cannot follow the metadata, because a disk is full or hangs.");
@@ -443,7 +443,7 @@ public sealed partial class Partition
         RecordInspector? inspector,
         IBlockingCaller? caller)
     {
-        if (CheckWritable() is { } refusal)
+        if (CheckWritable(ignoresStall: origin == AppendOrigin.Coordinator && !needsMinInSync) is { } refusal)
         {
             return refusal;
         }

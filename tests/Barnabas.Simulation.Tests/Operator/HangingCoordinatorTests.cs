@@ -59,7 +59,7 @@ public sealed class HangingCoordinatorTests
         Delete();
         _world.RunFor(TimeSpan.FromSeconds(60));
         Assert.Equal((_coordinator.Id, epoch), (State.Leader.Value, State.LeaderEpoch));
-        Assert.Contains(_coordinator.Problems, static problem => problem.Contains("keeps its partitions"));
+        Assert.Contains(_coordinator.Problems, static problem => problem.Contains("waits for the disk"));
         _client.CreateTopic(Admin, "meanwhile", [_other.Id]);
 
         Hang(threads, TimeSpan.Zero);
@@ -100,6 +100,25 @@ public sealed class HangingCoordinatorTests
         Assert.Equal(ErrorCode.KafkaStorageError, _client.Produce(_coordinator, "single").Error);
         Hang("metadata", TimeSpan.Zero);
         Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+    }
+
+    /// <summary>Apache Kafka serves offsets with another topic id to clients that do not send one.</summary>
+    [Fact]
+    public void It_writes_the_removal_although_it_is_stalled()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        long Records() => _coordinator.Gauges.Partitions.Sum(static partition => partition.Log.LogEndOffset.Value);
+        long before = Records();
+        Hang("coordinator", Forever);
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(1));
+        Hang("metadata", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(before, Records());
+
+        _coordinator.Node.BlockAll("coordinator", TimeSpan.Zero);
+
+        Await(() => Records() > before);
     }
 
     /// <summary>Otherwise it would answer the requests that have waited from its old metadata.</summary>

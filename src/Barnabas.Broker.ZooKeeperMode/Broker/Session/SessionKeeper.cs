@@ -102,7 +102,8 @@ internal sealed class SessionKeeper(ZooKeeperClient client, NodeSeams seams, IMa
         {
             events.ClusterImpaired("A network thread is blocked, perhaps by a disk. This broker keeps its ZooKeeper "
                 + "session, since it coordinates groups whose next coordinator may be Apache Kafka or an earlier "
-                + "release. Stop it if it does not recover");
+                + "release. If it does not recover, stop it, and check for offsets of topics that were deleted "
+                + "meanwhile");
             _spare ??= new ZooKeeperClient(client.Options, seams, seams.Network.SpareReactor);
             _spare.Borrow(session);
         }
