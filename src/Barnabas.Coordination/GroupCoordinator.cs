@@ -249,8 +249,10 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
     /// <summary>OffsetFetch, versions 1 to 10.</summary>
     public void FetchOffsets(
         OffsetFetchRequest request, in RequestContext context, IReplyTo<OffsetFetchResponse> replyTo) =>
-        new OffsetFetchCall(
-            _drivers, _log, _options.OffsetsTopicPartitions, request, context, _topics, replyTo).Submit();
+        new OffsetFetchCall(_drivers, _log, _options.OffsetsTopicPartitions, request, context, _topics, replyTo)
+        {
+            MayMissDeletions = _options.MayMissDeletions,
+        }.Submit();
 
     /// <summary>The offsets for which an OffsetFetch with RequireStable waits. Calls back on the mailbox.</summary>
     public void FindPendingOffsets(string groupId, Action<IReadOnlyList<PendingOffset>> done) =>

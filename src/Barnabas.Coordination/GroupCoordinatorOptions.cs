@@ -145,4 +145,7 @@ public sealed record GroupCoordinatorOptions
 
     /// <summary>True while a successor would serve the offsets of a deleted topic that are left in the log.</summary>
     public Func<bool> MustStay { get; init; } = static () => false;
+
+    /// <summary>True while the node cannot follow the metadata. No offsets are returned then.</summary>
+    public Func<bool> MayMissDeletions { get; init; } = static () => false;
 }

@@ -8,7 +8,9 @@ namespace Barnabas.Broker;
 /// topics may then be outdated (I-55). A missing controller is no stall. The state belongs to
 /// <paramref name="mailbox"/>.
 /// </summary>
-internal sealed class StallWatch(IMetadataSource source, IReadOnlyList<IReactor> reactors, IMailbox mailbox) : TimerItem
+/// <param name="source">Null to watch only the reactors.</param>
+internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor> reactors, IMailbox mailbox)
+    : TimerItem
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -65,6 +67,10 @@ internal sealed class StallWatch(IMetadataSource source, IReadOnlyList<IReactor>
         if (reactor < reactors.Count)
         {
             reactors[reactor].Post(new ActionItem(() => Visit(reactor + 1, sentAt)));
+        }
+        else if (source is null)
+        {
+            mailbox.Post(new ActionItem(() => OnProbed(follows: true, sentAt)));
         }
         else
         {

@@ -25,10 +25,12 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
 
     private volatile DiskWatch[] _watches = [];
     private volatile StallWatch? _stalls;
+    private volatile StallWatch? _blockedReactors;
     private volatile bool _isMetadataLogFull;
     private volatile HangState _hang;
     private volatile bool _isStopped;
     private ActionTimer? _waitCheck;
+    private bool _wasStalled;
 
     /// <summary>Raised on the mailbox of the watches, which never blocks on a disk.</summary>
     public event Action? Changed;
@@ -44,11 +46,17 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
         Yielding,
     }
 
-    /// <summary>See <see cref="StallWatch"/>. No directory can be written then.</summary>
-    public bool IsStalled => _stalls is { IsStalled: true };
+    /// <summary>
+    /// See <see cref="StallWatch"/>. No directory can be written then. A broker that waits for its disk has no
+    /// successor, so it serves as Apache Kafka does, unless old requests pile up behind a blocked reactor.
+    /// </summary>
+    public bool IsStalled => YieldsToStall || (_hang == HangState.Waiting && _blockedReactors is { IsStalled: true });
 
     /// <summary>True during a stall for which the broker gives up its partitions.</summary>
-    public bool YieldsToStall => IsStalled && (_hang != HangState.Waiting || _isMetadataLogFull);
+    public bool YieldsToStall => IsBehind && (_hang != HangState.Waiting || _isMetadataLogFull);
+
+    /// <summary>True while the broker waits for its disk and does not follow the metadata.</summary>
+    public bool IsBehindWhileWaiting => IsBehind && _hang == HangState.Waiting;
 
     /// <summary>See <see cref="OffsetsTakeover.MustStay"/>. Set before the start; called on any thread.</summary>
     public Func<bool> MustStay { get; set; } = static () => false;
@@ -66,6 +74,8 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
         [.. Faulty.Select(watch => Describe(watch, watch.Fault)).Append(IsStalled ? Stalled : null).OfType<string>()];
 
     public IEnumerable<Uuid> Ids => directories.All.Where(Contains).Select(static directory => directory.Id);
+
+    private bool IsBehind => _stalls is { IsStalled: true };
 
     private IEnumerable<DiskWatch> Faulty =>
         _watches.Where(static watch => watch is { Fault: not DiskFault.None, Directory.OfflineReason: null });
@@ -92,6 +102,11 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
             Changed = OnStall,
         };
         _stalls = stalls;
+        _blockedReactors = new StallWatch(source: null, seams.Network.Reactors, mailbox)
+        {
+            IsPossible = () => _hang == HangState.Waiting,
+            Changed = OnStall,
+        };
         _waitCheck = new ActionTimer(() => OnChanged(mailbox, watch: null));
         _watches = [.. directories.All.Union(metadata is null ? [] : [metadata]).Select(directory =>
             new DiskWatch(directory, seams.Scheduler, mailbox, hangTimeout)
@@ -115,6 +130,7 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
         _isStopped = true;
         Array.ForEach(_watches, static watch => watch.Stop());
         _stalls?.Stop();
+        _blockedReactors?.Stop();
     }
 
     private bool Contains(LogDirectory directory) => CauseOf(directory, Impaired, YieldsToStall) is not null;
@@ -147,12 +163,18 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     {
         DiskWatch? hanging = Faulty.FirstOrDefault(static faulty => faulty.Fault == DiskFault.Hangs);
         HangState before = _hang;
-        _hang = hanging is null ? (before == HangState.Waiting && IsStalled ? HangState.Waiting : HangState.None)
+        _hang = hanging is null ? (before == HangState.Waiting && (IsBehind || IsStalled) ? before : HangState.None)
             : before != HangState.Yielding && MustStay() ? HangState.Waiting
             : HangState.Yielding;
         if (_hang == HangState.Waiting && !_isStopped)
         {
             mailbox.Arm(_waitCheck!, WaitCheckInterval);
+            _blockedReactors!.Check();
+        }
+
+        if (IsStalled != _wasStalled)
+        {
+            OnStall();
         }
 
         if ((watch ?? (_hang != before ? hanging : null)) is { } changed)
@@ -166,7 +188,13 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private void OnStall()
     {
         Changed?.Invoke();
-        if (IsStalled)
+        if (IsStalled == _wasStalled)
+        {
+            return;
+        }
+
+        _wasStalled = !_wasStalled;
+        if (_wasStalled)
         {
             events.ClusterImpaired(Stalled);
         }

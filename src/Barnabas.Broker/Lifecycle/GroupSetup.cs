@@ -40,6 +40,7 @@ internal static class GroupSetup
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
                 MustStay = () => replicas.Unwritable.MustStay(),
+                MayMissDeletions = () => replicas.Unwritable.IsBehindWhileWaiting,
                 StartedAtMs = node.StartedAtMs,
                 LogEndsAtStart = replicas.Topics.Partitions()
                     .Where(static own => own.IsOnline && own.Id.Topic == InternalTopics.ConsumerOffsets)

@@ -25,6 +25,9 @@ internal sealed class OffsetFetchCall(
     /// <summary>Finding so many offsets takes about 1 ms.</summary>
     private const int PartitionsPerPart = 1000;
 
+    /// <summary>See <see cref="GroupCoordinatorOptions.MayMissDeletions"/>.</summary>
+    public required Func<bool> MayMissDeletions { get; init; }
+
     private OffsetFetchRequest Request => request;
 
     private short ApiVersion => context.ApiVersion;
@@ -247,6 +250,9 @@ internal sealed class OffsetFetchCall(
 
         public override bool HoldsAt(long committed) =>
             _read is not null && _fetches!.AreSettled(group.GroupId, _read, isAll: all is not null, committed);
+
+        public override ErrorCode Check() =>
+            whole.MayMissDeletions() ? ErrorCode.CoordinatorLoadInProgress : ErrorCode.None;
 
         protected override CoordinatorResult ExecutePart(GroupShard shard, CoordinatorTime now, long committed)
         {

@@ -23,6 +23,7 @@ internal sealed class LeaderState
     private PartitionLeadership _leadership;
     private IsrProposal? _pending;
     private MonotonicTime _now;
+    private MonotonicTime? _stalledAt;
 
     /// <param name="epochStart">The end of the log when this leader epoch began.</param>
     public LeaderState(
@@ -152,7 +153,10 @@ internal sealed class LeaderState
     public IsrProposal? ProposeShrink(Offset leaderEnd, MonotonicTime now)
     {
         _now = now;
-        if (_pending is not null || _leadership.InSyncReplicas.Length <= 1)
+        _stalledAt = _brokers.IsStalled ? now : _stalledAt;
+        // A stalled leader refuses the fetches of its followers, so it is not they who have fallen behind.
+        bool wasStalled = _stalledAt is { } at && now - at <= _brokers.LagMax;
+        if (wasStalled || _pending is not null || _leadership.InSyncReplicas.Length <= 1)
         {
             return null;
         }

@@ -88,18 +88,50 @@ public sealed class HangingCoordinatorTests
     [Theory]
     [InlineData("kraft")]
     [InlineData("zookeeper")]
-    public void It_takes_no_records_while_it_cannot_follow_the_metadata(string mode)
+    public void Without_the_metadata_it_takes_records_but_returns_no_offsets(string mode)
     {
         Start(mode, isController: false, isMixed: true);
-        _client.CreateTopic(Admin, "single", [_coordinator.Id]);
-        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+        _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
+        Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
 
         Hang("metadata", Forever);
         _world.RunFor(TimeSpan.FromSeconds(30));
 
-        Assert.Equal(ErrorCode.KafkaStorageError, _client.Produce(_coordinator, "single").Error);
+        Assert.Equal(ErrorCode.None, _client.Produce(_coordinator, "both").Error);
+        Assert.Equal((short)ErrorCode.CoordinatorLoadInProgress, FetchOffsets(_coordinator).ErrorCode);
         Hang("metadata", TimeSpan.Zero);
-        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(6, Committed(_coordinator));
+    }
+
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
+    public void With_blocked_reactors_it_is_stalled_until_they_run_again(string mode)
+    {
+        Start(mode, isController: false, isMixed: true);
+        Hang("reactor", Forever);
+        Await(() => _coordinator.Problems.Any(static problem => problem.Contains("It takes no records")));
+
+        Hang("reactor", TimeSpan.Zero);
+
+        Await(() => _cluster.IsWhole() && _coordinator.Problems.Count == 0);
+    }
+
+    [Fact]
+    public void It_drops_no_follower_whose_fetches_it_has_refused()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        Hang("reactor", Forever);
+        Await(() => _coordinator.Problems.Any(static problem => problem.Contains("It takes no records")));
+        // The removal of the offsets leaves the follower behind.
+        Delete();
+        _world.RunFor(TimeSpan.FromSeconds(60));
+
+        Hang("reactor", TimeSpan.Zero);
+
+        Assert.False(_world.RunUntil(
+            () => _other.Events.Exists(static line => line.Contains("no longer in sync")), TimeSpan.FromSeconds(60)));
     }
 
     /// <summary>Apache Kafka serves offsets with another topic id to clients that do not send one.</summary>
@@ -112,7 +144,7 @@ public sealed class HangingCoordinatorTests
         Hang("coordinator", Forever);
         Delete();
         _world.RunFor(TimeSpan.FromSeconds(1));
-        Hang("metadata", Forever);
+        Hang("reactor", Forever);
         _world.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(before, Records());
 
@@ -256,13 +288,18 @@ public sealed class HangingCoordinatorTests
 
     private long Committed(SimulatedBroker node)
     {
+        OffsetFetchResponse.OffsetFetchResponseGroup group = FetchOffsets(node);
+        Assert.True(group.ErrorCode == 0, $"{(ErrorCode)group.ErrorCode}\n{string.Join('\n', node.Events)}");
+        return group.Topics[0].Partitions[0].CommittedOffset;
+    }
+
+    private OffsetFetchResponse.OffsetFetchResponseGroup FetchOffsets(SimulatedBroker node)
+    {
         OffsetFetchRequest request = new()
         {
             Groups = [new() { GroupId = "g", Topics = [new() { Name = Topic, PartitionIndexes = [0] }] }],
         };
-        var group = _client.Ask<OffsetFetchResponse>(node, request, 8).Groups[0];
-        Assert.True(group.ErrorCode == 0, $"{(ErrorCode)group.ErrorCode}\n{string.Join('\n', node.Events)}");
-        return group.Topics[0].Partitions[0].CommittedOffset;
+        return _client.Ask<OffsetFetchResponse>(node, request, 8).Groups[0];
     }
 
     private void Await(Func<bool> condition) =>
