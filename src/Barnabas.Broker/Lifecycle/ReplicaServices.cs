@@ -86,6 +86,8 @@ internal sealed class ReplicaServices
         Unwritable = new UnwritableDirectories(Directories, storage.Metadata, node.Events);
         Unwritable.Changed += () => SetStalled(shared.Cluster, Unwritable.IsStalled);
         Brokers.IsYielding = Unwritable.Contains;
+        Brokers.IsDeleted = id => orderedState is null && source.CommittedImage is var committed
+            && committed.Offset > source.Image.Offset && committed.FindPartition(id) is null;
         Yielding = new YieldingReplicas(Unwritable, Topics, fetchers, node.Self, source.Mailbox);
     }
 

@@ -415,7 +415,7 @@ public sealed partial class Partition
             return AppendResult.Refused(ErrorCode.KafkaStorageError, IsOnline ? Log.Failure : OfflineReason);
         }
 
-        if (!Leadership.IsLocal)
+        if (!Leadership.IsLocal || _brokers.IsDeleted(new TopicIdPartition(TopicId, Id.Partition)))
         {
             // Also checked under the lock; but a follower that truncates its log holds that for as long as the device
             // takes.

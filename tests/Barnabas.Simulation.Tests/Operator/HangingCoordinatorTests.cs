@@ -119,6 +119,21 @@ public sealed class HangingCoordinatorTests
     }
 
     [Fact]
+    public void It_takes_no_records_for_a_topic_whose_deletion_it_has_yet_to_apply()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        _client.CreateTopic(Admin, "single", [_coordinator.Id]);
+        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+        Hang("metadata", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(30));
+
+        _client.Ask<DeleteTopicsResponse>(Admin, new DeleteTopicsRequest { TopicNames = ["single"] }, 5);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, _client.Produce(_coordinator, "single").Error);
+    }
+
+    [Fact]
     public void It_drops_no_follower_whose_fetches_it_has_refused()
     {
         Start("kraft", isController: false, isMixed: true);
