@@ -43,6 +43,25 @@ public sealed class ReplicaMoveTests
         Assert.False(world.Disk.DirectoryExists($"{Here}/orders-0"));
     }
 
+    /// <summary>A hanging disk can hold the gate for any time, here as in an append.</summary>
+    [Fact]
+    public void A_new_configuration_does_not_wait_for_the_gate_and_reaches_the_new_log()
+    {
+        World world = new(new SimulatedDisk(1));
+        ReplicaMove move = world.Begin();
+        Thread applier = new(() => world.Partition.Configure(Config with { RetentionMs = -1 }));
+
+        Assert.True(world.Partition.TryReplaceLog(source =>
+        {
+            PartitionLog? next = move.To.Promote(move.Future, source, Now);
+            applier.Start();
+            Assert.True(applier.Join(TimeSpan.FromSeconds(30)));
+            return next;
+        }));
+
+        Assert.Equal(-1, world.Partition.Log.Config.RetentionMs);
+    }
+
     [Fact]
     public void What_a_producer_sent_before_the_move_is_known_after_it()
     {

@@ -247,14 +247,8 @@ public sealed partial class Partition
         NotifyWaiters();
     }
 
-    /// <summary>The topic's configuration has changed.</summary>
-    public void Configure(LogConfig config)
-    {
-        using (_replica.Enter())
-        {
-            Log.Configure(config);
-        }
-    }
+    /// <summary>The topic's configuration has changed. Only from the mailbox that applies metadata.</summary>
+    public void Configure(LogConfig config) => _replica.Configure(config);
 
     /// <summary>The idempotent producers that are remembered, in order of their ids.</summary>
     public List<ActiveProducer> ListProducers()

@@ -15,6 +15,9 @@ internal sealed class Replica(PartitionLog? log)
 {
     private const int AppendWaitMs = 2;
 
+    /// <summary>Orders new configurations and replacements of logs. Shared, since it is rare and brief.</summary>
+    private static readonly Lock Configuring = new();
+
     private PartitionLog? _log = log;
     private PartitionLeadership _leadership = PartitionLeadership.Unknown;
     private WaiterList? _waiters;
@@ -103,6 +106,26 @@ internal sealed class Replica(PartitionLog? log)
         return true;
     }
 
+    /// <summary>Does not wait for the gate, which a hanging disk can hold, unless copying starts or stops.</summary>
+    public void Configure(LogConfig config)
+    {
+        if (config.Tiering?.IsCopyDisabled == Log.Config.Tiering?.IsCopyDisabled)
+        {
+            lock (Configuring)
+            {
+                Log.Configure(config);
+            }
+
+            return;
+        }
+
+        // Retention must not choose segments by the local limits, and then find that they need no copy.
+        using (Enter())
+        {
+            Log.Configure(config);
+        }
+    }
+
     /// <summary>Continues with another log that has the same records.</summary>
     /// <param name="replace">
     /// Called under the gate, so that nothing is appended meanwhile. Returns null to keep the current log.
@@ -116,7 +139,11 @@ internal sealed class Replica(PartitionLog? log)
                 return false;
             }
 
-            Volatile.Write(ref _log, next);
+            lock (Configuring)
+            {
+                next.Configure(Log.Config);
+                Volatile.Write(ref _log, next);
+            }
         }
 
         NotifyWaiters();

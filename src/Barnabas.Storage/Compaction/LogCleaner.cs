@@ -15,6 +15,9 @@ public sealed class LogCleaner
     private readonly LogDirectories _directories;
     private readonly IScheduler _scheduler;
     private readonly Lock _choosing = new();
+
+    /// <summary>A lock of its own, because choosing a log reads the disk.</summary>
+    private readonly Lock _configuring = new();
     private readonly HashSet<PartitionLog> _busy = [];
     private readonly Dictionary<PartitionLog, string> _uncleanable = [];
     private CleanerThread[] _threads = [];
@@ -89,7 +92,7 @@ public sealed class LogCleaner
     /// </summary>
     public void Configure(LogCleanerOptions options)
     {
-        lock (_choosing)
+        lock (_configuring)
         {
             Volatile.Write(ref _options, options);
             int wanted = Math.Max(1, options.Threads);

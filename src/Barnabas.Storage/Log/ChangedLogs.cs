@@ -13,6 +13,7 @@ internal sealed class ChangedLogs
     /// <summary>How often a log got a new configuration.</summary>
     public int Configurations => Volatile.Read(ref _configurations);
 
+    /// <summary>A full fence.</summary>
     public void OnConfigured() => Interlocked.Increment(ref _configurations);
 
     public void Add(PartitionLog log)

@@ -13,6 +13,9 @@ internal sealed class LogState(
     private LogState? _movedTo;
     private long _nothingStoredBelow;
 
+    /// <summary>The log is in <see cref="ChangedLogs"/>. The directory adds it when it has listed it.</summary>
+    private bool _awaitsHousekeeping = true;
+
     /// <summary>The writer's lock, required for changes of <see cref="Contents"/> and <see cref="Marks"/>.</summary>
     public Lock Gate { get; } = new();
 
@@ -86,9 +89,6 @@ internal sealed class LogState(
     /// <summary>The files were changed since the log was opened. Under the gate.</summary>
     public bool HasChanged { get; private set; }
 
-    /// <summary>The log is in <see cref="ChangedLogs"/>. Under the gate.</summary>
-    public bool AwaitsHousekeeping { get; set; }
-
     /// <summary>See <see cref="LogTruncation.Complete"/>. Under the gate.</summary>
     public Action? UnfinishedTruncation { get; set; }
 
@@ -121,15 +121,17 @@ internal sealed class LogState(
         RequestHousekeeping();
     }
 
-    /// <summary>Makes the next round of housekeeping visit this log. Under the gate.</summary>
+    /// <summary>Makes the next round of housekeeping visit this log. Under the gate, or after a full fence.</summary>
     public void RequestHousekeeping()
     {
-        if (!AwaitsHousekeeping)
+        if (!Volatile.Read(ref _awaitsHousekeeping) && !Interlocked.Exchange(ref _awaitsHousekeeping, true))
         {
-            AwaitsHousekeeping = true;
             Host.Changed.Add(owner);
         }
     }
+
+    /// <summary>The log has left <see cref="ChangedLogs"/>. Under the gate.</summary>
+    public void BeginHousekeeping() => Interlocked.Exchange(ref _awaitsHousekeeping, false);
 
     /// <inheritdoc cref="DirectoryCheckpoints.WriteSealedSegments"/>
     public void WriteSealedSegments() => Host.WriteSealedSegments(owner);

@@ -37,11 +37,7 @@ public sealed partial class PartitionLog
         _services = services;
         Offset firstLocal = opened.Contents.Segments.All[0].BaseOffset;
         LogMarks marks = new(opened.LogStartOffset, opened.EndOffset, Offset.Max(highWatermark, firstLocal));
-        _state = new LogState(this, identity, config, opened.Contents, marks, host)
-        {
-            // The directory adds the log to the changed ones when it has listed it.
-            AwaitsHousekeeping = true,
-        };
+        _state = new LogState(this, identity, config, opened.Contents, marks, host);
         _flusher = new LogFlusher(services.Disk, _state, opened);
         _state.Contents.Producers.OnHighWatermark(marks.HighWatermark);
         _state.PublishFirstUnstable();
@@ -238,12 +234,12 @@ public sealed partial class PartitionLog
 
     internal LogFlusher Flusher => _flusher;
 
-    /// <summary>Applies a new configuration from the next call on.</summary>
+    /// <summary>Applies a new configuration. Takes the gate only to give up remote records.</summary>
     public void Configure(LogConfig config)
     {
         _state.Config = config;
         Host.Changed.OnConfigured();
-        RequestHousekeeping();
+        _state.RequestHousekeeping();
     }
 
     /// <summary>Takes over the <see cref="CompactedTo"/> of the leader, whose missing offsets it copies.</summary>
@@ -576,7 +572,7 @@ public sealed partial class PartitionLog
     {
         lock (Gate)
         {
-            _state.AwaitsHousekeeping = false;
+            _state.BeginHousekeeping();
         }
     }
 

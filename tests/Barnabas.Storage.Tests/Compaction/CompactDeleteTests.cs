@@ -34,6 +34,30 @@ public sealed class CompactDeleteTests
         Assert.Equal(1, topic.Log.SegmentCount);
     }
 
+    /// <summary>The choice reads the disk, which may hang.</summary>
+    [Fact]
+    public void New_options_do_not_wait_for_the_choice_of_a_log()
+    {
+        CompactedTopic topic = Filled();
+        NodeSeams seams = new SimulatedWorld(1).AddNode("node").Start();
+        Thread applier = null!;
+        LogCleaner cleaner = new(
+            topic.Test.Directories, topic.Test.Services, seams.Time, seams.Scheduler, new LogCleanerOptions())
+        {
+            ReplicatedTo = log =>
+            {
+                applier.Start();
+                Assert.True(applier.Join(TimeSpan.FromSeconds(30)));
+                return log.LogEndOffset;
+            },
+        };
+        applier = new(() => cleaner.Configure(new LogCleanerOptions { Threads = 2 }));
+
+        cleaner.Take();
+
+        Assert.Equal(2, cleaner.Options.Threads);
+    }
+
     /// <summary>Its file is as young as the compaction, and the records behind it are older.</summary>
     [Fact]
     public void A_segment_that_compaction_has_emptied_does_not_hold_back_retention()
