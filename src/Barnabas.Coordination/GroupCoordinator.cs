@@ -252,6 +252,7 @@ public sealed partial class GroupCoordinator : ICoordinatorPartitions
         new OffsetFetchCall(_drivers, _log, _options.OffsetsTopicPartitions, request, context, _topics, replyTo)
         {
             MayMissDeletions = _options.MayMissDeletions,
+            PendingDeletions = _options.PendingDeletions,
         }.Submit();
 
     /// <summary>The offsets for which an OffsetFetch with RequireStable waits. Calls back on the mailbox.</summary>

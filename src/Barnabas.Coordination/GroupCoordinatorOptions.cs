@@ -148,4 +148,10 @@ public sealed record GroupCoordinatorOptions
 
     /// <summary>True while the node cannot follow the metadata. No offsets are returned then.</summary>
     public Func<bool> MayMissDeletions { get; init; } = static () => false;
+
+    /// <summary>
+    /// Tells the topics whose deletion is committed but has not been reported yet; null if there are none. A request
+    /// for their offsets has to be retried.
+    /// </summary>
+    public Func<Predicate<string>?> PendingDeletions { get; init; } = static () => null;
 }

@@ -8,14 +8,16 @@ namespace Barnabas.Broker;
 /// topics may then be outdated (I-55). A missing controller is no stall. The state belongs to
 /// <paramref name="mailbox"/>.
 /// </summary>
-/// <param name="source">Null to watch only the reactors.</param>
-internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor> reactors, IMailbox mailbox)
-    : TimerItem
+internal sealed class StallWatch(IMetadataSource source, IReadOnlyList<IReactor> reactors, IMailbox mailbox) : TimerItem
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a stall outlasts its cause if the broker cannot catch up, for lack of a controller.</summary>
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
+
     private MonotonicTime _followedAt;
+    private MonotonicTime _blockedAt;
     private bool _isProbing;
     private volatile bool _isStalled;
     private volatile bool _isStopped;
@@ -27,6 +29,11 @@ internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor
     public required Func<bool> IsPossible { get; init; }
 
     public required Action Changed { get; init; }
+
+    public bool WatchesOnlyReactors { get; init; }
+
+    /// <summary>Whether the source has all that is committed; null if it cannot tell. From any thread.</summary>
+    public bool? IsCaughtUp(MonotonicTime now) => source.CaughtUpAt is { } at ? now - at <= Timeout : null;
 
     /// <summary><see cref="IsPossible"/> may have changed. From any thread.</summary>
     public void Check() => mailbox.Post(new ActionItem(() =>
@@ -51,6 +58,7 @@ internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor
         mailbox.Arm(this, Interval);
         if (mailbox.Now - _followedAt > Timeout)
         {
+            _blockedAt = mailbox.Now;
             Set(isStalled: true);
         }
 
@@ -68,7 +76,7 @@ internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor
         {
             reactors[reactor].Post(new ActionItem(() => Visit(reactor + 1, sentAt)));
         }
-        else if (source is null)
+        else if (WatchesOnlyReactors)
         {
             mailbox.Post(new ActionItem(() => OnProbed(follows: true, sentAt)));
         }
@@ -84,7 +92,9 @@ internal sealed class StallWatch(IMetadataSource? source, IReadOnlyList<IReactor
         if (follows && sentAt >= _followedAt)
         {
             _followedAt = sentAt;
-            Set(isStalled: _isStalled && mailbox.Now - sentAt > Timeout);
+            MonotonicTime now = mailbox.Now;
+            bool isCatchingUp = IsCaughtUp(now) == false && now - _blockedAt < CatchUpTimeout;
+            Set(isStalled: _isStalled && (now - sentAt > Timeout || isCatchingUp));
         }
     }
 

@@ -29,6 +29,7 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     private volatile bool _isMetadataLogFull;
     private volatile HangState _hang;
     private volatile bool _isStopped;
+    private TimeProvider _time = null!;
     private ActionTimer? _waitCheck;
     private bool _wasStalled;
 
@@ -55,8 +56,9 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     /// <summary>True during a stall for which the broker gives up its partitions.</summary>
     public bool YieldsToStall => IsBehind && (_hang != HangState.Waiting || _isMetadataLogFull);
 
-    /// <summary>True while the broker waits for its disk and does not follow the metadata.</summary>
-    public bool IsBehindWhileWaiting => IsBehind && _hang == HangState.Waiting;
+    /// <summary>True while the broker waits for its disk, and does not even know what it has yet to apply.</summary>
+    public bool MayMissChanges =>
+        IsBehind && _hang == HangState.Waiting && _stalls!.IsCaughtUp(_time.Monotonic) != true;
 
     /// <summary>See <see cref="OffsetsTakeover.MustStay"/>. Set before the start; called on any thread.</summary>
     public Func<bool> MustStay { get; set; } = static () => false;
@@ -96,14 +98,16 @@ internal sealed class UnwritableDirectories(LogDirectories directories, LogDirec
     public void Start(
         NodeSeams seams, IMailbox mailbox, IMetadataSource source, TimeSpan hangTimeout, Func<bool> hasPeers)
     {
+        _time = seams.Time;
         StallWatch stalls = new(source, seams.Network.Reactors, mailbox)
         {
             IsPossible = () => _isMetadataLogFull || Faulty.Any(static watch => watch.Fault == DiskFault.Hangs),
             Changed = OnStall,
         };
         _stalls = stalls;
-        _blockedReactors = new StallWatch(source: null, seams.Network.Reactors, mailbox)
+        _blockedReactors = new StallWatch(source, seams.Network.Reactors, mailbox)
         {
+            WatchesOnlyReactors = true,
             IsPossible = () => _hang == HangState.Waiting,
             Changed = OnStall,
         };

@@ -40,7 +40,8 @@ internal static class GroupSetup
                 Rebalanced = node.RecentEvents.AddRebalance,
                 StoresTopicIds = !node.Configuration.IsZooKeeperMode,
                 MustStay = () => replicas.Unwritable.MustStay(),
-                MayMissDeletions = () => replicas.Unwritable.IsBehindWhileWaiting,
+                MayMissDeletions = () => replicas.Unwritable.MayMissChanges || replicas.Pending.IsUnknown,
+                PendingDeletions = replicas.Pending.Deletions,
                 StartedAtMs = node.StartedAtMs,
                 LogEndsAtStart = replicas.Topics.Partitions()
                     .Where(static own => own.IsOnline && own.Id.Topic == InternalTopics.ConsumerOffsets)

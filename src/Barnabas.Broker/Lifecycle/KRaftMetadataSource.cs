@@ -39,7 +39,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             ReachChanged = OnReachChanged,
             LeaderChanged = OnLeaderChanged,
             Refused = node.Refused,
-            FetchesOnSpareReactor = MustStay,
+            FetchesOnSpareReactor = node.Configuration.Roles.HasFlag(ProcessRoles.Broker),
             CommandFaulted = (command, fault) => events.CommandFaulted(command.GetType().Name, fault),
         };
         Controller = new ControllerChannel(
@@ -70,6 +70,11 @@ internal sealed class KRaftMetadataSource : IMetadataSource
     public MetadataImage CommittedImage => Quorum.CommittedImage;
 
     public MonotonicTime? CommittedAsOf => Quorum.CommittedAsOf;
+
+    public MetadataImage? PendingImage =>
+        CommittedImage is var committed && committed.Offset > Image.Offset ? committed : null;
+
+    public MonotonicTime? CaughtUpAt => Quorum.CaughtUpAt;
 
     public MetadataFreshness Freshness => Quorum.IsInContact ? MetadataFreshness.Current : MetadataFreshness.Stale;
 

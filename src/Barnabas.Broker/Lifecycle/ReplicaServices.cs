@@ -86,8 +86,8 @@ internal sealed class ReplicaServices
         Unwritable = new UnwritableDirectories(Directories, storage.Metadata, node.Events);
         Unwritable.Changed += () => SetStalled(shared.Cluster, Unwritable.IsStalled);
         Brokers.IsYielding = Unwritable.Contains;
-        Brokers.IsDeleted = id => orderedState is null && source.CommittedImage is var committed
-            && committed.Offset > source.Image.Offset && committed.FindPartition(id) is null;
+        Pending = new PendingMetadata(source, node.Self);
+        Brokers.PendingChangeOf = Pending.ChangeOf;
         Yielding = new YieldingReplicas(Unwritable, Topics, fetchers, node.Self, source.Mailbox);
     }
 
@@ -127,6 +127,8 @@ internal sealed class ReplicaServices
     public MetadataApplier Applier { get; }
 
     public UnwritableDirectories Unwritable { get; }
+
+    public PendingMetadata Pending { get; }
 
     public YieldingReplicas Yielding { get; }
 

@@ -27,6 +27,21 @@ internal interface IMetadataSource
     /// </summary>
     MonotonicTime? CommittedAsOf { get; }
 
+    /// <summary><see cref="CommittedImage"/> while it is ahead of <see cref="Image"/>. From any thread.</summary>
+    MetadataImage? PendingImage => null;
+
+    /// <summary>
+    /// When <see cref="CommittedImage"/> last had everything that the controller reported as committed. Null before
+    /// that, and if the source cannot tell. From any thread.
+    /// </summary>
+    MonotonicTime? CaughtUpAt => null;
+
+    /// <summary>
+    /// True while the controller is kept waiting with updates that <see cref="PendingImage"/> cannot show. From any
+    /// thread.
+    /// </summary>
+    bool HasOverdueUpdates => false;
+
     /// <summary>Whether <see cref="CommittedImage"/> is up to date. From any thread.</summary>
     MetadataFreshness Freshness => MetadataFreshness.Unknown;
 

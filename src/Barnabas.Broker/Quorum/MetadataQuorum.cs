@@ -88,6 +88,9 @@ internal sealed class MetadataQuorum : IControllerChannel
     /// </summary>
     public MonotonicTime? CommittedAsOf => Volatile.Read(ref _member)?.CommittedAsOf;
 
+    /// <inheritdoc cref="IMetadataSource.CaughtUpAt"/>
+    public MonotonicTime? CaughtUpAt => CommittedAsOf + Volatile.Read(ref _member)?.Replica.Core.ResignationTimeout;
+
     /// <summary>
     /// From any thread, so related figures may differ slightly in time; null before the log is loaded.
     /// </summary>
@@ -108,8 +111,8 @@ internal sealed class MetadataQuorum : IControllerChannel
 
     public QuorumCounters Counters { get; } = new();
 
-    /// <summary>True while this node has to follow the metadata although a disk blocks the reactors.</summary>
-    public Func<bool> FetchesOnSpareReactor { get; init; } = static () => false;
+    /// <summary>True for a broker, which has to follow the metadata even while a disk blocks its reactors.</summary>
+    public bool FetchesOnSpareReactor { get; init; }
 
     /// <summary>None also while this node is still the leader of the epoch but has resigned.</summary>
     public BrokerId Leader => Volatile.Read(ref _member)?.Replica.Core is { Role: not QuorumRole.Resigned } core

@@ -44,7 +44,8 @@ public static class BarnabasKeys
     public static readonly ConfigKey<int> DiskHangTimeoutMs =
         Key<int>("barnabas.disk.hang.timeout.ms", Int, "20000", Medium, Fixed,
             "A broker hands the partitions of a log directory over to other brokers while a write to it takes " +
-            "longer than this. 0 turns the check off.",
+            "longer than this, unless it coordinates groups beside Apache Kafka or an earlier release. 0 turns the " +
+            "check off.",
             AtLeast(0));
 
     public static readonly ConfigKey<bool> DeathDetectionEnable =

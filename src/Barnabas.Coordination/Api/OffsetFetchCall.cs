@@ -28,6 +28,9 @@ internal sealed class OffsetFetchCall(
     /// <summary>See <see cref="GroupCoordinatorOptions.MayMissDeletions"/>.</summary>
     public required Func<bool> MayMissDeletions { get; init; }
 
+    /// <summary>See <see cref="GroupCoordinatorOptions.PendingDeletions"/>.</summary>
+    public required Func<Predicate<string>?> PendingDeletions { get; init; }
+
     private OffsetFetchRequest Request => request;
 
     private short ApiVersion => context.ApiVersion;
@@ -261,10 +264,18 @@ internal sealed class OffsetFetchCall(
             bool requireStable = whole.Request.RequireStable;
             bool isConfirmed = whole.Log.IsConfirmed(Partition, now.Monotonic);
             long epoch = requireStable || !isConfirmed ? SnapshotRegistry.Latest : committed;
+            // Before the read, since a deletion may be applied during it.
+            Predicate<string>? isDeleted = whole.PendingDeletions();
             List<OffsetFetchResponse.OffsetFetchResponseTopics> unknown = whole.TakeUnknownTopics(group);
             OffsetFetchResponse.OffsetFetchResponseGroup fetched =
                 shard.Fetches.Fetch(group, requireStable, epoch, all);
             Weight = Math.Max(Weight, all?.Count ?? 0);
+            if (isDeleted is not null && fetched.Topics.Select(static topic => topic.Name).Any(isDeleted.Invoke))
+            {
+                Complete(ErrorCode.CoordinatorLoadInProgress);
+                return CoordinatorResult.Nothing;
+            }
+
             if (epoch == SnapshotRegistry.Latest && fetched.ErrorCode == 0)
             {
                 (_fetches, _read) = (shard.Fetches, [.. fetched.Topics]);

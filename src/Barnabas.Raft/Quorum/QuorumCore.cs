@@ -80,7 +80,10 @@ public sealed class QuorumCore
     public MonotonicTime? CommittedAsOf => !HasCaughtUp
         ? null
         : (Role == QuorumRole.Leader ? Earlier(_now, _progress.HeardOfMajority(Voters)) : _requestedAt)
-            + -(_options.FetchTimeout * 1.5);
+            + -ResignationTimeout;
+
+    /// <summary>How long a leader goes on without requests from a majority. Constant.</summary>
+    public TimeSpan ResignationTimeout => _options.FetchTimeout * 1.5;
 
     /// <summary>True if this replica is the leader, or has had a recent response from it.</summary>
     public bool HearsLeader => Role == QuorumRole.Leader || _election.HearsLeader;
@@ -471,7 +474,7 @@ public sealed class QuorumCore
     /// When the leader must resign unless it gets requests, because another leader may have been elected by then.
     /// </summary>
     private MonotonicTime SteppingDownAt() => Role == QuorumRole.Leader
-        ? _progress.HeardOfMajority(Voters) + (_options.FetchTimeout * 1.5)
+        ? _progress.HeardOfMajority(Voters) + ResignationTimeout
         : MonotonicTime.Never;
 
     private void OnTime()

@@ -91,8 +91,8 @@ public sealed class BrokerStandings(BrokerId self)
     /// </summary>
     public Func<Partition, bool> IsYielding { get; set; } = static _ => false;
 
-    /// <summary>True for a partition whose deletion is committed but not yet applied. Set before the start.</summary>
-    public Func<TopicIdPartition, bool> IsDeleted { get; set; } = static _ => false;
+    /// <summary>For a partition that this broker leads. Set before the start.</summary>
+    public Func<TopicIdPartition, PendingChange> PendingChangeOf { get; set; } = static _ => PendingChange.None;
 
     /// <summary>True for a partition whose followers cannot join the ISR just now. Set before the start.</summary>
     public Func<TopicIdPartition, bool> DelaysJoining { get; set; } = static _ => false;

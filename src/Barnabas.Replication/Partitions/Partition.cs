@@ -124,6 +124,9 @@ public sealed partial class Partition
     /// <summary>Only for a log that has records in remote storage.</summary>
     public IRemoteReads Remote => _brokers.RemoteReads!;
 
+    private PendingChange Pending =>
+        Leadership.IsLocal ? _brokers.PendingChangeOf(new TopicIdPartition(TopicId, Id.Partition)) : PendingChange.None;
+
     public static Partition Online(TopicPartition id, Uuid topicId, BrokerStandings brokers, PartitionLog log) =>
         new(id, topicId, brokers, log, null);
 
@@ -375,10 +378,12 @@ public sealed partial class Partition
     public bool IsConfirmed(MonotonicTime now) =>
         _brokers.IsConfirmed(now)
         && (_brokers.WitnessedUntil > now || Leader.IsOnlyInSync())
-        && !Leader.MayBeReassigned();
+        && !Leader.MayBeReassigned()
+        && Pending == PendingChange.None;
 
     /// <summary>False while acks=1 waits for the followers, because one of them may lead already (I-58).</summary>
-    public bool AcknowledgesAlone() => _brokers.AcknowledgesAlone() || Leader.IsOnlyInSync();
+    public bool AcknowledgesAlone() =>
+        (_brokers.AcknowledgesAlone() || Leader.IsOnlyInSync()) && Pending == PendingChange.None;
 
     /// <summary>
     /// The answer to a client whose offset or sequence is ahead of this log: <paramref name="error"/>, which makes it
@@ -409,7 +414,7 @@ public sealed partial class Partition
             return AppendResult.Refused(ErrorCode.KafkaStorageError, IsOnline ? Log.Failure : OfflineReason);
         }
 
-        if (!Leadership.IsLocal || _brokers.IsDeleted(new TopicIdPartition(TopicId, Id.Partition)))
+        if (!Leadership.IsLocal || (!ignoresStall && WouldLoseRecords()))
         {
             // Also checked under the lock; but a follower that truncates its log holds that for as long as the device
             // takes.
@@ -424,6 +429,14 @@ public sealed partial class Partition
 
         return null;
     }
+
+    /// <summary>A replaced leader with followers may append: it waits for them, and then names its successor.</summary>
+    private bool WouldLoseRecords() => Pending switch
+    {
+        PendingChange.Deletion => true,
+        PendingChange.Replacement => Leader.IsOnlyInSync(),
+        _ => false,
+    };
 
     /// <param name="onlyIn">The required leader epoch; null for any.</param>
     private AppendResult Append(

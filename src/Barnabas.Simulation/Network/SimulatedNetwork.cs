@@ -37,14 +37,13 @@ public sealed class SimulatedNetwork : INetwork
         _reactors = new SimulatedReactor[reactors];
         for (int i = 0; i < reactors; i++)
         {
-            _reactors[i] = new SimulatedReactor(life, time, $"reactor-{i}");
-            life.Mailboxes.Add(_reactors[i]);
+            _reactors[i] = AddReactor($"reactor-{i}");
         }
     }
 
     public IReadOnlyList<IReactor> Reactors => _reactors;
 
-    public IReactor SpareReactor => field ??= new SimulatedReactor(_life, _time, "spare-reactor");
+    public IReactor SpareReactor => field ??= AddReactor("spare-reactor");
 
     public IListener Listen(IPEndPoint local, IConnectionAcceptor acceptor)
     {
@@ -65,6 +64,13 @@ public sealed class SimulatedNetwork : INetwork
         }
 
         return listener;
+    }
+
+    private SimulatedReactor AddReactor(string name)
+    {
+        SimulatedReactor reactor = new(_life, _time, name);
+        _life.Mailboxes.Add(reactor);
+        return reactor;
     }
 
     private static int FreePort(SimulatedNode node)

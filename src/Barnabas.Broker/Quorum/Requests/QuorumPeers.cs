@@ -27,7 +27,7 @@ internal sealed class QuorumPeers(
     private bool _isVoter;
 
     /// <inheritdoc cref="MetadataQuorum.FetchesOnSpareReactor"/>
-    public Func<bool> FetchesOnSpareReactor { get; init; } = static () => false;
+    public bool FetchesOnSpareReactor { get; init; }
 
     public void Update(VoterSet voters)
     {
@@ -145,7 +145,7 @@ internal sealed class QuorumPeers(
         where TResponse : class, IMessage<TResponse>, new()
     {
         // Not the votes: a node with blocked reactors could not serve as the leader.
-        bool isSpare = request is QuorumRequest.Fetch or QuorumRequest.FetchSnapshot && FetchesOnSpareReactor();
+        bool isSpare = request is QuorumRequest.Fetch or QuorumRequest.FetchSnapshot && FetchesOnSpareReactor;
         PeerChannel channel = ChannelTo(request.To, IsBrokersSearch(request), isSpare);
         channel.Send(new PeerCall<TResponse>(message, options.RequestTimeout, mailbox, result => turn((member, now) =>
         {

@@ -43,9 +43,10 @@ public sealed class EpollNetwork : INetwork, IDisposable
                 {
                     return (_isDisposed ? this : _spare ??= new(_options with { Reactors = 1, Turns = new() }))[0];
                 }
-                catch (NetworkException)
+                catch (Exception failure)
+                    when (failure is NetworkException or OutOfMemoryException or ThreadStartException)
                 {
-                    // The process is out of file descriptors.
+                    // The process is out of file descriptors or threads.
                     return this[0];
                 }
             }
