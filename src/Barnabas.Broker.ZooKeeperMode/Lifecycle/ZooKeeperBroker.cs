@@ -54,7 +54,7 @@ internal sealed class ZooKeeperBroker
         _replicas = new ZooKeeperReplicas(node, storage, _shared, source);
         _lastQuorum = new LastQuorum(_directories);
         source.LastQuorum = _lastQuorum;
-        _seen = new SeenMigration(new SeenMigrationFile(_directories, node.Seams.Disk), source.Session, source.Mailbox);
+        _seen = new(new(_directories, node.Seams.Disk), source.Session, source.Mailbox, node.Seams.Scheduler);
         _leftovers = new QuorumLeftovers(_directories, node.Seams.Disk, node.Seams.Time, node.Events);
         _pause = new RetentionPause(source.Session, source.Entities, source.Problems, source.Mailbox, node.Events)
         {
@@ -79,6 +79,7 @@ internal sealed class ZooKeeperBroker
         {
             IsMigrating = node.Configuration.ZooKeeper!.IsMigrationEnabled,
             ControllerChanged = OnControllerChanged,
+            Backlog = source.Backlog,
         };
         _topics = new CachedTopics(
             source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Logs, node.Self, node.Events)

@@ -33,6 +33,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         NodeFailure failure)
     {
         (_node, Client, Session, Problems, Mailbox) = (node, client, session, problems, mailbox);
+        Backlog = new ControlBacklog(node.Seams.Time);
         NodeConfiguration configuration = node.Configuration;
         Invariant.That(MetadataVersion.TryParse(configuration.ZooKeeper!.ProtocolVersion, out MetadataVersion version));
         Images = new ZooKeeperImages(version, node.Seams.Time, failure.Fail);
@@ -86,6 +87,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public ZooKeeperCommands Commands { get; }
 
+    public ControlBacklog Backlog { get; }
+
     /// <summary>The id in this broker's logs of a topic. Set before the start, like the following three.</summary>
     public Func<string, Uuid?>? StoredTopicId { get; set; }
 
@@ -109,6 +112,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         Session.Obstacle is null && Controller.UnavailableReason is null && ClusterView.IsAlive(Image, _node.Self)
             ? _node.Seams.Time.Monotonic + -UpdateDelayMax
             : null;
+
+    public bool HasOverdueUpdates => Backlog.IsOverdue;
 
     public short KRaftVersion => 0;
 

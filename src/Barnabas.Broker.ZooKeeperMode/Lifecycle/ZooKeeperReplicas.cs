@@ -1,4 +1,5 @@
 using Barnabas.Configuration;
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Storage;
 using Barnabas.ZooKeeper;
@@ -21,7 +22,8 @@ internal sealed class ZooKeeperReplicas
         Previous = new PreviousProcess(directories, node.Self);
         OutdatedReplicas outdated = new(directories);
         AddedReplicas added = new(node.Self, directories);
-        Stamp = new TreeStamp(node.Self, directories, source.Client, source.Session, source.Problems, source.Mailbox)
+        IScheduler scheduler = node.Seams.Scheduler;
+        Stamp = new(node.Self, directories, source.Client, source.Session, source.Problems, source.Mailbox, scheduler)
         {
             MayRenew = outdated.Save,
             ControllerEpoch = () => source.OlderTree.ControllerEpoch,
@@ -30,7 +32,7 @@ internal sealed class ZooKeeperReplicas
         OwnZnode znode = new(source.Session, path, "a disk that is not mounted", source.Problems, source.Mailbox);
         MissingReplicas missing = new(node.Self, directories, Logs, znode, node.Events);
         Notices = new DirectoryNotices(source.Session, node.Self, source.Mailbox);
-        Marks = new AbsenceMarks(directories, Services.Topics, Orders, source.Brokers, source.Mailbox);
+        Marks = new AbsenceMarks(directories, Services.Topics, Orders, source.Brokers, source.Mailbox, scheduler);
         source.Brokers.RegistrationsChanged = Marks.OnChanged;
         Services.Brokers.IsAbsent = source.Brokers.IsAbsent;
         ReplicaPeers peers =

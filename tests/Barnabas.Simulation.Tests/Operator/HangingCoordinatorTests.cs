@@ -86,22 +86,122 @@ public sealed class HangingCoordinatorTests
     }
 
     [Theory]
-    [InlineData("kraft")]
-    [InlineData("zookeeper")]
-    public void Without_the_metadata_it_takes_records_but_returns_no_offsets(string mode)
+    [InlineData("kraft", "quorum")]
+    [InlineData("zookeeper", "metadata")]
+    public void Without_the_metadata_it_takes_records_but_returns_no_offsets(string mode, string threads)
     {
         Start(mode, isController: false, isMixed: true);
         _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
         Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
 
-        Hang("metadata", Forever);
+        Hang(threads, Forever);
         _world.RunFor(TimeSpan.FromSeconds(30));
 
         Assert.Equal(ErrorCode.None, _client.Produce(_coordinator, "both").Error);
         Assert.Equal((short)ErrorCode.CoordinatorLoadInProgress, FetchOffsets(_coordinator).ErrorCode);
-        Hang("metadata", TimeSpan.Zero);
+        Hang(threads, TimeSpan.Zero);
         _world.RunFor(TimeSpan.FromSeconds(3));
         Assert.Equal(6, Committed(_coordinator));
+    }
+
+    /// <summary>The hang is noticed after 20 to 25 seconds.</summary>
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(true, 30)]
+    [InlineData(false, 0)]
+    public void If_it_only_cannot_apply_them_it_returns_the_offsets_of_topics_that_remain(bool isMixed, int seconds)
+    {
+        Start("kraft", isController: false, isMixed);
+        Hang("metadata", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(seconds));
+        _client.CreateTopic(Admin, "meanwhile", [_other.Id]);
+        Assert.Equal(6, Committed(_coordinator));
+
+        Delete();
+        CreateAgain();
+
+        Assert.Equal((short)ErrorCode.CoordinatorLoadInProgress, FetchOffsets(_coordinator).ErrorCode);
+        OffsetFetchRequest all = new() { Groups = [new() { GroupId = "g", Topics = null }] };
+        Assert.Equal(
+            (short)ErrorCode.CoordinatorLoadInProgress,
+            _client.Ask<OffsetFetchResponse>(_coordinator, all, 8).Groups[0].ErrorCode);
+        Hang("metadata", TimeSpan.Zero);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(-1, Committed(_coordinator));
+    }
+
+    /// <summary>A controller of Apache Kafka would let the topic be deleted and created again meanwhile.</summary>
+    [Fact]
+    public void It_returns_no_offsets_while_it_keeps_the_controller_waiting()
+    {
+        Start("zookeeper", isController: false, isMixed: true);
+        Hang("metadata", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(6, Committed(_coordinator));
+
+        _client.CreateTopic(Admin, "meanwhile", [_other.Id]);
+        _world.RunFor(TimeSpan.FromSeconds(2));
+
+        Assert.Equal((short)ErrorCode.CoordinatorLoadInProgress, FetchOffsets(_coordinator).ErrorCode);
+        Hang("metadata", TimeSpan.Zero);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(6, Committed(_coordinator));
+    }
+
+    [Fact]
+    public void It_writes_its_stamp_on_another_thread_and_at_the_latest_when_it_stops()
+    {
+        Start("zookeeper", isController: false, isMixed: true);
+        byte[] before = Stamp();
+        Hang("directory-writer", Forever);
+
+        _client.CreateTopic(Admin, "meanwhile", [_coordinator.Id], minInSync: 1);
+        _world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(before, Stamp());
+
+        Assert.True(_coordinator.Close(TimeSpan.FromSeconds(60)));
+        Assert.NotEqual(before, Stamp());
+    }
+
+    [Fact]
+    public void It_acknowledges_nothing_alone_after_a_change_of_leader_that_it_has_yet_to_apply()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
+        Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
+        Hang("metadata", Forever);
+
+        MoveToOther("both");
+
+        Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_coordinator, "both", acks: 1).Error);
+    }
+
+    [Fact]
+    public void It_returns_no_offsets_after_a_change_of_coordinator_that_it_has_yet_to_apply()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        Hang("metadata", Forever);
+
+        MoveToOther(Offsets);
+
+        Assert.Equal((short)ErrorCode.NotCoordinator, FetchOffsets(_coordinator).ErrorCode);
+    }
+
+    /// <summary>The requests that have waited would be answered from old metadata.</summary>
+    [Fact]
+    public void A_stall_lasts_until_it_has_caught_up_or_has_tried_for_some_seconds()
+    {
+        Start("kraft", isController: false, isMixed: true);
+        bool IsStalled() => _coordinator.Problems.Any(static problem => problem.Contains("It takes no records"));
+        Hang("reactor", Forever);
+        Await(IsStalled);
+        _coordinator.Node.BlockAll("spare-reactor", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(3));
+
+        Hang("reactor", TimeSpan.Zero);
+
+        Assert.False(_world.RunUntil(() => !IsStalled(), TimeSpan.FromSeconds(4)));
+        Assert.True(_world.RunUntil(() => !IsStalled(), TimeSpan.FromSeconds(2)));
     }
 
     [Theory]
@@ -170,12 +270,17 @@ public sealed class HangingCoordinatorTests
 
     /// <summary>Otherwise it would answer the requests that have waited from its old metadata.</summary>
     [Theory]
-    [InlineData("kraft")]
-    [InlineData("combined")]
-    public void It_follows_the_quorum_while_its_reactors_are_blocked(string mode)
+    [InlineData("kraft", false, true)]
+    [InlineData("kraft", false, false)]
+    [InlineData("combined", false, true)]
+    [InlineData("combined", true, true)]
+    [InlineData("combined", true, false)]
+    public void It_follows_the_quorum_while_its_reactors_are_blocked(string mode, bool isController, bool isMixed)
     {
-        Start(mode, isController: false, isMixed: true);
+        Start(mode, isController, isMixed);
         Hang("reactor", Forever);
+        // A leader has to resign first, and to find its successor.
+        _world.RunFor(TimeSpan.FromSeconds(isController ? 6 : 0));
 
         Delete();
         _world.RunFor(TimeSpan.FromSeconds(1));
@@ -289,6 +394,29 @@ public sealed class HangingCoordinatorTests
         DeleteTopicsRequest request = new() { TopicNames = [Topic], TimeoutMs = 0 };
         _client.Ask<DeleteTopicsResponse>(Admin, request, 5);
         Await(() => !_other.Image.Topics.TryGet(Topic, out _));
+    }
+
+    private byte[] Stamp()
+    {
+        using IDiskFile file = _coordinator.Node.Disk.Open("/data/.barnabas-zookeeper-stamp", FileOpening.Read);
+        byte[] content = new byte[file.Length];
+        file.Read(content, 0);
+        return content;
+    }
+
+    private void MoveToOther(string name)
+    {
+        Assert.True(_other.Image.Topics.TryGet(name, out TopicImage? topic));
+        AlterPartitionReassignmentsRequest request = new() { Topics = [new() { Name = name }] };
+        request.Topics[0].Partitions.AddRange(Enumerable.Range(0, topic.PartitionCount).Select(number =>
+            new AlterPartitionReassignmentsRequest.ReassignablePartition
+            {
+                PartitionIndex = number,
+                Replicas = [_other.Id],
+            }));
+        _client.Ask<AlterPartitionReassignmentsResponse>(Admin, request, 0);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(_other.Id, _other.Image.FindPartition(new TopicIdPartition(topic.Id, 0))!.Leader.Value);
     }
 
     private void CreateAgain()

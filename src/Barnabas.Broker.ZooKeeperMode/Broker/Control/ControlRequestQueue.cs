@@ -29,6 +29,9 @@ internal sealed class ControlRequestQueue(
     /// <summary>Called when a request of another controller than before is accepted.</summary>
     public required Action ControllerChanged { get; init; }
 
+    /// <summary>Leaves out the waits for ZooKeeper, without which nothing is deleted.</summary>
+    public required ControlBacklog Backlog { get; init; }
+
     /// <param name="topics">The topics whose configuration the request depends on.</param>
     /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
     public void Add(
@@ -36,12 +39,16 @@ internal sealed class ControlRequestQueue(
         ControlOrigin origin,
         ControlSequence sequence,
         IEnumerable<(string Name, Uuid Id)> topics,
-        Action<ErrorCode> handle) =>
+        Action<ErrorCode> handle)
+    {
+        Backlog.Begin();
         mailbox.Post(new ActionItem(() =>
         {
             _queue.Enqueue(new Pending(api, origin, sequence, topics, handle));
             Continue();
+            Backlog.End();
         }));
+    }
 
     /// <summary>To be called when the broker has got an epoch.</summary>
     public void Continue()
@@ -66,8 +73,10 @@ internal sealed class ControlRequestQueue(
 
             _queue.Dequeue();
             _lastAccepted = error == ErrorCode.None ? next.Sequence : _lastAccepted;
+            Backlog.Begin();
             Note(origin, error);
             next.Handle(error);
+            Backlog.End();
         }
     }
 

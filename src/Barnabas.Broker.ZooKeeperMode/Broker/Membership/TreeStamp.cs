@@ -10,7 +10,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Notices an ensemble that was restored from a backup (I-78). The broker writes its own znode after it has learned of
 /// changes and when it stops, and keeps the zxid of that write in its log directories. A tree with an older znode has
 /// lost changes. The first broker to notice that writes another znode, for those that were down since the backup. On
-/// the metadata mailbox; blocks.
+/// the metadata mailbox; blocks at the start and the end.
 /// </summary>
 internal sealed class TreeStamp
 {
@@ -31,6 +31,7 @@ internal sealed class TreeStamp
     private readonly BrokerId _self;
     private readonly ZooKeeperClient _client;
     private readonly IMailbox _mailbox;
+    private readonly IScheduler _scheduler;
     private readonly OwnZnode _znode;
     private readonly OwnZnode _restored;
     private readonly MirroredFile _file;
@@ -56,9 +57,10 @@ internal sealed class TreeStamp
         ZooKeeperClient client,
         TreeSession session,
         ZooKeeperProblems problems,
-        IMailbox mailbox)
+        IMailbox mailbox,
+        IScheduler scheduler)
     {
-        (_self, _client, _mailbox) = (self, client, mailbox);
+        (_self, _client, _mailbox, _scheduler) = (self, client, mailbox, scheduler);
         _file = new MirroredFile(directories, ".barnabas-zookeeper-stamp").ResetAfterKafka();
         List<string> lines = _file.Read();
         _stored = Highest(lines, "");
@@ -203,11 +205,8 @@ internal sealed class TreeStamp
             Text(zxid), SequencePrefix + Text(StampZnode.Decode(data).Sequence),
             ControllerPrefix + Text(controller.Epoch), ControllerZxidPrefix + Text(controller.Zxid),
         ];
-        if (!_file.Write(lines))
-        {
-            _mailbox.Arm(_retry, RetryInterval);
-        }
-
+        _file.Set(lines);
+        Save();
         if (_znode.IsCurrent)
         {
             EndWait();
@@ -216,7 +215,8 @@ internal sealed class TreeStamp
 
     private void Save()
     {
-        if (!_file.Save())
+        // The shutdown waits for the last write.
+        if (!(_whenWritten is null ? _file.SaveInBackground(_scheduler) : _file.Save()))
         {
             _mailbox.Arm(_retry, RetryInterval);
         }

@@ -10,7 +10,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// The <see cref="CompletenessMarks"/> of ZooKeeper mode: where a log that this broker leads ended when another
-/// replica's registration was gone (I-53). On the metadata mailbox; blocks.
+/// replica's registration was gone (I-53). On the metadata mailbox; blocks at the start and the end.
 /// </summary>
 /// <remarks>
 /// No offset of the metadata orders the events here, so a mark names the epoch of the registration. It counts as long
@@ -25,14 +25,20 @@ internal sealed class AbsenceMarks : TimerItem
     private readonly ReplicaOrders _orders;
     private readonly ClusterBrokers _brokers;
     private readonly IMailbox _mailbox;
+    private readonly IScheduler _scheduler;
     private readonly MirroredFile _file;
     private Dictionary<(TopicIdPartition Id, BrokerId Absent), Mark> _marks = [];
     private bool _isStopped;
 
     public AbsenceMarks(
-        LogDirectories directories, LocalTopics topics, ReplicaOrders orders, ClusterBrokers brokers, IMailbox mailbox)
+        LogDirectories directories,
+        LocalTopics topics,
+        ReplicaOrders orders,
+        ClusterBrokers brokers,
+        IMailbox mailbox,
+        IScheduler scheduler)
     {
-        (_topics, _orders, _brokers, _mailbox) = (topics, orders, brokers, mailbox);
+        (_topics, _orders, _brokers, _mailbox, _scheduler) = (topics, orders, brokers, mailbox, scheduler);
         _file = new MirroredFile(directories, ".barnabas-absence-marks");
         _file.Read().ForEach(Parse);
     }
@@ -63,6 +69,7 @@ internal sealed class AbsenceMarks : TimerItem
     {
         _isStopped = true;
         _mailbox.Disarm(this);
+        _file.Save();
     }
 
     public override void Fire()
@@ -88,10 +95,12 @@ internal sealed class AbsenceMarks : TimerItem
         if (_orders.Given.Count > 0 && (next.Count != _marks.Count || next.Except(_marks).Any()))
         {
             _marks = next;
-            _file.Write(_marks.Select(static entry =>
+            _file.Set(_marks.Select(static entry =>
                 $"{entry.Key.Id.TopicId} {entry.Key.Id.Partition} {entry.Key.Absent} "
                 + $"{entry.Value.BrokerEpoch} {entry.Value.End.Value} {entry.Value.Epoch.Value}"));
         }
+
+        _file.SaveInBackground(_scheduler);
     }
 
     private static LeaderEpoch EpochBefore(PartitionLog log, Offset end) =>

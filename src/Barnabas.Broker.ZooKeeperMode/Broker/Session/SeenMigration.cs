@@ -7,7 +7,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// <summary>
 /// The latest position in the metadata log that the quorum has written to <c>/migration</c>, kept across restarts.
 /// Heartbeats report it, so a quorum from an older copy is noticed even if the tree is as old (I-89). On the metadata
-/// mailbox; blocks.
+/// mailbox; blocks at the start and the end.
 /// </summary>
 internal sealed class SeenMigration
 {
@@ -16,6 +16,7 @@ internal sealed class SeenMigration
 
     private readonly TreeSession _session;
     private readonly IMailbox _mailbox;
+    private readonly IScheduler _scheduler;
     private readonly SeenMigrationFile _file;
     private readonly Action<WatchEvent> _watch;
     private readonly ActionTimer _retry;
@@ -25,9 +26,9 @@ internal sealed class SeenMigration
     private bool _isSaved;
     private ControlOrigin _controller = ControlOrigin.None;
 
-    public SeenMigration(SeenMigrationFile file, TreeSession session, IMailbox mailbox)
+    public SeenMigration(SeenMigrationFile file, TreeSession session, IMailbox mailbox, IScheduler scheduler)
     {
-        (_file, _session, _mailbox) = (file, session, mailbox);
+        (_file, _session, _mailbox, _scheduler) = (file, session, mailbox, scheduler);
         _latest = file.Read();
         _isSaved = _latest is null;
         _watch = _ => Watch();
@@ -78,9 +79,9 @@ internal sealed class SeenMigration
 
     public void Stop()
     {
-        if (!IsUnchecked)
+        if (!IsUnchecked && !_isSaved)
         {
-            Save();
+            _file.Write(_latest);
         }
 
         _controller = ControlOrigin.None;
@@ -111,12 +112,15 @@ internal sealed class SeenMigration
 
     private void SaveSoon()
     {
-        if (!_pause.IsArmed && !_isSaved)
+        if (_pause.IsArmed || _isSaved)
         {
-            Save();
+            return;
+        }
+
+        _isSaved = _file.WriteInBackground(_latest, _scheduler);
+        if (!_isSaved)
+        {
             _mailbox.Arm(_pause, Interval);
         }
     }
-
-    private void Save() => _isSaved = _isSaved || _file.TryWrite(_latest);
 }

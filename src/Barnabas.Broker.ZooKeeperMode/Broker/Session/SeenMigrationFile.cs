@@ -54,8 +54,14 @@ internal sealed class SeenMigrationFile(LogDirectories directories, IDisk disk) 
             : null;
     }
 
-    /// <summary>False if it must be retried.</summary>
-    public bool TryWrite(MigrationZnode? seen) => _file.Write(seen is null ? [] : [TextOf(seen)]);
+    public void Write(MigrationZnode? seen) => _file.Write(LinesOf(seen));
+
+    /// <summary>Does not block. True once the position is stored; until then it has to be called again.</summary>
+    public bool WriteInBackground(MigrationZnode? seen, IScheduler scheduler)
+    {
+        _file.Set(LinesOf(seen));
+        return _file.SaveInBackground(scheduler);
+    }
 
     public void MarkRestored(MigrationZnode seen) => _file.Write([TextOf(seen), RestoredMark]);
 
@@ -89,9 +95,11 @@ internal sealed class SeenMigrationFile(LogDirectories directories, IDisk disk) 
     {
         if (image.Migration.IsOutdated && !delta.Before.Migration.IsOutdated)
         {
-            TryWrite(null);
+            Write(null);
         }
     }
+
+    private static string[] LinesOf(MigrationZnode? seen) => seen is null ? [] : [TextOf(seen)];
 
     private static string TextOf(MigrationZnode seen) => Encoding.UTF8.GetString(seen.Encode());
 
