@@ -93,7 +93,7 @@ internal sealed class MirroredFile(LogDirectories directories, string name)
         {
             lock (_writing)
             {
-                if (_wanted is { } content && content != _written && directory.TryWriteFile(name, content))
+                if (IsPending && _wanted is { } content && directory.TryWriteFile(name, content))
                 {
                     _written = content;
                 }

@@ -215,8 +215,7 @@ internal sealed class TreeStamp
 
     private void Save()
     {
-        // The shutdown waits for the last write.
-        if (!(_whenWritten is null ? _file.SaveInBackground(_scheduler) : _file.Save()))
+        if (!_file.SaveInBackground(_scheduler))
         {
             _mailbox.Arm(_retry, RetryInterval);
         }
