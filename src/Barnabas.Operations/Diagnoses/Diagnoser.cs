@@ -158,26 +158,33 @@ public sealed class Diagnoser(ClusterClient client)
         }
 
         IReadOnlyList<ShareGroupOffset> shared = [];
+        IReadOnlyList<GroupOffsetListing> committed = [];
         string? problem = null;
-        if (group.Type == GroupSample.Share)
+        // The coordinator of the group may wait for those of its partitions, for followers or for a disk.
+        using Deadline limit = new(Timeout * 2, client.Time, cancellation);
+        try
         {
-            // The coordinator of the group waits for those of its partitions.
-            using Deadline limit = new(Timeout * 2, client.Time, cancellation);
-            try
+            if (group.Type == GroupSample.Share)
             {
                 shared = await client.Admin.ListShareGroupOffsetsAsync(id, limit.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            else
             {
-                problem = $"its start offsets were not told within {Wording.Duration(limit.Timeout)}";
+                committed = await client.Admin.ListGroupOffsetsAsync(id, limit.Token).ConfigureAwait(false);
             }
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            string within = Wording.Duration(limit.Timeout);
+            problem = group.Type == GroupSample.Share
+                ? $"its start offsets were not told within {within}"
+                : $"its coordinator did not return its offsets within {within}";
         }
 
         Dictionary<TopicPartition, long> positions = group.Type == GroupSample.Share
             ? shared.Where(static offset => offset.Error == ErrorCode.None && offset.StartOffset.Value >= 0)
                 .ToDictionary(static offset => offset.Partition, static offset => offset.StartOffset.Value)
-            : (await client.Admin.ListGroupOffsetsAsync(id, cancellation).ConfigureAwait(false))
-                .ToDictionary(static offset => offset.Partition, static offset => offset.Committed.Offset.Value);
+            : committed.ToDictionary(static offset => offset.Partition, static offset => offset.Committed.Offset.Value);
         HashSet<string> topics =
         [
             .. group.Members.SelectMany(static member => member.Assignment).Concat(positions.Keys)

@@ -12,6 +12,7 @@ public sealed class GroupAdviceTests
     [InlineData(GroupFault.StateRefused, "group-state-waiting")]
     [InlineData(GroupFault.CommitsRefused, "group-coordinator-impaired")]
     [InlineData(GroupFault.LeaderPaused, "partition-not-served")]
+    [InlineData(GroupFault.MetadataDiskHangs, "group-coordinator-impaired")]
     public void Following_the_advice_heals_the_group(GroupFault fault, string code)
     {
         string? setting = Environment.GetEnvironmentVariable("BARNABAS_SIMULATION_SEEDS");

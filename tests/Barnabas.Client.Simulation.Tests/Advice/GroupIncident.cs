@@ -19,6 +19,9 @@ public enum GroupFault
 
     /// <summary>For less than its session timeout.</summary>
     LeaderPaused,
+
+    /// <summary>Of the coordinator of a consumer group, which waits since Apache Kafka would succeed it.</summary>
+    MetadataDiskHangs,
 }
 
 /// <summary>
@@ -54,11 +57,13 @@ internal sealed class GroupIncident(ulong seed)
         Findings findings = new(_world);
         _cluster = new(_world, new ClusterLayout(0, 1, 5) { Properties = properties }, findings);
         _machine = new(_world);
+        _cluster.Nodes[2].HasOffsetsTakeover = fault != GroupFault.MetadataDiskHangs;
         _cluster.Revive();
         Assert.True(_cluster.Settle(_cluster.IsWhole, "start"));
         _tools = Await(() => Task.FromResult(new Operations.ClusterClient(new(_machine.Options(_cluster)))));
         Await(() => PrepareAsync(fault));
-        Task member = Start(() => fault == GroupFault.CommitsRefused ? ConsumeAsync() : ShareAsync());
+        Task member = Start(() =>
+            fault is GroupFault.CommitsRefused or GroupFault.MetadataDiskHangs ? ConsumeAsync() : ShareAsync());
         try
         {
             Await(() => ProduceAsync("good"));
@@ -107,6 +112,16 @@ internal sealed class GroupIncident(ulong seed)
             Node(3).Close(SimulatedCluster.RecoversWithin);
             _cure = (RemedyKind.StartNode, 3, () => Node(3).Start());
             Await(() => ProduceAsync("good"));
+            return;
+        }
+
+        if (fault == GroupFault.MetadataDiskHangs)
+        {
+            void Hang(TimeSpan time) =>
+                Array.ForEach(["disk-probe", "quorum"], name => Node(2).Node.BlockAll(name, time));
+            Hang(TimeSpan.FromHours(1));
+            _cure = (RemedyKind.CheckDisk, 2, () => Hang(TimeSpan.Zero));
+            _world.RunFor(TimeSpan.FromSeconds(30));
             return;
         }
 
