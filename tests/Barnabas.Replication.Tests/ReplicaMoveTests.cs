@@ -63,6 +63,19 @@ public sealed class ReplicaMoveTests
     }
 
     [Fact]
+    public void A_repeated_state_does_not_wait_for_the_gate()
+    {
+        World world = new(new SimulatedDisk(1));
+        Thread applier = new(() => world.Lead(epoch: 0, isLocal: true));
+
+        lock (world.Partition.Log.Gate)
+        {
+            applier.Start();
+            Assert.True(applier.Join(TimeSpan.FromSeconds(30)));
+        }
+    }
+
+    [Fact]
     public void What_a_producer_sent_before_the_move_is_known_after_it()
     {
         World world = new(new SimulatedDisk(2));

@@ -23,6 +23,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     private readonly NodeServices _node;
     private readonly PasswordRotation? _rotation;
     private readonly QuorumVoters? _voters;
+    private readonly PasswordEncoder _passwords;
+    private volatile NoticeWatch? _notices;
 
     public ZooKeeperMetadataSource(
         NodeServices node,
@@ -38,7 +40,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         Invariant.That(MetadataVersion.TryParse(configuration.ZooKeeper!.ProtocolVersion, out MetadataVersion version));
         Images = new ZooKeeperImages(version, node.Seams.Time, failure.Fail);
         PasswordEncoderOptions secrets = PasswordEncoderOptions.From(configuration.Values);
-        PasswordEncoder passwords = new(secrets, node.Seams.Entropy);
+        PasswordEncoder passwords = _passwords = new(secrets, node.Seams.Entropy);
         _rotation = secrets.OldSecret is null ? null : new(session, passwords, node.Self, problems, mailbox);
         Entities = new TreeEntities(session, Images, passwords, node.Self, mailbox, problems, node.Events)
         {
@@ -115,6 +117,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueUpdates => Backlog.IsOverdue;
 
+    public bool HasOverdueNotices => _notices is { IsOverdue: true };
+
     public short KRaftVersion => 0;
 
     public void Subscribe(IMetadataSubscriber subscriber) => Images.Subscribe(subscriber);
@@ -142,6 +146,18 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             done();
         }
     }));
+
+    /// <param name="mailbox">Never blocks on a disk.</param>
+    public void WatchNotices(ClusterView cluster, IMailbox mailbox)
+    {
+        EarlyRevocations revocations = new(cluster, _passwords, Entities.AllowsWithoutAcls);
+        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, revocations, mailbox)
+        {
+            Reader = Mailbox,
+            Entities = Entities,
+        };
+        _notices.Start();
+    }
 
     public IBrokerRegistration CreateRegistration(
         IReadOnlyList<(string Name, IPEndPoint Local)> endpoints, IRegistrationListener listener) =>
@@ -182,6 +198,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     public void Stop(Action whenStopped)
     {
         IsrAccepted = null;
+        _notices?.Stop();
         LocalController.Stop();
         Session.Stop();
         Client.Close(Mailbox, whenStopped);

@@ -50,6 +50,7 @@ internal sealed class ZooKeeperReplicas
             source.Mailbox);
         Supervision = new ReplicaSupervision(Orders, Unproven, outdated, missing, added, broker)
         {
+            Scheduler = scheduler,
             RequestAgain = Notices.Send,
             AllProven = Previous.OnProven,
             Yields = Services.Yielding.Contains,

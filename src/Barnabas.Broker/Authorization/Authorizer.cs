@@ -16,8 +16,11 @@ internal sealed class Authorizer(
     private readonly DecisionLog _log = new(settings, events, time);
     private volatile bool _isLoaded;
 
-    /// <summary>The metadata by which requests are checked now.</summary>
+    /// <summary>The metadata by which the names in requests are resolved now.</summary>
     public MetadataImage Image => cluster.Image;
+
+    /// <summary>The ACLs by which requests are checked now.</summary>
+    public AclIndex Acls => cluster.AccessImage.AclIndex;
 
     /// <summary>The published image has all ACLs that existed when the node started.</summary>
     public void OnLoaded()
@@ -42,7 +45,7 @@ internal sealed class Authorizer(
     {
         if (_isLoaded)
         {
-            return true;
+            return !cluster.IsAccessUnknown || AdmitsWithOldAcls(requester, listener);
         }
 
         bool isEarly = settings.EarlyStartListeners.Contains(listener, StringComparer.OrdinalIgnoreCase);
@@ -60,7 +63,7 @@ internal sealed class Authorizer(
         Requester requester, ApiKey api, Permission permission, ReadOnlySpan<byte> name, AccessCheck check)
     {
         AccessDecision decision = _isLoaded || requester.IsSuperUser
-            ? _policy.Decide(cluster.Image.AclIndex, requester, permission, name)
+            ? _policy.Decide(Acls, requester, permission, name)
             : new AccessDecision(AccessReason.NotLoaded);
         return Conclude(decision, requester, api, permission, name, check);
     }
@@ -69,7 +72,7 @@ internal sealed class Authorizer(
     public bool CheckAnyName(Requester requester, ApiKey api, Permission permission)
     {
         AccessDecision decision = _isLoaded || requester.IsSuperUser
-            ? _policy.DecideForAnyName(cluster.Image.AclIndex, requester, permission)
+            ? _policy.DecideForAnyName(Acls, requester, permission)
             : new AccessDecision(AccessReason.NotLoaded);
         return Conclude(decision, requester, api, permission, "*"u8, AccessCheck.Required);
     }
@@ -85,14 +88,27 @@ internal sealed class Authorizer(
         HashSet<string> groups = [.. principal.Groups.Select(static group => AccessPolicy.GroupPrefix + group)];
         AccessControlFilter denying =
             new(ResourceType.Any, null, PatternType.Any, null, null, AccessOperation.Any, AclPermissionType.Deny);
-        return cluster.Image.AclIndex.Matching(denying).Any(acl => groups.Contains(acl.Principal));
+        return Acls.Matching(denying).Any(acl => groups.Contains(acl.Principal));
     }
 
     /// <summary>ACLs may give the user fewer rights at this address than at the others. Null is unknown.</summary>
     public bool IsRestrictedByHost(
         string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
         !settings.OnlyLogs && !_policy.Identify(principal ?? "", groups ?? [], IPAddress.None).IsSuperUser
-        && HostLimits.Restrict(cluster.Image.AclIndex, principal, groups, address, others);
+        && HostLimits.Restrict(Acls, principal, groups, address, others);
+
+    /// <summary>Only other brokers, which would otherwise drop out of the in-sync replicas.</summary>
+    private bool AdmitsWithOldAcls(Requester requester, string listener)
+    {
+        Permission ofBrokers = Permission.Cluster(AccessOperation.ClusterAction);
+        if (settings.OnlyLogs || _policy.Decide(Acls, requester, ofBrokers, "kafka-cluster"u8).IsAllowed)
+        {
+            return true;
+        }
+
+        _log.OnAclsOutdated(requester, listener);
+        return false;
+    }
 
     private bool Conclude(
         AccessDecision decision,

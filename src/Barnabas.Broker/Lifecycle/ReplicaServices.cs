@@ -87,7 +87,7 @@ internal sealed class ReplicaServices
         Unwritable.Changed += () => SetStalled(shared.Cluster, Unwritable.IsStalled);
         Brokers.IsYielding = Unwritable.Contains;
         Pending = new PendingMetadata(source, node.Self);
-        Brokers.PendingChangeOf = Pending.ChangeOf;
+        (Brokers.PendingChangeOf, storage.Services.AwaitsConfigs) = (Pending.ChangeOf, Pending.MayChangeConfigs);
         Yielding = new YieldingReplicas(Unwritable, Topics, fetchers, node.Self, source.Mailbox);
     }
 

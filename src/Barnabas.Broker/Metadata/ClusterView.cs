@@ -20,6 +20,8 @@ internal sealed class ClusterView(
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
     private volatile bool _isCutOff;
+    private volatile bool _isAccessUnknown;
+    private volatile MetadataImage? _restrictedImage;
     private long _newestConnection = -1;
 
     private enum Startup
@@ -63,6 +65,23 @@ internal sealed class ClusterView(
     public IReadOnlyList<KeyValuePair<string, VersionRange>> SupportedFeatures { get; } = supportedFeatures;
 
     public MetadataImage Image => Volatile.Read(ref _image);
+
+    /// <summary>The ACLs, credentials and tokens in force.</summary>
+    public MetadataImage AccessImage => _restrictedImage ?? Image;
+
+    /// <summary>With ZooKeeper: a copy of <see cref="Image"/> with revocations that it still lacks, or null.</summary>
+    public MetadataImage? RestrictedImage
+    {
+        get => _restrictedImage;
+        set => _restrictedImage = value;
+    }
+
+    /// <summary>With ZooKeeper: revocations cannot reach this broker, so clients have to come again.</summary>
+    public bool IsAccessUnknown
+    {
+        get => _isAccessUnknown;
+        set => _isAccessUnknown = value;
+    }
 
     /// <summary>
     /// With ZooKeeper: calls back, on any thread, when <see cref="Image"/> has the announced changes of configurations,

@@ -42,6 +42,9 @@ internal interface IMetadataSource
     /// </summary>
     bool HasOverdueUpdates => false;
 
+    /// <summary>The same for changes that ZooKeeper announces, such as those of configurations.</summary>
+    bool HasOverdueNotices => false;
+
     /// <summary>Whether <see cref="CommittedImage"/> is up to date. From any thread.</summary>
     MetadataFreshness Freshness => MetadataFreshness.Unknown;
 

@@ -15,10 +15,13 @@ internal sealed class PendingMetadata(IMetadataSource source, BrokerId self)
 
     /// <summary>For a partition that this broker leads.</summary>
     public PendingChange ChangeOf(TopicIdPartition id) =>
-        source.PendingImage is not { } pending ? PendingChange.None
+        source.PendingImage is not { } pending ? (IsUnknown ? PendingChange.Unknown : PendingChange.None)
         : pending.FindPartition(id) is not { } partition ? PendingChange.Deletion
         : partition.Leader == self ? PendingChange.None
         : PendingChange.Replacement;
+
+    public bool MayChangeConfigs() =>
+        source.HasOverdueNotices || (source.PendingImage is { } pending && pending.Configs != source.Image.Configs);
 
     /// <summary>Tells which topics, by name, are about to be deleted. Null if nothing is pending.</summary>
     public Predicate<string>? Deletions()

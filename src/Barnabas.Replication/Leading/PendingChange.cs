@@ -5,6 +5,9 @@ public enum PendingChange
 {
     None,
 
+    /// <summary>Such metadata are waiting, and their content cannot be seen.</summary>
+    Unknown,
+
     /// <summary>Another broker leads it, or none.</summary>
     Replacement,
 

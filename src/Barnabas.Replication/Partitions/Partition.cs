@@ -303,6 +303,12 @@ public sealed partial class Partition
             return;
         }
 
+        if (leadership.Repeats(Leadership))
+        {
+            // A controller in ZooKeeper mode may send all states again, and a hanging disk may hold the lock.
+            return;
+        }
+
         using (_replica.Enter())
         {
             if (IsRetired || leadership.PartitionEpoch < Leadership.PartitionEpoch)

@@ -55,4 +55,12 @@ public sealed record PartitionLeadership(
 
         return IsLocal || (mayFollow && Leader != BrokerId.None) ? ErrorCode.None : ErrorCode.NotLeaderOrFollower;
     }
+
+    /// <summary>Compares the contents of the lists, unlike equality.</summary>
+    internal bool Repeats(PartitionLeadership other) =>
+        (Leader, IsLocal, Epoch, PartitionEpoch, IsReassigning)
+            == (other.Leader, other.IsLocal, other.Epoch, other.PartitionEpoch, other.IsReassigning)
+        && Replicas.SequenceEqual(other.Replicas)
+        && InSyncReplicas.SequenceEqual(other.InSyncReplicas)
+        && AddingReplicas.SequenceEqual(other.AddingReplicas);
 }

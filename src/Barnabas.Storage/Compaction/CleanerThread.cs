@@ -73,7 +73,7 @@ internal sealed class CleanerThread : WorkItem
             return options.Backoff;
         }
 
-        _dirty ??= _number < options.Threads ? _cleaner.Take() : null;
+        _dirty ??= _number < options.Threads && !_cleaner.Services.AwaitsConfigs() ? _cleaner.Take() : null;
         if (_dirty is null)
         {
             // The next log may become dirty only in hours.

@@ -25,6 +25,12 @@ public sealed record LogServices(
     }
 
     /// <summary>
+    /// True while a new configuration is known to be on its way to the logs. No retention or compaction begins then.
+    /// Set before the start; called on any thread.
+    /// </summary>
+    public Func<bool> AwaitsConfigs { get; set; } = static () => false;
+
+    /// <summary>
     /// <c>producer.id.expiration.ms</c>: after how much inactivity a producer is forgotten. Kafka's default is a day.
     /// Can be changed at any time, from any thread.
     /// </summary>

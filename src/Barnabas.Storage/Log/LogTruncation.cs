@@ -298,6 +298,8 @@ internal static class LogTruncation
                 segments[i].Size);
         }
 
+        // Before the configuration is read, which is current once the pause has ended.
+        bool isPaused = services.IsRetentionPaused || services.AwaitsConfigs();
         LogConfig config = log.Config;
         if (!isTotal && config.Tiering is { IsCopyDisabled: false } tiering)
         {
@@ -316,7 +318,7 @@ internal static class LogTruncation
         return Retention.Decide(
             summaries,
             index => largestTimestamp(FirstWithRecords(segments.AsSpan(index))),
-            services.IsRetentionPaused ? config with { CleanupDelete = false } : config,
+            isPaused ? config with { CleanupDelete = false } : config,
             log.Marks.LogStart,
             log.Marks.HighWatermark,
             nowMs);

@@ -164,9 +164,49 @@ public sealed class HangingCoordinatorTests
     }
 
     [Fact]
-    public void It_acknowledges_nothing_alone_after_a_change_of_leader_that_it_has_yet_to_apply()
+    public void It_does_not_ask_the_controller_for_the_states_of_its_replicas()
+    {
+        Start("zookeeper", isController: false, isMixed: true);
+        int before = _cluster.Ensemble!.Store.Get(ZnodePaths.LogDirEvents)!.Stat.Cversion;
+
+        Hang("coordinator", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Contains(_coordinator.Problems, static problem => problem.Contains("waits for the disk"));
+        Assert.Equal(before, _cluster.Ensemble.Store.Get(ZnodePaths.LogDirEvents)!.Stat.Cversion);
+    }
+
+    [Fact]
+    public void It_deletes_no_records_by_a_retention_whose_change_it_has_yet_to_apply()
     {
         Start("kraft", isController: false, isMixed: true);
+        void SetRetention(string ms)
+        {
+            IncrementalAlterConfigsRequest request = new();
+            request.Resources.Add(new() { ResourceType = 2, ResourceName = "single" });
+            request.Resources[0].Configs.Add(new() { Name = "retention.ms", Value = ms });
+            Assert.Equal(0, _client.Ask<IncrementalAlterConfigsResponse>(Admin, request, 1).Responses[0].ErrorCode);
+            _world.RunFor(TimeSpan.FromSeconds(1));
+        }
+
+        _client.CreateTopic(Admin, "single", [_coordinator.Id]);
+        SetRetention("10000");
+        Assert.Equal(ErrorCode.None, _client.Produce(_coordinator, "single").Error);
+        Hang("metadata", Forever);
+
+        SetRetention("-1");
+        _world.RunFor(TimeSpan.FromMinutes(6));
+
+        Assert.Equal(
+            0, _coordinator.Gauges.Partitions.Single(static own => own.Id.Topic == "single").Log.LogStartOffset.Value);
+    }
+
+    [Theory]
+    [InlineData("kraft")]
+    [InlineData("zookeeper")]
+    public void It_acknowledges_nothing_alone_after_a_change_of_leader_that_it_has_yet_to_apply(string mode)
+    {
+        Start(mode, isController: false, isMixed: true);
         _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
         Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
         Hang("metadata", Forever);
@@ -415,7 +455,7 @@ public sealed class HangingCoordinatorTests
                 Replicas = [_other.Id],
             }));
         _client.Ask<AlterPartitionReassignmentsResponse>(Admin, request, 0);
-        _world.RunFor(TimeSpan.FromSeconds(1));
+        _world.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal(_other.Id, _other.Image.FindPartition(new TopicIdPartition(topic.Id, 0))!.Leader.Value);
     }
 

@@ -18,6 +18,11 @@ internal sealed class ControlBacklog(TimeProvider time)
     {
         get
         {
+            if (Volatile.Read(ref _open) == 0)
+            {
+                return false;
+            }
+
             lock (_lock)
             {
                 return _open > 0 && time.Monotonic - _since > Timeout;

@@ -88,14 +88,21 @@ internal sealed class AddedReplicas
     public void Remove(TopicPartition id) => _hasChanged |= _entries.Remove(id);
 
     /// <summary>False if the write must be retried.</summary>
-    public bool Save()
+    public bool Save() => Updated().Save();
+
+    /// <summary>Does not block. True once everything is stored; until then it has to be called again.</summary>
+    public bool SaveInBackground(IScheduler scheduler) => Updated().SaveInBackground(scheduler);
+
+    private MirroredFile Updated()
     {
-        bool isSaved = _hasChanged
-            ? _file.Write(_entries.Select(static entry => $"{entry.Key.Topic} {entry.Key.Partition} "
-                + $"{(entry.Value.IsRestored ? Forgotten : Assigned)} {string.Join(' ', entry.Value.Brokers)}"))
-            : _file.Save();
-        _hasChanged = false;
-        return isSaved;
+        if (_hasChanged)
+        {
+            _file.Set(_entries.Select(static entry => $"{entry.Key.Topic} {entry.Key.Partition} "
+                + $"{(entry.Value.IsRestored ? Forgotten : Assigned)} {string.Join(' ', entry.Value.Brokers)}"));
+            _hasChanged = false;
+        }
+
+        return _file;
     }
 
     private static int? Number(string text) =>

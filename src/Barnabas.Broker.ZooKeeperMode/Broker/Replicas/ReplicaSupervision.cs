@@ -64,6 +64,8 @@ internal sealed class ReplicaSupervision
         unproven.Answered = Review;
     }
 
+    public required IScheduler Scheduler { get; init; }
+
     /// <summary>Asks the controller to send LeaderAndIsr for all replicas again.</summary>
     public Action? RequestAgain { get; set; }
 
@@ -414,7 +416,7 @@ internal sealed class ReplicaSupervision
 
     private void Review()
     {
-        bool isSaved = _added.Save();
+        bool isSaved = _added.SaveInBackground(Scheduler);
         isSaved &= _outdated.Save();
         isSaved &= _broker.Local.Disputed.Save();
         ReviewMissing();

@@ -30,6 +30,7 @@ internal sealed class ZooKeeperYielding(
     private MonotonicTime? _leaderlessSince;
     private bool _isAccepted = true;
     private bool _wasStalled;
+    private bool _hadUnwritable;
 
     /// <summary>False only in simulations of a controller that does not know the report.</summary>
     public required bool Reports { get; init; }
@@ -119,10 +120,12 @@ internal sealed class ZooKeeperYielding(
             member.Client.Renew();
         }
 
-        _wasStalled = isStalled;
+        // A broker that waits for its disk has nothing to report.
+        bool hasNews = !unwritable.IsEmpty || _hadUnwritable;
+        (_wasStalled, _hadUnwritable) = (isStalled, !unwritable.IsEmpty);
         member.Mailbox.Post(new ActionItem(() =>
         {
-            if (!member.Brokers.Controller.IsKRaft)
+            if (hasNews && !member.Brokers.Controller.IsKRaft)
             {
                 member.Notices.Send();
             }

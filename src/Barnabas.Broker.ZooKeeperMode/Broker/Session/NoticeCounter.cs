@@ -52,7 +52,8 @@ internal sealed class NoticeCounter
         return found;
     }
 
-    private static long NumberOf(string name) =>
+    /// <summary>The sequence number of a notice; -1 if the name has none.</summary>
+    public static long NumberOf(string name) =>
         long.TryParse(name.AsSpan(name.LastIndexOf('_') + 1), CultureInfo.InvariantCulture, out long number)
             ? number
             : -1;

@@ -27,7 +27,7 @@ internal sealed class DescribeAclsHandler : MessageHandler<DescribeAclsRequest>
         request.Reply(
             request.Authorizer is not { } authorizer ? Refuse(ErrorCode.SecurityDisabled, AclRequests.NoAuthorizer)
             : filter.Problem is { } problem ? Refuse(ErrorCode.InvalidRequest, problem)
-            : Describe(authorizer.Image.AclIndex.Matching(filter)));
+            : Describe(authorizer.Acls.Matching(filter)));
     }
 
     private static DescribeAclsResponse Describe(IEnumerable<AccessControlEntry> acls) => new()

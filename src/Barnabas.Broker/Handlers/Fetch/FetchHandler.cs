@@ -91,7 +91,7 @@ internal sealed class FetchHandler(
         FetchIsolation isolation = follower is not null ? FetchIsolation.LogEnd
             : reader.IsolationLevel == ReadCommitted ? FetchIsolation.Committed
             : FetchIsolation.HighWatermark;
-        return new(isolation, follower, reader.ReplicaEpoch, request.Context, request.Authorizer?.Image.AclIndex);
+        return new(isolation, follower, reader.ReplicaEpoch, request.Context, request.Authorizer?.Acls);
     }
 
     private static BrokerId? FollowerOf(Request request, scoped in FetchRequestReader reader) =>

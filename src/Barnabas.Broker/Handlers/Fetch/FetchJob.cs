@@ -150,7 +150,7 @@ internal sealed class FetchJob : WorkItem, IColdReader
     /// </summary>
     public void Authorize()
     {
-        if (_request.Authorizer?.Image.AclIndex is { } acls && acls != _authorizedBy)
+        if (_request.Authorizer?.Acls is { } acls && acls != _authorizedBy)
         {
             _authorizedBy = acls;
             FetchAccess.Check(_request, Items);

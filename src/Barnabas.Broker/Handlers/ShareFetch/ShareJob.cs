@@ -71,7 +71,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
     public void Start(ShareFetchTerms? terms)
     {
         (_terms, _stage) = (terms, Stage.Storing);
-        _authorizedBy = _request.Authorizer?.Image.AclIndex;
+        _authorizedBy = _request.Authorizer?.Acls;
         _request.Parked = this;
         Acknowledgements.Submit(_request, _services, _session, _config, this);
         Run();
@@ -129,7 +129,7 @@ internal sealed class ShareJob : WorkItem, IColdReader, IShareRequest
     {
         // After a change of the ACLs the client must send a new request.
         if (_terms is not { } terms || _isCancelled || _session.IsClosed || _request.Connection.IsClosed
-            || _request.Authorizer?.Image.AclIndex != _authorizedBy)
+            || _request.Authorizer?.Acls != _authorizedBy)
         {
             Finish();
             return;

@@ -14,6 +14,9 @@ internal sealed class ScramAccounts
     private const int SaltBytes = 24;
     private const int CachedTokensMax = 10_000;
 
+    private static readonly LoginFailure NotLoaded =
+        new("this node has no metadata yet", "Wait for a controller") { IsRetriable = true };
+
     private readonly Func<MetadataImage> _image;
     private readonly TokenIssuer _issuer;
     private readonly TimeProvider _time;
@@ -69,7 +72,7 @@ internal sealed class ScramAccounts
         string add = "barnabas configs --alter --entity-type users --entity-name NAME --add-config "
             + $"'{algorithm.Name}=[password=...]'";
         return Absent(algorithm, name, !isLoaded
-            ? new LoginFailure("this node has no metadata yet", "Wait for a controller") { IsRetriable = true }
+            ? NotLoaded
             : image.ScramCredentials.ContainsKey(new ScramCredentialKey(other.Code, name))
                 ? new LoginFailure(
                     $"user {LoginFailure.Quote(name)} has only a credential for {other.Name}",
@@ -89,7 +92,13 @@ internal sealed class ScramAccounts
                 "the client has a delegation token", "Set delegation.token.secret.key on all nodes"));
         }
 
-        if (!_image().DelegationTokens.TryGetValue(id, out DelegationTokenRecord? token)
+        MetadataImage image = _image();
+        if (image.Version is null)
+        {
+            return Absent(algorithm, id, NotLoaded);
+        }
+
+        if (!image.DelegationTokens.TryGetValue(id, out DelegationTokenRecord? token)
             || KafkaPrincipal.Parse(token.Owner) is not { Type: KafkaPrincipal.UserType } owner)
         {
             return Absent(algorithm, id, new LoginFailure("the delegation token is unknown", "Create a new one"));

@@ -1,0 +1,97 @@
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Puts the <see cref="Revocations"/> of change notices in force before the metadata mailbox has read them. Grants wait
+/// for that. On the mailbox of the <see cref="NoticeWatch"/>, which numbers the notices.
+/// </summary>
+/// <param name="allowsWithoutAcls"><c>allow.everyone.if.no.acl.found</c>.</param>
+internal sealed class EarlyRevocations(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
+{
+    private readonly SortedDictionary<string, long> _unread = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, long> _entities = new(StringComparer.Ordinal);
+    private long _lastNumber;
+    private long _enforcedNumber;
+
+    /// <summary>Identifies the read that is under way; null if none is.</summary>
+    private object? _read;
+
+    public void Add(string notice, long number) => _unread[notice] = _lastNumber = number;
+
+    /// <summary>The image has the notices up to this number. Later ones need another <see cref="Enforce"/>.</summary>
+    public void Forget(long number)
+    {
+        foreach (SortedDictionary<string, long> paths in new[] { _unread, _entities })
+        {
+            paths.Where(entry => entry.Value <= number).ToList().ForEach(entry => paths.Remove(entry.Key));
+        }
+
+        (_read, _enforcedNumber, cluster.RestrictedImage) = (null, number, null);
+    }
+
+    /// <summary>Reads what is new. After a failure the next call tries again.</summary>
+    public void Enforce(IZooKeeper tree)
+    {
+        if (_read is not null || _enforcedNumber >= _lastNumber)
+        {
+            return;
+        }
+
+        (object read, long number) = (_read = new(), _lastNumber);
+        ZnodeCalls.ForEach([.. _unread.Keys], (path, then) => tree.GetData(path, then), notices =>
+        {
+            if (_read == read)
+            {
+                notices.ForEach(OnNotice);
+                bool areRead = !notices.Exists(ZnodeCalls.HasFailed);
+                ZnodeCalls.ForEach([.. _entities.Keys], (path, then) => tree.GetData(path, then), entities =>
+                {
+                    if (_read == read)
+                    {
+                        bool isComplete = areRead && !entities.Exists(ZnodeCalls.HasFailed);
+                        (_read, _enforcedNumber) = (null, isComplete ? number : _enforcedNumber);
+                        Publish(entities.FindAll(static found => !ZnodeCalls.HasFailed(found)));
+                    }
+                });
+            }
+        });
+    }
+
+    /// <summary>The session has ended, and with it a read.</summary>
+    public void OnSessionEnded() => _read = null;
+
+    private static bool ConcernsAccess(string entity) => EntityPaths.IsAcl(entity)
+        || ZnodePaths.ParentOf(entity) is ZnodePaths.UserConfigs or ZnodePaths.Tokens;
+
+    private void OnNotice(ZooKeeperResult found)
+    {
+        if (!ZnodeCalls.HasFailed(found)
+            && _unread.Remove(found.Path, out long number)
+            && found.IsOk
+            && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity)
+            && ConcernsAccess(entity))
+        {
+            _entities[entity] = Math.Max(number, _entities.GetValueOrDefault(entity));
+        }
+    }
+
+    /// <summary>Earlier revocations stay, since an entity may be missing among those that could be read now.</summary>
+    private void Publish(List<ZooKeeperResult> entities)
+    {
+        ZnodeTree tree = new();
+        entities.FindAll(static found => found.IsOk).ForEach(found => tree.Put(Znode.Of(found.Path, found)));
+        MetadataImage image = cluster.AccessImage;
+        IEnumerable<(string, IRecordMessage)> differences = EntityChanges
+            .ToImage(tree, image, passwords, entities.Select(static found => found.Path), problems: [])
+            .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record)));
+        if (Revocations.Among(differences, image, allowsWithoutAcls) is [_, ..] revocations)
+        {
+            MetadataDelta delta = new(image);
+            revocations.ForEach(found => delta.Replay(found.Record, offset: -1));
+            cluster.RestrictedImage = delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Notices changes that a hanging disk keeps this broker from reading, which Apache Kafka reads on threads of their own
+/// (I-55). If the metadata mailbox is blocked, the notices are seen here, and their revocations enforced. If the
+/// reactor of the client is blocked, anything may have changed.
+/// </summary>
+/// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
+internal sealed class NoticeWatch(
+    ZooKeeperClient client, IReactor reactor, ClusterView cluster, EarlyRevocations revocations, IMailbox mailbox)
+    : TimerItem
+{
+    /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on the reactor.</summary>
+    private const int ChecksUntilBlocked = 2;
+
+    /// <summary>For how long the broker waits for ZooKeeper when the reactor runs again.</summary>
+    private const int ChecksToCatchUp = 10;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(250);
+
+    private readonly Dictionary<string, long> _highest = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unlisted = new(StringComparer.Ordinal);
+    private ActionTimer? _timeout;
+    private Action<WatchEvent>? _watch;
+    private IZooKeeper? _tree;
+    private long _sessionId;
+
+    // Notices, and checks that find the reactor blocked, are numbered in the order in which they were seen.
+    private long _lastNumber;
+    private long _lastNotice;
+    private long _lastBlocked;
+    private int _missedChecks;
+    private int _checksLeft;
+    private bool _isRefreshing;
+    private volatile bool _isOverdue;
+    private volatile bool _isStopped;
+
+    /// <summary>True while the image may lack an announced change for longer than usual. From any thread.</summary>
+    public bool IsOverdue => _isOverdue || cluster.IsAccessUnknown;
+
+    /// <summary>The metadata mailbox.</summary>
+    public required IMailbox Reader { get; init; }
+
+    /// <summary>Used on <see cref="Reader"/>.</summary>
+    public required TreeEntities Entities { get; init; }
+
+    /// <summary>From any thread.</summary>
+    public void Start()
+    {
+        _timeout = new ActionTimer(OnTimeout);
+        _watch = changed => List(changed.Path);
+        client.Subscribe(mailbox, OnState);
+        mailbox.Post(new ActionItem(Fire));
+    }
+
+    /// <summary>From any thread.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        mailbox.Post(new ActionItem(() => _tree?.Dispose()));
+    }
+
+    public override void Fire()
+    {
+        if (_isStopped)
+        {
+            return;
+        }
+
+        mailbox.Arm(this, CheckInterval);
+        _unlisted.ToList().ForEach(List);
+        if (_missedChecks++ == 0)
+        {
+            reactor.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _missedChecks = 0))));
+        }
+
+        if (_missedChecks > ChecksUntilBlocked)
+        {
+            (_lastBlocked, _checksLeft) = (Interlocked.Increment(ref _lastNumber), ChecksToCatchUp);
+            cluster.IsAccessUnknown = true;
+            Refresh();
+        }
+        else if (cluster.IsAccessUnknown && --_checksLeft == 0)
+        {
+            cluster.IsAccessUnknown = false;
+        }
+    }
+
+    private void OnState(ZooKeeperState state)
+    {
+        if (state.IsConnected && state.SessionId != _sessionId && !_isStopped)
+        {
+            _tree?.Dispose();
+            revocations.OnSessionEnded();
+            _sessionId = state.SessionId;
+            _tree = state.HasLostData ? null : client.On(mailbox, state.SessionId);
+            ChangeNotices.Folders.ToList().ForEach(List);
+        }
+    }
+
+    private void List(string folder)
+    {
+        _unlisted.Remove(folder);
+        // Only this call watches an absent znode.
+        _tree?.Exists(folder, static _ => { }, _watch);
+        _tree?.GetChildren(folder, OnListed, _watch);
+    }
+
+    /// <summary>As in Apache Kafka, only numbers above the highest are followed.</summary>
+    private void OnListed(ZooKeeperResult listing)
+    {
+        string folder = listing.Path;
+        if (ZnodeCalls.HasFailed(listing))
+        {
+            _unlisted.Add(folder);
+            return;
+        }
+
+        IReadOnlyList<string> names = listing.IsOk ? listing.Children : [];
+        bool isFirst = !_highest.TryGetValue(folder, out long known);
+        _highest[folder] = names.Select(NoticeCounter.NumberOf).Append(isFirst ? -1 : known).Max();
+        if (!isFirst && _highest[folder] > known)
+        {
+            _lastNotice = Interlocked.Increment(ref _lastNumber);
+            names.Where(name => NoticeCounter.NumberOf(name) > known).ToList()
+                .ForEach(name => revocations.Add(ZnodePaths.Child(folder, name), _lastNotice));
+            Refresh();
+            if (!_timeout!.IsArmed)
+            {
+                mailbox.Arm(_timeout, Timeout);
+            }
+        }
+    }
+
+    private void OnTimeout()
+    {
+        _isOverdue = true;
+        if (!_isStopped && _tree is not null)
+        {
+            revocations.Enforce(_tree);
+            mailbox.Arm(_timeout!, Timeout);
+        }
+    }
+
+    private void Refresh()
+    {
+        if (!_isRefreshing)
+        {
+            _isRefreshing = true;
+            Reader.Post(new ActionItem(() =>
+            {
+                long number = Volatile.Read(ref _lastNumber);
+                Entities.Refresh([], () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
+            }));
+        }
+    }
+
+    /// <param name="number">The image has what was seen up to this.</param>
+    private void OnRefreshed(long number)
+    {
+        (_isRefreshing, _isOverdue) = (false, false);
+        revocations.Forget(number);
+        cluster.IsAccessUnknown &= _lastBlocked > number;
+        mailbox.Disarm(_timeout!);
+        if (_lastNotice > number)
+        {
+            mailbox.Arm(_timeout!, Timeout);
+        }
+
+        if (_lastNumber > number && !_isStopped)
+        {
+            Refresh();
+        }
+    }
+}

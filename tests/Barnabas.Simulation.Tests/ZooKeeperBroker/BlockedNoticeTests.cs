@@ -1,0 +1,167 @@
+using System.Net;
+
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.Security;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>A change is announced while a hanging disk blocks the threads that would read it.</summary>
+public sealed class BlockedNoticeTests
+{
+    private const int UsersPort = 9094;
+    private const string AclPath = "/kafka-acl/Topic/t";
+    private const string UserPath = "/config/users/eve";
+
+    private static readonly TimeSpan Forever = TimeSpan.FromHours(1);
+
+    private readonly BrokerRig _rig = new(1, $"""
+        log.retention.check.interval.ms=500
+        authorizer.class.name=kafka.security.authorizer.AclAuthorizer
+        super.users=User:ANONYMOUS
+        listeners=PLAINTEXT://:{SimulatedBroker.Port},USERS://:{UsersPort}
+        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT
+        sasl.enabled.mechanisms=SCRAM-SHA-256
+        listener.name.users.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule \
+            required;
+        """);
+
+    private readonly ScriptedClient _client;
+    private readonly IReactor _reactor;
+
+    public BlockedNoticeTests()
+    {
+        _client = new ScriptedClient(_rig.World);
+        _reactor = _rig.World.AddNode("user").Start().Network.Reactors[0];
+        byte[] salted = ScramAlgorithm.Sha256.SaltPassword("secret", "a"u8, 4096);
+        string stored = Convert.ToBase64String(ScramAlgorithm.Sha256.StoredKey(salted));
+        string server = Convert.ToBase64String(ScramAlgorithm.Sha256.ServerKey(salted));
+        _rig.Tree.Put(UserPath, $$"""
+            {"version":1,"config":{
+                "SCRAM-SHA-256":"salt=YQ==,stored_key={{stored}},server_key={{server}},iterations=4096"} }
+            """);
+        _rig.Tree.Put(AclPath, Acl("eve"));
+        _rig.Start().CreateTopic(1, [1]);
+    }
+
+    [Fact]
+    public void A_revoked_ACL_ends_at_once_and_a_grant_waits()
+    {
+        SimulatedClient eve = LogIn()!;
+        Assert.Equal(ErrorCode.None, Describe(eve));
+        Block("metadata", Forever);
+
+        Change(AclPath, Acl("other"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        Change(AclPath, Acl("eve"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+
+        Block("metadata", TimeSpan.Zero);
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, Describe(eve));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_deleted_user_cannot_log_in(bool hasNewSession)
+    {
+        Block("metadata", Forever);
+        if (hasNewSession)
+        {
+            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        }
+
+        Change("/config/users/other", """{"version":1,"config":{}}""");
+        Assert.NotNull(LogIn());
+
+        Change(UserPath, """{"version":1,"config":{}}""");
+
+        Assert.Null(LogIn());
+    }
+
+    [Fact]
+    public void Nobody_is_admitted_on_old_ACLs_after_the_reactor_was_blocked()
+    {
+        SimulatedClient eve = LogIn()!;
+        Block("reactor", TimeSpan.FromSeconds(5));
+        _rig.World.RunFor(TimeSpan.FromSeconds(3.5));
+        Change(AclPath, Acl("other"));
+
+        Assert.Null(Describe(eve));
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
+    }
+
+    [Fact]
+    public void Without_ZooKeeper_it_admits_them_again_after_some_seconds()
+    {
+        Block("reactor", TimeSpan.FromSeconds(5));
+        _rig.World.Links.Isolate(_rig.Ensemble.Machines[0]);
+        _rig.World.RunFor(TimeSpan.FromSeconds(6));
+        Assert.Null(LogIn());
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(ErrorCode.None, Describe(LogIn()!));
+    }
+
+    [Theory]
+    [InlineData("metadata")]
+    [InlineData("reactor")]
+    public void Records_are_not_deleted_by_a_retention_that_was_extended(string threads)
+    {
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Block(threads, TimeSpan.FromSeconds(12));
+
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"30000"}}""");
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(0, _rig.Offset(1, -2));
+        _rig.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(1, _rig.Offset(1, -2));
+    }
+
+    private static string Acl(string user) => $$"""
+        {"version":1,"acls":[{"principal":"User:{{user}}","permissionType":"Allow","operation":"Read","host":"*"}]}
+        """;
+
+    private void Block(string threads, TimeSpan time) => _rig[1].Node.BlockAll(threads, time);
+
+    private void Change(string path, string data)
+    {
+        _rig.Tree.Put(path, data);
+        _rig.Announce(path);
+        _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
+    }
+
+    /// <summary>Null if that fails.</summary>
+    private SimulatedClient? LogIn()
+    {
+        SimulatedClient eve =
+            new(_reactor, new IPEndPoint(_rig[1].Node.Address, UsersPort), "eve", new Findings(_rig.World));
+        _client.TryAsk<SaslHandshakeResponse>(eve, new SaslHandshakeRequest { Mechanism = "SCRAM-SHA-256" }, 1);
+        ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
+        byte[]? message = scram.Begin();
+        while (message is not null)
+        {
+            if (_client.TryAsk<SaslAuthenticateResponse>(eve, new SaslAuthenticateRequest { AuthBytes = message }, 2)
+                is not { ErrorCode: 0 } response)
+            {
+                return null;
+            }
+
+            message = scram.Respond(response.AuthBytes);
+        }
+
+        return eve;
+    }
+
+    /// <summary>Null if the connection is closed.</summary>
+    private ErrorCode? Describe(SimulatedClient user) => (ErrorCode?)_client
+        .TryAsk<MetadataResponse>(user, new MetadataRequest { Topics = [new() { Name = BrokerRig.Topic }] }, 9)
+        ?.Topics[0].ErrorCode;
+}
