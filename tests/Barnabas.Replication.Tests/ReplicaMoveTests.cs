@@ -63,16 +63,26 @@ public sealed class ReplicaMoveTests
     }
 
     [Fact]
-    public void A_repeated_state_does_not_wait_for_the_gate()
+    public void A_repeated_state_and_the_start_and_end_of_a_move_do_not_wait_for_the_gate()
     {
         World world = new(new SimulatedDisk(1));
-        Thread applier = new(() => world.Lead(epoch: 0, isLocal: true));
 
-        lock (world.Partition.Log.Gate)
-        {
-            applier.Start();
-            Assert.True(applier.Join(TimeSpan.FromSeconds(30)));
-        }
+        WhileTheGateIsHeld(world, () => world.Lead(epoch: 0, isLocal: true));
+        WhileTheGateIsHeld(world, () => world.Begin().Abandon());
+    }
+
+    [Fact]
+    public void Tools_do_not_wait_for_a_disk_that_is_known_to_hang()
+    {
+        World world = new(new SimulatedDisk(1));
+        world.Holder.Probe.Hangs = true;
+        Assert.NotNull(world.Partition.TryListProducers());
+        (List<ActiveProducer>? producers, ErrorCode error) = ([], ErrorCode.None);
+
+        WhileTheGateIsHeld(world, () =>
+            (producers, error) = (world.Partition.TryListProducers(), world.Partition.DeleteRecords(default, out _)));
+
+        Assert.Equal((null, ErrorCode.KafkaStorageError), (producers, error));
     }
 
     [Fact]
@@ -257,6 +267,16 @@ public sealed class ReplicaMoveTests
         Assert.True(images > 30, $"{images} images");
     }
 
+    private static void WhileTheGateIsHeld(World world, Action action)
+    {
+        Thread other = new(() => action());
+        lock (world.Partition.Log.Gate)
+        {
+            other.Start();
+            Assert.True(other.Join(TimeSpan.FromSeconds(30)));
+        }
+    }
+
     private static void Run(World world, ref int appended, ref int flushed, ref bool isTold)
     {
         ReplicaMove move = world.Begin();
@@ -378,6 +398,8 @@ public sealed class ReplicaMoveTests
         public SimulatedDisk Disk { get; }
 
         public Partition Partition { get; }
+
+        public LogDirectory Holder => _holder;
 
         public LogDirectory Other => _directories.All.First(directory => directory != _holder);
 

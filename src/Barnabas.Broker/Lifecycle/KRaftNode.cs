@@ -27,6 +27,7 @@ internal sealed class KRaftNode : IClusterNode
         _source = new KRaftMetadataSource(node, storage, _failure.Fail);
         _source.Quorum.Failed = OnQuorumFailed;
         _shared = new SharedState(node, storage.Directories.ClusterId);
+        _shared.Cluster.PendingImage = () => _source.PendingImage;
         ReplicaServices replicas = new(node, storage, _shared, _source);
         if (node.ZooKeeper is { } zooKeeper)
         {

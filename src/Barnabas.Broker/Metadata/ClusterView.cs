@@ -66,8 +66,11 @@ internal sealed class ClusterView(
 
     public MetadataImage Image => Volatile.Read(ref _image);
 
-    /// <summary>The ACLs, credentials and tokens in force.</summary>
-    public MetadataImage AccessImage => _restrictedImage ?? Image;
+    /// <summary>The ACLs, credentials and tokens in force. They do not wait for the thread that applies them.</summary>
+    public MetadataImage AccessImage => _restrictedImage ?? PendingImage() ?? Image;
+
+    /// <summary>Committed metadata that are not published yet; null if there are none. Set before the start.</summary>
+    public Func<MetadataImage?> PendingImage { get; set; } = static () => null;
 
     /// <summary>With ZooKeeper: a copy of <see cref="Image"/> with revocations that it still lacks, or null.</summary>
     public MetadataImage? RestrictedImage

@@ -28,6 +28,7 @@ public sealed class ReplicaMove
     private readonly PartitionLog _source;
     private byte[] _buffer = [];
     private string? _refusal;
+    private bool _hasBegun;
 
     /// <param name="to">Must not be the directory of the partition's log.</param>
     /// <param name="future">The copy, from <see cref="LogDirectory.OpenFuture"/>.</param>
@@ -65,6 +66,15 @@ public sealed class ReplicaMove
         if (Partition.IsRetired || !ReferenceEquals(Partition.Log, _source) || _source.OfflineReason is not null)
         {
             return MoveStep.Failed;
+        }
+
+        if (!_hasBegun)
+        {
+            // Waits for a compaction that is replacing segments. Not in the constructor, whose caller must not block.
+            lock (_source.Gate)
+            {
+                _hasBegun = true;
+            }
         }
 
         if (Align(nowMs) != ErrorCode.None)

@@ -212,7 +212,12 @@ public sealed partial class Partition
             return error;
         }
 
-        using (_replica.Enter())
+        if (!_replica.TryEnterUnlessHanging(out Lock.Scope gate))
+        {
+            return ErrorCode.KafkaStorageError;
+        }
+
+        using (gate)
         {
             if (!Leadership.IsLocal)
             {
@@ -257,6 +262,20 @@ public sealed partial class Partition
     public List<ActiveProducer> ListProducers()
     {
         using (_replica.Enter())
+        {
+            return Log.ListProducers();
+        }
+    }
+
+    /// <summary>Like <see cref="ListProducers"/>, but null instead of waiting for a disk that hangs.</summary>
+    public List<ActiveProducer>? TryListProducers()
+    {
+        if (!_replica.TryEnterUnlessHanging(out Lock.Scope gate))
+        {
+            return null;
+        }
+
+        using (gate)
         {
             return Log.ListProducers();
         }

@@ -14,6 +14,7 @@ namespace Barnabas.Replication;
 internal sealed class Replica(PartitionLog? log)
 {
     private const int AppendWaitMs = 2;
+    private const int HangCheckMs = 100;
 
     /// <summary>Orders new configurations and replacements of logs. Shared, since it is rare and brief.</summary>
     private static readonly Lock Configuring = new();
@@ -103,6 +104,24 @@ internal sealed class Replica(PartitionLog? log)
 
         scope = Enter();
         gate.Exit();
+        return true;
+    }
+
+    /// <summary>Like <see cref="Enter"/>, but false if the gate is held and its disk is known to hang.</summary>
+    public bool TryEnterUnlessHanging(out Lock.Scope scope)
+    {
+        PartitionLog current = Log;
+        while (!current.Gate.TryEnter(HangCheckMs))
+        {
+            if (current.Hangs)
+            {
+                scope = default;
+                return false;
+            }
+        }
+
+        scope = Enter();
+        current.Gate.Exit();
         return true;
     }
 

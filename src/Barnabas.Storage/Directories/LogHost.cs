@@ -18,6 +18,8 @@ internal sealed class LogHost(
 
     public bool IsUnwritable => probe.IsUnwritable;
 
+    public bool Hangs => probe.Hangs;
+
     /// <summary>The segments whose files are open, of all logs of the node.</summary>
     public OpenSegments OpenSegments => openSegments;
 

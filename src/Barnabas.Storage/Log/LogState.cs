@@ -92,8 +92,12 @@ internal sealed class LogState(
     /// <summary>See <see cref="LogTruncation.Complete"/>. Under the gate.</summary>
     public Action? UnfinishedTruncation { get; set; }
 
-    /// <summary>See <see cref="PartitionLog.IsBeingCopied"/>. Changed under the gate.</summary>
-    public bool IsBeingCopied { get; set; }
+    /// <summary>See <see cref="PartitionLog.IsBeingCopied"/>.</summary>
+    public bool IsBeingCopied
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The log that replaced this one in another log directory. Readers continue there.</summary>
     public LogState? MovedTo

@@ -149,23 +149,20 @@ public sealed partial class PartitionLog
     /// <summary>True while its directory is full, hangs or lacks file descriptors.</summary>
     public bool IsUnwritable => Host.IsUnwritable;
 
+    /// <summary>True while its directory is known to hang.</summary>
+    public bool Hangs => Host.Hangs;
+
     /// <summary>The log that replaced this one in another log directory. Set under the gate.</summary>
     internal PartitionLog? MovedTo { get; private set; }
 
     /// <summary>
     /// Prevents compaction while the log is copied to another directory. Otherwise a tombstone could be removed after
-    /// the older value of its key was copied. Takes the gate, under which a compaction replaces segments.
+    /// the older value of its key was copied. A replacement of segments that has begun ends under the gate.
     /// </summary>
     public bool IsBeingCopied
     {
         get => _state.IsBeingCopied;
-        set
-        {
-            lock (Gate)
-            {
-                _state.IsBeingCopied = value;
-            }
-        }
+        set => _state.IsBeingCopied = value;
     }
 
     /// <summary>

@@ -177,6 +177,30 @@ public sealed class HangingCoordinatorTests
     }
 
     [Fact]
+    public void It_enforces_an_ACL_that_it_has_yet_to_apply()
+    {
+        Start("kraft with ACLs", isController: false, isMixed: true);
+        _client.CreateTopic(Admin, "single", [_coordinator.Id]);
+        Await(() => _client.Produce(_coordinator, "single").Error == ErrorCode.None);
+        Hang("metadata", Forever);
+        CreateAclsRequest.AclCreation denial = new()
+        {
+            ResourceType = (sbyte)ResourceType.Topic,
+            ResourceName = "single",
+            ResourcePatternType = (sbyte)PatternType.Literal,
+            Principal = "User:ANONYMOUS",
+            Host = "*",
+            Operation = (sbyte)AccessOperation.Write,
+            PermissionType = (sbyte)AclPermissionType.Deny,
+        };
+
+        _client.Ask<CreateAclsResponse>(_other, new CreateAclsRequest { Creations = [denial] }, 3);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, _client.Produce(_coordinator, "single").Error);
+    }
+
+    [Fact]
     public void It_deletes_no_records_by_a_retention_whose_change_it_has_yet_to_apply()
     {
         Start("kraft", isController: false, isMixed: true);
@@ -388,6 +412,11 @@ public sealed class HangingCoordinatorTests
             "zookeeper without pings" =>
                 new(0, 0, 3) { ZooKeepers = 1, Properties = "barnabas.death.detection.enable=false" },
             "combined" => new(3, 0, 0),
+            "kraft with ACLs" => new(0, 1, 2)
+            {
+                Properties = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
+                    + "allow.everyone.if.no.acl.found=true",
+            },
             _ => new(0, 1, 2),
         };
         _cluster = new SimulatedCluster(_world, layout, new Findings(_world));

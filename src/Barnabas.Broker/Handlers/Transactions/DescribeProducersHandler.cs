@@ -45,13 +45,13 @@ internal sealed class DescribeProducersHandler(ClusterView cluster, LocalTopics 
             return described;
         }
 
-        if (!partition.IsOnline || partition.HasFailed)
+        if (!partition.IsOnline || partition.HasFailed || partition.TryListProducers() is not { } producers)
         {
             described.ErrorCode = (short)ErrorCode.KafkaStorageError;
             return described;
         }
 
-        foreach (ActiveProducer active in partition.ListProducers())
+        foreach (ActiveProducer active in producers)
         {
             described.ActiveProducers.Add(new DescribeProducersResponse.ProducerState
             {
