@@ -150,10 +150,11 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     /// <param name="mailbox">Never blocks on a disk.</param>
     public void WatchNotices(ClusterView cluster, IMailbox mailbox)
     {
-        EarlyRevocations revocations = new(cluster, _passwords, Entities.AllowsWithoutAcls);
-        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, revocations, mailbox)
+        AnnouncedAccess access = new(cluster, _passwords, Entities.AllowsWithoutAcls);
+        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, access, mailbox)
         {
             Reader = Mailbox,
+            Session = Session,
             Entities = Entities,
         };
         _notices.Start();

@@ -21,7 +21,7 @@ internal sealed class ClusterView(
     private volatile bool _isStalled;
     private volatile bool _isCutOff;
     private volatile bool _isAccessUnknown;
-    private volatile MetadataImage? _restrictedImage;
+    private volatile MetadataImage? _announcedImage;
     private long _newestConnection = -1;
 
     private enum Startup
@@ -67,16 +67,16 @@ internal sealed class ClusterView(
     public MetadataImage Image => Volatile.Read(ref _image);
 
     /// <summary>The ACLs, credentials and tokens in force. They do not wait for the thread that applies them.</summary>
-    public MetadataImage AccessImage => _restrictedImage ?? PendingImage() ?? Image;
+    public MetadataImage AccessImage => _announcedImage ?? PendingImage() ?? Image;
 
     /// <summary>Committed metadata that are not published yet; null if there are none. Set before the start.</summary>
     public Func<MetadataImage?> PendingImage { get; set; } = static () => null;
 
-    /// <summary>With ZooKeeper: a copy of <see cref="Image"/> with revocations that it still lacks, or null.</summary>
-    public MetadataImage? RestrictedImage
+    /// <summary>With ZooKeeper: a copy of <see cref="Image"/> with changes of access that it lacks, or null.</summary>
+    public MetadataImage? AnnouncedImage
     {
-        get => _restrictedImage;
-        set => _restrictedImage = value;
+        get => _announcedImage;
+        set => _announcedImage = value;
     }
 
     /// <summary>With ZooKeeper: revocations cannot reach this broker, so clients have to come again.</summary>

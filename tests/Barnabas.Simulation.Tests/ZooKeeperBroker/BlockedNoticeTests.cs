@@ -44,20 +44,23 @@ public sealed class BlockedNoticeTests
         _rig.Start().CreateTopic(1, [1]);
     }
 
-    [Fact]
-    public void A_revoked_ACL_ends_at_once_and_a_grant_waits()
+    /// <summary>The tree of a new session has not been checked, and may be that of another cluster.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_revocation_holds_at_once_and_so_does_a_grant_in_the_same_session(bool hasNewSession)
     {
         SimulatedClient eve = LogIn()!;
         Assert.Equal(ErrorCode.None, Describe(eve));
-        Block("metadata", Forever);
+        BlockMetadata(hasNewSession);
 
         Change(AclPath, Acl("other"));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
         Change(AclPath, Acl("eve"));
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        Assert.Equal(hasNewSession ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None, Describe(eve));
 
         Block("metadata", TimeSpan.Zero);
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(ErrorCode.None, Describe(eve));
     }
 
@@ -66,13 +69,7 @@ public sealed class BlockedNoticeTests
     [InlineData(true)]
     public void A_deleted_user_cannot_log_in(bool hasNewSession)
     {
-        Block("metadata", Forever);
-        if (hasNewSession)
-        {
-            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-            _rig.World.RunFor(TimeSpan.FromSeconds(5));
-        }
-
+        BlockMetadata(hasNewSession);
         Change("/config/users/other", """{"version":1,"config":{}}""");
         Assert.NotNull(LogIn());
 
@@ -130,6 +127,16 @@ public sealed class BlockedNoticeTests
         """;
 
     private void Block(string threads, TimeSpan time) => _rig[1].Node.BlockAll(threads, time);
+
+    private void BlockMetadata(bool hasNewSession)
+    {
+        Block("metadata", Forever);
+        if (hasNewSession)
+        {
+            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        }
+    }
 
     private void Change(string path, string data)
     {

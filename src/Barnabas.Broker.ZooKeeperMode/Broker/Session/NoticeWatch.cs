@@ -5,12 +5,12 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Notices changes that a hanging disk keeps this broker from reading, which Apache Kafka reads on threads of their own
-/// (I-55). If the metadata mailbox is blocked, the notices are seen here, and their revocations enforced. If the
+/// (I-55). If the metadata mailbox is blocked, the notices are seen here, and changes of access enforced. If the
 /// reactor of the client is blocked, anything may have changed.
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
-    ZooKeeperClient client, IReactor reactor, ClusterView cluster, EarlyRevocations revocations, IMailbox mailbox)
+    ZooKeeperClient client, IReactor reactor, ClusterView cluster, AnnouncedAccess access, IMailbox mailbox)
     : TimerItem
 {
     /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on the reactor.</summary>
@@ -44,6 +44,8 @@ internal sealed class NoticeWatch(
 
     /// <summary>The metadata mailbox.</summary>
     public required IMailbox Reader { get; init; }
+
+    public required TreeSession Session { get; init; }
 
     /// <summary>Used on <see cref="Reader"/>.</summary>
     public required TreeEntities Entities { get; init; }
@@ -95,7 +97,7 @@ internal sealed class NoticeWatch(
         if (state.IsConnected && state.SessionId != _sessionId && !_isStopped)
         {
             _tree?.Dispose();
-            revocations.OnSessionEnded();
+            access.OnSessionEnded();
             _sessionId = state.SessionId;
             _tree = state.HasLostData ? null : client.On(mailbox, state.SessionId);
             ChangeNotices.Folders.ToList().ForEach(List);
@@ -127,7 +129,7 @@ internal sealed class NoticeWatch(
         {
             _lastNotice = Interlocked.Increment(ref _lastNumber);
             names.Where(name => NoticeCounter.NumberOf(name) > known).ToList()
-                .ForEach(name => revocations.Add(ZnodePaths.Child(folder, name), _lastNotice));
+                .ForEach(name => access.Add(ZnodePaths.Child(folder, name), _lastNotice));
             Refresh();
             if (!_timeout!.IsArmed)
             {
@@ -141,7 +143,7 @@ internal sealed class NoticeWatch(
         _isOverdue = true;
         if (!_isStopped && _tree is not null)
         {
-            revocations.Enforce(_tree);
+            access.Enforce(_tree, isChecked: _sessionId == Session.CheckedId);
             mailbox.Arm(_timeout!, Timeout);
         }
     }
@@ -163,7 +165,7 @@ internal sealed class NoticeWatch(
     private void OnRefreshed(long number)
     {
         (_isRefreshing, _isOverdue) = (false, false);
-        revocations.Forget(number);
+        access.Forget(number);
         cluster.IsAccessUnknown &= _lastBlocked > number;
         mailbox.Disarm(_timeout!);
         if (_lastNotice > number)

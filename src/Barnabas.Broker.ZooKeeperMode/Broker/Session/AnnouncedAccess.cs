@@ -5,11 +5,11 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Puts the <see cref="Revocations"/> of change notices in force before the metadata mailbox has read them. Grants wait
-/// for that. On the mailbox of the <see cref="NoticeWatch"/>, which numbers the notices.
+/// Puts announced ACLs, credentials and tokens in force before the metadata mailbox has read them. On the mailbox of
+/// the <see cref="NoticeWatch"/>, which numbers the notices.
 /// </summary>
 /// <param name="allowsWithoutAcls"><c>allow.everyone.if.no.acl.found</c>.</param>
-internal sealed class EarlyRevocations(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
+internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
 {
     private readonly SortedDictionary<string, long> _unread = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, long> _entities = new(StringComparer.Ordinal);
@@ -29,11 +29,12 @@ internal sealed class EarlyRevocations(ClusterView cluster, PasswordEncoder pass
             paths.Where(entry => entry.Value <= number).ToList().ForEach(entry => paths.Remove(entry.Key));
         }
 
-        (_read, _enforcedNumber, cluster.RestrictedImage) = (null, number, null);
+        (_read, _enforcedNumber, cluster.AnnouncedImage) = (null, number, null);
     }
 
     /// <summary>Reads what is new. After a failure the next call tries again.</summary>
-    public void Enforce(IZooKeeper tree)
+    /// <param name="isChecked">False if it may be another tree, so that only <see cref="Revocations"/> count.</param>
+    public void Enforce(IZooKeeper tree, bool isChecked)
     {
         if (_read is not null || _enforcedNumber >= _lastNumber)
         {
@@ -53,7 +54,7 @@ internal sealed class EarlyRevocations(ClusterView cluster, PasswordEncoder pass
                     {
                         bool isComplete = areRead && !entities.Exists(ZnodeCalls.HasFailed);
                         (_read, _enforcedNumber) = (null, isComplete ? number : _enforcedNumber);
-                        Publish(entities.FindAll(static found => !ZnodeCalls.HasFailed(found)));
+                        Publish(entities.FindAll(static found => !ZnodeCalls.HasFailed(found)), isChecked);
                     }
                 });
             }
@@ -78,20 +79,26 @@ internal sealed class EarlyRevocations(ClusterView cluster, PasswordEncoder pass
         }
     }
 
-    /// <summary>Earlier revocations stay, since an entity may be missing among those that could be read now.</summary>
-    private void Publish(List<ZooKeeperResult> entities)
+    /// <summary>Earlier changes stay, since an entity may be missing among those that could be read now.</summary>
+    private void Publish(List<ZooKeeperResult> entities, bool isChecked)
     {
         ZnodeTree tree = new();
         entities.FindAll(static found => found.IsOk).ForEach(found => tree.Put(Znode.Of(found.Path, found)));
         MetadataImage image = cluster.AccessImage;
-        IEnumerable<(string, IRecordMessage)> differences = EntityChanges
-            .ToImage(tree, image, passwords, entities.Select(static found => found.Path), problems: [])
-            .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record)));
-        if (Revocations.Among(differences, image, allowsWithoutAcls) is [_, ..] revocations)
+        List<IRecordMessage> records =
+            EntityChanges.ToImage(tree, image, passwords, entities.Select(static found => found.Path), problems: []);
+        if (!isChecked)
+        {
+            IEnumerable<(string, IRecordMessage)> differences =
+                records.SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record)));
+            records = Revocations.Among(differences, image, allowsWithoutAcls).ConvertAll(static found => found.Record);
+        }
+
+        if (records.Count > 0)
         {
             MetadataDelta delta = new(image);
-            revocations.ForEach(found => delta.Replay(found.Record, offset: -1));
-            cluster.RestrictedImage = delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
+            records.ForEach(record => delta.Replay(record, offset: -1));
+            cluster.AnnouncedImage = delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
         }
     }
 }
