@@ -93,10 +93,11 @@ public sealed class BlockedNoticeTests
     }
 
     [Fact]
-    public void Without_ZooKeeper_it_admits_them_again_after_some_seconds()
+    public void If_ZooKeeper_was_gone_before_it_admits_them_again_after_some_seconds()
     {
+        _rig.Ensemble.Stop(0);
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
         Block("reactor", TimeSpan.FromSeconds(5));
-        _rig.World.Links.Isolate(_rig.Ensemble.Machines[0]);
         _rig.World.RunFor(TimeSpan.FromSeconds(6));
         Assert.Null(LogIn());
 
@@ -120,6 +121,43 @@ public sealed class BlockedNoticeTests
         Assert.Equal(0, _rig.Offset(1, -2));
         _rig.World.RunFor(TimeSpan.FromSeconds(20));
         Assert.Equal(1, _rig.Offset(1, -2));
+    }
+
+    [Theory]
+    [InlineData("metadata")]
+    [InlineData("reactor")]
+    public void The_changes_hold_if_ZooKeeper_is_gone_when_the_disk_recovers(string threads)
+    {
+        SimulatedClient eve = LogIn()!;
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Block(threads, TimeSpan.FromSeconds(6));
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Change(AclPath, Acl("other"));
+
+        _rig.Ensemble.Stop(0);
+        _rig.World.RunFor(TimeSpan.FromMinutes(2));
+
+        Assert.NotEqual(ErrorCode.None, Describe(eve));
+        _rig.Ensemble.Start(0);
+        _rig.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
+        Assert.Equal(0, _rig.Offset(1, -2));
+    }
+
+    [Fact]
+    public void A_change_stays_if_its_notice_expires_meanwhile()
+    {
+        Change(AclPath, Acl("other"));
+        Block("metadata", TimeSpan.FromSeconds(5));
+        _rig.Tree.Put(AclPath, Acl("eve"));
+        string notice = _rig.Announce(AclPath);
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+        _rig.Tree.Delete(notice);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(ErrorCode.None, Describe(LogIn()!));
     }
 
     private static string Acl(string user) => $$"""

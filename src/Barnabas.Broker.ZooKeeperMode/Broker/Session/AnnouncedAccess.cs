@@ -13,11 +13,15 @@ internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passw
 {
     private readonly SortedDictionary<string, long> _unread = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, long> _entities = new(StringComparer.Ordinal);
+    private volatile string[] _named = [];
     private long _lastNumber;
     private long _enforcedNumber;
 
     /// <summary>Identifies the read that is under way; null if none is.</summary>
     private object? _read;
+
+    /// <summary>All entities that the notices of a checked session have named. From any thread.</summary>
+    public IEnumerable<string> Named => _named;
 
     public void Add(string notice, long number) => _unread[notice] = _lastNumber = number;
 
@@ -29,7 +33,7 @@ internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passw
             paths.Where(entry => entry.Value <= number).ToList().ForEach(entry => paths.Remove(entry.Key));
         }
 
-        (_read, _enforcedNumber, cluster.AnnouncedImage) = (null, number, null);
+        (_read, _enforcedNumber, _named, cluster.AnnouncedImage) = (null, number, [], null);
     }
 
     /// <summary>Reads what is new. After a failure the next call tries again.</summary>
@@ -48,7 +52,9 @@ internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passw
             {
                 notices.ForEach(OnNotice);
                 bool areRead = !notices.Exists(ZnodeCalls.HasFailed);
-                ZnodeCalls.ForEach([.. _entities.Keys], (path, then) => tree.GetData(path, then), entities =>
+                _named = isChecked ? [.. _entities.Keys] : _named;
+                List<string> paths = [.. _entities.Keys.Where(ConcernsAccess)];
+                ZnodeCalls.ForEach(paths, (path, then) => tree.GetData(path, then), entities =>
                 {
                     if (_read == read)
                     {
@@ -72,8 +78,7 @@ internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passw
         if (!ZnodeCalls.HasFailed(found)
             && _unread.Remove(found.Path, out long number)
             && found.IsOk
-            && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity)
-            && ConcernsAccess(entity))
+            && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
         {
             _entities[entity] = Math.Max(number, _entities.GetValueOrDefault(entity));
         }

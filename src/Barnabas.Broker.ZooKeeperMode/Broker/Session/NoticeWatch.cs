@@ -16,7 +16,7 @@ internal sealed class NoticeWatch(
     /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on the reactor.</summary>
     private const int ChecksUntilBlocked = 2;
 
-    /// <summary>For how long the broker waits for ZooKeeper when the reactor runs again.</summary>
+    /// <summary>For how long the broker waits for an ensemble that was gone before the reactor was blocked.</summary>
     private const int ChecksToCatchUp = 10;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
@@ -35,6 +35,7 @@ internal sealed class NoticeWatch(
     private long _lastBlocked;
     private int _missedChecks;
     private int _checksLeft;
+    private bool _hadTree;
     private bool _isRefreshing;
     private volatile bool _isOverdue;
     private volatile bool _isStopped;
@@ -83,10 +84,12 @@ internal sealed class NoticeWatch(
         if (_missedChecks > ChecksUntilBlocked)
         {
             (_lastBlocked, _checksLeft) = (Interlocked.Increment(ref _lastNumber), ChecksToCatchUp);
+            // The client runs on that reactor, so its state is from before.
+            _hadTree = (_hadTree && cluster.IsAccessUnknown) || (_tree is not null && client.State.IsConnected);
             cluster.IsAccessUnknown = true;
             Refresh();
         }
-        else if (cluster.IsAccessUnknown && --_checksLeft == 0)
+        else if (cluster.IsAccessUnknown && !_hadTree && --_checksLeft == 0)
         {
             cluster.IsAccessUnknown = false;
         }
@@ -156,7 +159,7 @@ internal sealed class NoticeWatch(
             Reader.Post(new ActionItem(() =>
             {
                 long number = Volatile.Read(ref _lastNumber);
-                Entities.Refresh([], () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
+                Entities.CatchUp(access.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
             }));
         }
     }

@@ -86,6 +86,15 @@ internal sealed class TreeEntities
         Read();
     }
 
+    /// <summary>Runs an action when the image has all announced changes, even if that outlasts an outage.</summary>
+    /// <param name="announced">Entities whose notices another reader has seen. These may have expired since.</param>
+    public void CatchUp(IEnumerable<string> announced, Action whenDone)
+    {
+        _notices.Announced.UnionWith(announced);
+        _waiting.Add(new Waiter([], whenDone) { NeedsConnection = true });
+        Read();
+    }
+
     /// <summary>Takes stored values that keep more records, even if no notice has named them.</summary>
     public void ExtendRetention(Action whenDone)
     {
@@ -164,6 +173,7 @@ internal sealed class TreeEntities
         _notices.Read(tree, failure =>
         {
             round.Failure = failure?.ToString();
+            round.WasCutOff = failure is not null && ZnodeCalls.LacksConnection(failure);
             ReadNamed(round);
         });
     }
@@ -178,6 +188,7 @@ internal sealed class TreeEntities
             results.FindAll(static read => read.IsOk).ForEach(read => tree.Put(Znode.Of(read.Path, read)));
             HashSet<string> failed = [.. results.Where(ZnodeCalls.HasFailed).Select(static read => read.Path)];
             round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
+            round.WasCutOff |= results.Exists(ZnodeCalls.LacksConnection);
             round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
             if (!failed.IsSupersetOf(_notices.Announced))
             {
@@ -297,6 +308,8 @@ internal sealed class TreeEntities
             _problems.Set(
                 Reading, $"Configurations and ACLs cannot be read from ZooKeeper: {failure}", logsChanges: false);
             _mailbox.Arm(_retry, RetryInterval);
+            round.Waiting.RemoveAll(waiter =>
+                waiter.NeedsConnection && (round.WasCutOff || _session.Obstacle is not null));
         }
         else
         {
@@ -395,7 +408,10 @@ internal sealed class TreeEntities
         ZnodePaths.IsBelow(path, ZnodePaths.BrokerConfigs) && ResourceOf(path) is null;
 
     /// <param name="Paths">Null for all.</param>
-    private sealed record Waiter(List<string>? Paths, Action Done);
+    private sealed record Waiter(List<string>? Paths, Action Done)
+    {
+        public bool NeedsConnection { get; init; }
+    }
 
     /// <param name="Waiting">Those from before the round, except for those whose reads have failed.</param>
     private sealed record Round(IZooKeeper Tree, List<Waiter> Waiting)
@@ -403,5 +419,7 @@ internal sealed class TreeEntities
         public bool NeedsAll => Waiting.Exists(static waiter => waiter.Paths is null);
 
         public string? Failure { get; set; }
+
+        public bool WasCutOff { get; set; }
     }
 }

@@ -8,6 +8,9 @@ internal static class ZnodeCalls
     public static bool HasFailed(ZooKeeperResult read) =>
         read.Error is not (ZooKeeperError.Ok or ZooKeeperError.NoNode);
 
+    public static bool LacksConnection(ZooKeeperResult read) =>
+        read.Error is ZooKeeperError.NotConnected or ZooKeeperError.SessionExpired or ZooKeeperError.Closed;
+
     /// <summary>Calls back with all results; within the call if there are no paths.</summary>
     public static void ForEach(
         List<string> paths, Action<string, Action<ZooKeeperResult>> call, Action<List<ZooKeeperResult>> done)
