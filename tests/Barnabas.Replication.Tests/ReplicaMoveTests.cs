@@ -77,12 +77,12 @@ public sealed class ReplicaMoveTests
         World world = new(new SimulatedDisk(1));
         world.Holder.Probe.Hangs = true;
         Assert.NotNull(world.Partition.TryListProducers());
-        (List<ActiveProducer>? producers, ErrorCode error) = ([], ErrorCode.None);
+        Assert.Equal(ErrorCode.KafkaStorageError, world.Partition.DeleteRecords(default, out _));
+        List<ActiveProducer>? producers = [];
 
-        WhileTheGateIsHeld(world, () =>
-            (producers, error) = (world.Partition.TryListProducers(), world.Partition.DeleteRecords(default, out _)));
+        WhileTheGateIsHeld(world, () => producers = world.Partition.TryListProducers());
 
-        Assert.Equal((null, ErrorCode.KafkaStorageError), (producers, error));
+        Assert.Null(producers);
     }
 
     [Fact]

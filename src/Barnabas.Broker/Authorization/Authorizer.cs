@@ -41,11 +41,12 @@ internal sealed class Authorizer(
     /// False if a request cannot be judged yet (I-97). Until the ACLs are loaded only super users are served, so that
     /// the controllers can elect the leader from which they get them.
     /// </summary>
-    public bool Admits(Requester requester, string listener)
+    /// <param name="isReplication">Brokers need this kind of request to replicate.</param>
+    public bool Admits(Requester requester, string listener, bool isReplication = false)
     {
         if (_isLoaded)
         {
-            return !cluster.IsAccessUnknown || AdmitsWithOldAcls(requester, listener);
+            return !cluster.IsAccessUnknown || AdmitsWithOldAcls(requester, listener, isReplication);
         }
 
         bool isEarly = settings.EarlyStartListeners.Contains(listener, StringComparer.OrdinalIgnoreCase);
@@ -97,11 +98,16 @@ internal sealed class Authorizer(
         !settings.OnlyLogs && !_policy.Identify(principal ?? "", groups ?? [], IPAddress.None).IsSuperUser
         && HostLimits.Restrict(Acls, principal, groups, address, others);
 
-    /// <summary>Only other brokers, which would otherwise drop out of the in-sync replicas.</summary>
-    private bool AdmitsWithOldAcls(Requester requester, string listener)
+    /// <summary>
+    /// Only other brokers, which would otherwise drop out of the in-sync replicas. If everybody may act as one, only
+    /// the kind of request tells.
+    /// </summary>
+    private bool AdmitsWithOldAcls(Requester requester, string listener, bool isReplication)
     {
-        Permission ofBrokers = Permission.Cluster(AccessOperation.ClusterAction);
-        if (settings.OnlyLogs || _policy.Decide(Acls, requester, ofBrokers, "kafka-cluster"u8).IsAllowed)
+        AccessDecision asBroker =
+            _policy.Decide(Acls, requester, Permission.Cluster(AccessOperation.ClusterAction), "kafka-cluster"u8);
+        if (settings.OnlyLogs
+            || (asBroker.IsAllowed && (isReplication || asBroker.Reason != AccessReason.AllowedWithoutAcls)))
         {
             return true;
         }

@@ -72,7 +72,7 @@ internal sealed class RemoteExpiry(TieringContext context, SegmentDeleter delete
         long passed = hasGap ? log.Local.CountBytesBeginningBefore(start) : 0;
         // The start before the size: a segment that is deleted in between is not counted twice.
         return leadership is { IsCurrent: true, Segments: { } segments }
-            && !log.IsRetentionPaused
+            && log is { IsRetentionPaused: false, AwaitsConfig: false }
             && leadership.Partition.IsConfirmed(context.Now)
                 ? new(RemoteLineage.Of(segments, log), start, log.FirstSegmentBase, log.SizeInBytes)
                 {

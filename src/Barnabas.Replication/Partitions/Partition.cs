@@ -212,7 +212,8 @@ public sealed partial class Partition
             return error;
         }
 
-        if (!_replica.TryEnterUnlessHanging(out Lock.Scope gate))
+        // The caller would wait for the disk, too, since the new start has to be stored.
+        if (Log.Hangs || !_replica.TryEnterUnlessHanging(out Lock.Scope gate))
         {
             return ErrorCode.KafkaStorageError;
         }

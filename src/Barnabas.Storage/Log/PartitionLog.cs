@@ -89,6 +89,9 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogServices.IsRetentionPaused"/>
     public bool IsRetentionPaused => _services.IsRetentionPaused;
 
+    /// <inheritdoc cref="LogServices.AwaitsConfigs"/>
+    public bool AwaitsConfig => _services.AwaitsConfigs();
+
     /// <summary>The first offset of the log. Increases with retention and DeleteRecords.</summary>
     public Offset LogStartOffset => _state.Marks.LogStart;
 

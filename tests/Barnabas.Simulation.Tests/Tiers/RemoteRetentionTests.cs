@@ -81,6 +81,23 @@ public sealed class RemoteRetentionTests
         Assert.Equal([3, 4, 5], rig.ReadAll());
     }
 
+    [Fact]
+    public void They_do_not_expire_while_a_longer_retention_waits_to_be_applied()
+    {
+        TieredRig rig = new("", 1, ("retention.ms", "90000"));
+        long expiresMs = rig.Nodes.Time.UnixMilliseconds + 30_000;
+        rig.Produce(3, timestamp: expiresMs - 90_000);
+        rig.Produce(3);
+        rig.AwaitTiered();
+        rig.Pass((expiresMs - 500 - rig.Nodes.Time.UnixMilliseconds) / 1000.0);
+        rig.Nodes[rig.Leader].Node.BlockAll("metadata", TimeSpan.FromSeconds(10));
+
+        rig.Alter("retention.ms=-1");
+
+        rig.Pass(20);
+        Assert.Equal(TieredRig.Range(0, 6), rig.ReadAll());
+    }
+
     /// <summary>apache/kafka#22873</summary>
     [Fact]
     public void A_future_timestamp_does_not_keep_a_segment_on_the_disk()

@@ -19,6 +19,7 @@ public sealed class BlockedNoticeTests
         log.retention.check.interval.ms=500
         authorizer.class.name=kafka.security.authorizer.AclAuthorizer
         super.users=User:ANONYMOUS
+        allow.everyone.if.no.acl.found=true
         listeners=PLAINTEXT://:{SimulatedBroker.Port},USERS://:{UsersPort}
         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT
         sasl.enabled.mechanisms=SCRAM-SHA-256
@@ -78,18 +79,32 @@ public sealed class BlockedNoticeTests
         Assert.Null(LogIn());
     }
 
-    [Fact]
-    public void Nobody_is_admitted_on_old_ACLs_after_the_reactor_was_blocked()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void No_client_is_admitted_on_old_ACLs_after_the_reactor_was_blocked(bool fetches)
     {
         SimulatedClient eve = LogIn()!;
         Block("reactor", TimeSpan.FromSeconds(5));
         _rig.World.RunFor(TimeSpan.FromSeconds(3.5));
         Change(AclPath, Acl("other"));
 
-        Assert.Null(Describe(eve));
+        Assert.Null(fetches
+            ? _client.TryAsk<FetchResponse>(eve, new FetchRequest { ReplicaId = -1 }, 12)?.ErrorCode
+            : (short?)Describe(eve));
 
         _rig.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
+    }
+
+    [Fact]
+    public void A_follower_is_admitted_then()
+    {
+        SimulatedClient follower = LogIn()!;
+        Block("reactor", TimeSpan.FromSeconds(5));
+        _rig.World.RunFor(TimeSpan.FromSeconds(4));
+
+        Assert.NotNull(_client.TryAsk<FetchResponse>(follower, new FetchRequest { ReplicaId = 2 }, 12));
     }
 
     [Fact]
