@@ -151,7 +151,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     public void WatchNotices(ClusterView cluster, IMailbox mailbox)
     {
         AnnouncedAccess access = new(cluster, _passwords, Entities.AllowsWithoutAcls);
-        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, access, mailbox)
+        Entities.Announced = access;
+        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, new(access), mailbox)
         {
             Reader = Mailbox,
             Session = Session,

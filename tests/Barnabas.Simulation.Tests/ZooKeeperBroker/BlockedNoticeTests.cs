@@ -45,24 +45,53 @@ public sealed class BlockedNoticeTests
         _rig.Start().CreateTopic(1, [1]);
     }
 
-    /// <summary>The tree of a new session has not been checked, and may be that of another cluster.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_revocation_holds_at_once_and_so_does_a_grant_in_the_same_session(bool hasNewSession)
+    public void A_revocation_holds_at_once(bool hasNewSession)
     {
         SimulatedClient eve = LogIn()!;
         Assert.Equal(ErrorCode.None, Describe(eve));
         BlockMetadata(hasNewSession);
 
         Change(AclPath, Acl("other"));
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
-        Change(AclPath, Acl("eve"));
-        Assert.Equal(hasNewSession ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None, Describe(eve));
 
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+    }
+
+    /// <summary>The tree of a new session has not been checked, and may be that of another cluster.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void So_does_a_grant_in_the_same_session(bool hasNewSession)
+    {
+        SimulatedClient eve = LogIn()!;
+        Change(AclPath, Acl("other"));
+        BlockMetadata(hasNewSession);
+
+        Change(AclPath, Acl("eve"));
+
+        Assert.Equal(hasNewSession ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None, Describe(eve));
         Block("metadata", TimeSpan.Zero);
         _rig.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(ErrorCode.None, Describe(eve));
+    }
+
+    /// <summary>The watch is held up, as by a slow ensemble, while the metadata thread applies a revocation.</summary>
+    [Theory]
+    [InlineData(AclPath)]
+    [InlineData("/kafka-acl/Topic/unrelated")]
+    public void What_was_read_early_does_not_hide_a_later_change(string early)
+    {
+        SimulatedClient eve = LogIn()!;
+        Block("metadata", Forever);
+        Change(early, Acl("eve").Replace("Read", "Write", StringComparison.Ordinal));
+        Block("heartbeat", Forever);
+        Block("metadata", TimeSpan.Zero);
+
+        Change(AclPath, Acl("other"));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
     [Theory]
@@ -127,6 +156,7 @@ public sealed class BlockedNoticeTests
     public void Records_are_not_deleted_by_a_retention_that_was_extended(string threads)
     {
         _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.None, _rig.Produce(1));
         Block(threads, TimeSpan.FromSeconds(12));
 
@@ -145,6 +175,7 @@ public sealed class BlockedNoticeTests
     {
         SimulatedClient eve = LogIn()!;
         _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
         Assert.Equal(ErrorCode.None, _rig.Produce(1));
         Block(threads, TimeSpan.FromSeconds(6));
         _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");

@@ -5,105 +5,90 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Puts announced ACLs, credentials and tokens in force before the metadata mailbox has read them. On the mailbox of
-/// the <see cref="NoticeWatch"/>, which numbers the notices.
+/// Lays ACLs, credentials and tokens that an <see cref="AnnouncedReader"/> has read over the image, until the metadata
+/// mailbox has read them too. For each entity the later read counts. From any thread.
 /// </summary>
 /// <param name="allowsWithoutAcls"><c>allow.everyone.if.no.acl.found</c>.</param>
 internal sealed class AnnouncedAccess(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
 {
-    private readonly SortedDictionary<string, long> _unread = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, long> _entities = new(StringComparer.Ordinal);
-    private volatile string[] _named = [];
-    private long _lastNumber;
-    private long _enforcedNumber;
+    private readonly Lock _lock = new();
+    private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private long _reads;
 
-    /// <summary>Identifies the read that is under way; null if none is.</summary>
-    private object? _read;
-
-    /// <summary>All entities that the notices of a checked session have named. From any thread.</summary>
-    public IEnumerable<string> Named => _named;
-
-    public void Add(string notice, long number) => _unread[notice] = _lastNumber = number;
-
-    /// <summary>The image has the notices up to this number. Later ones need another <see cref="Enforce"/>.</summary>
-    public void Forget(long number)
-    {
-        foreach (SortedDictionary<string, long> paths in new[] { _unread, _entities })
-        {
-            paths.Where(entry => entry.Value <= number).ToList().ForEach(entry => paths.Remove(entry.Key));
-        }
-
-        (_read, _enforcedNumber, _named, cluster.AnnouncedImage) = (null, number, [], null);
-    }
-
-    /// <summary>Reads what is new. After a failure the next call tries again.</summary>
-    /// <param name="isChecked">False if it may be another tree, so that only <see cref="Revocations"/> count.</param>
-    public void Enforce(IZooKeeper tree, bool isChecked)
-    {
-        if (_read is not null || _enforcedNumber >= _lastNumber)
-        {
-            return;
-        }
-
-        (object read, long number) = (_read = new(), _lastNumber);
-        ZnodeCalls.ForEach([.. _unread.Keys], (path, then) => tree.GetData(path, then), notices =>
-        {
-            if (_read == read)
-            {
-                notices.ForEach(OnNotice);
-                bool areRead = !notices.Exists(ZnodeCalls.HasFailed);
-                _named = isChecked ? [.. _entities.Keys] : _named;
-                List<string> paths = [.. _entities.Keys.Where(ConcernsAccess)];
-                ZnodeCalls.ForEach(paths, (path, then) => tree.GetData(path, then), entities =>
-                {
-                    if (_read == read)
-                    {
-                        bool isComplete = areRead && !entities.Exists(ZnodeCalls.HasFailed);
-                        (_read, _enforcedNumber) = (null, isComplete ? number : _enforcedNumber);
-                        Publish(entities.FindAll(static found => !ZnodeCalls.HasFailed(found)), isChecked);
-                    }
-                });
-            }
-        });
-    }
-
-    /// <summary>The session has ended, and with it a read.</summary>
-    public void OnSessionEnded() => _read = null;
-
-    private static bool ConcernsAccess(string entity) => EntityPaths.IsAcl(entity)
+    public static bool Concerns(string entity) => EntityPaths.IsAcl(entity)
         || ZnodePaths.ParentOf(entity) is ZnodePaths.UserConfigs or ZnodePaths.Tokens;
 
-    private void OnNotice(ZooKeeperResult found)
+    /// <summary>The number of a read that is about to be sent.</summary>
+    public long NextRead() => Interlocked.Increment(ref _reads);
+
+    /// <param name="isChecked">False if it may be another tree, so that only <see cref="Revocations"/> count.</param>
+    public void Add(IEnumerable<ZooKeeperResult> entities, long read, bool isChecked) =>
+        Update(entities.Select(found => (found.Path, new Entry(read, found, isChecked))));
+
+    /// <summary>To be called after each change of the image's entities, with those that were read for it.</summary>
+    public void OnApplied(IEnumerable<string> entities, long read) =>
+        Update(entities.Where(Concerns).Select(path => (path, new Entry(read, Found: null, IsChecked: true))));
+
+    /// <summary>Forgets all other entities. No earlier read may be added afterwards.</summary>
+    public void Retain(IEnumerable<string> entities)
     {
-        if (!ZnodeCalls.HasFailed(found)
-            && _unread.Remove(found.Path, out long number)
-            && found.IsOk
-            && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
+        lock (_lock)
         {
-            _entities[entity] = Math.Max(number, _entities.GetValueOrDefault(entity));
+            _entries.Keys.Except(entities.Select(EntityPaths.Canonical)).ToList().ForEach(key => _entries.Remove(key));
+            Update([]);
         }
     }
 
-    /// <summary>Earlier changes stay, since an entity may be missing among those that could be read now.</summary>
-    private void Publish(List<ZooKeeperResult> entities, bool isChecked)
+    private void Update(IEnumerable<(string Path, Entry Entry)> entries)
     {
+        lock (_lock)
+        {
+            foreach ((string path, Entry entry) in entries)
+            {
+                string entity = EntityPaths.Canonical(path);
+                _entries[entity] = _entries.GetValueOrDefault(entity) is { } known && known.Read > entry.Read
+                    ? known
+                    : entry;
+            }
+
+            MetadataImage image = cluster.Image;
+            List<IRecordMessage> records = [.. Changes(image, isChecked: true), .. RevocationsOf(image)];
+            cluster.AnnouncedImage = records.Count == 0 ? null : With(image, records);
+        }
+    }
+
+    private static MetadataImage With(MetadataImage image, List<IRecordMessage> records)
+    {
+        MetadataDelta delta = new(image);
+        records.ForEach(record => delta.Replay(record, offset: -1));
+        return delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
+    }
+
+    private IEnumerable<IRecordMessage> RevocationsOf(MetadataImage image)
+    {
+        List<(string, IRecordMessage)> differences =
+        [
+            .. Changes(image, isChecked: false)
+                .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record))),
+        ];
+        return differences.Count == 0
+            ? []
+            : Revocations.Among(differences, image, allowsWithoutAcls).Select(static found => found.Record);
+    }
+
+    private List<IRecordMessage> Changes(MetadataImage image, bool isChecked)
+    {
+        List<ZooKeeperResult> entities = [.. _entries.Values
+            .Where(entry => entry.IsChecked == isChecked)
+            .Select(static entry => entry.Found)
+            .OfType<ZooKeeperResult>()];
         ZnodeTree tree = new();
         entities.FindAll(static found => found.IsOk).ForEach(found => tree.Put(Znode.Of(found.Path, found)));
-        MetadataImage image = cluster.AccessImage;
-        List<IRecordMessage> records =
-            EntityChanges.ToImage(tree, image, passwords, entities.Select(static found => found.Path), problems: []);
-        if (!isChecked)
-        {
-            IEnumerable<(string, IRecordMessage)> differences =
-                records.SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record)));
-            records = Revocations.Among(differences, image, allowsWithoutAcls).ConvertAll(static found => found.Record);
-        }
-
-        if (records.Count > 0)
-        {
-            MetadataDelta delta = new(image);
-            records.ForEach(record => delta.Replay(record, offset: -1));
-            cluster.AnnouncedImage = delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
-        }
+        return entities.Count == 0
+            ? []
+            : EntityChanges.ToImage(tree, image, passwords, entities.Select(static found => found.Path), problems: []);
     }
+
+    /// <param name="Found">Null if the image has the result.</param>
+    private sealed record Entry(long Read, ZooKeeperResult? Found, bool IsChecked);
 }

@@ -10,7 +10,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
-    ZooKeeperClient client, IReactor reactor, ClusterView cluster, AnnouncedAccess access, IMailbox mailbox)
+    ZooKeeperClient client, IReactor reactor, ClusterView cluster, AnnouncedReader announced, IMailbox mailbox)
     : TimerItem
 {
     /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on the reactor.</summary>
@@ -100,7 +100,7 @@ internal sealed class NoticeWatch(
         if (state.IsConnected && state.SessionId != _sessionId && !_isStopped)
         {
             _tree?.Dispose();
-            access.OnSessionEnded();
+            announced.OnSessionEnded();
             _sessionId = state.SessionId;
             _tree = state.HasLostData ? null : client.On(mailbox, state.SessionId);
             ChangeNotices.Folders.ToList().ForEach(List);
@@ -132,7 +132,7 @@ internal sealed class NoticeWatch(
         {
             _lastNotice = Interlocked.Increment(ref _lastNumber);
             names.Where(name => NoticeCounter.NumberOf(name) > known).ToList()
-                .ForEach(name => access.Add(ZnodePaths.Child(folder, name), _lastNotice));
+                .ForEach(name => announced.Add(ZnodePaths.Child(folder, name), _lastNotice));
             Refresh();
             if (!_timeout!.IsArmed)
             {
@@ -146,7 +146,7 @@ internal sealed class NoticeWatch(
         _isOverdue = true;
         if (!_isStopped && _tree is not null)
         {
-            access.Enforce(_tree, isChecked: _sessionId == Session.CheckedId);
+            announced.Read(_tree, isChecked: _sessionId == Session.CheckedId);
             mailbox.Arm(_timeout!, Timeout);
         }
     }
@@ -159,7 +159,7 @@ internal sealed class NoticeWatch(
             Reader.Post(new ActionItem(() =>
             {
                 long number = Volatile.Read(ref _lastNumber);
-                Entities.CatchUp(access.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
+                Entities.CatchUp(announced.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
             }));
         }
     }
@@ -168,7 +168,7 @@ internal sealed class NoticeWatch(
     private void OnRefreshed(long number)
     {
         (_isRefreshing, _isOverdue) = (false, false);
-        access.Forget(number);
+        announced.Forget(number);
         cluster.IsAccessUnknown &= _lastBlocked > number;
         mailbox.Disarm(_timeout!);
         if (_lastNotice > number)

@@ -70,6 +70,9 @@ internal sealed class TreeEntities
     /// <summary>Called when the image has got other configurations, and after each notice.</summary>
     public Action? Changed { get; set; }
 
+    /// <summary>Null until the broker registers.</summary>
+    public AnnouncedAccess? Announced { get; set; }
+
     /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
     public string? MalformedAcls => _warnings.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
 
@@ -182,6 +185,7 @@ internal sealed class TreeEntities
     {
         List<string> paths =
             [.. _notices.Announced.Union(round.Waiting.SelectMany(static waiter => waiter.Paths ?? []))];
+        long number = Announced?.NextRead() ?? 0;
         ZnodeCalls.ForEach(paths, (path, then) => round.Tree.GetData(path, then), results =>
         {
             ZnodeTree tree = new();
@@ -198,6 +202,7 @@ internal sealed class TreeEntities
 
             _notices.Announced.IntersectWith(failed);
             Apply(tree, [.. paths.Except(failed)]);
+            Announced?.OnApplied(paths.Except(failed), number);
             if (round.NeedsAll || !_notices.Missed.IsEmpty)
             {
                 TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
@@ -275,6 +280,7 @@ internal sealed class TreeEntities
         {
             _images.Update(delta => revocations.ForEach(found => delta.Replay(found.Record, offset: -1)));
             List<string> paths = [.. revocations.Select(static found => found.Path).Distinct()];
+            Announced?.OnApplied(paths, Announced.NextRead());
             _missed.OnRevoked(paths);
             Changed?.Invoke();
         }
