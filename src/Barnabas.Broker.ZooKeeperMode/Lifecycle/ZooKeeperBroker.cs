@@ -429,7 +429,7 @@ internal sealed class ZooKeeperBroker
             SuspendController = _source.LocalController.SetSuspended,
         };
         _keeper.Start();
-        _source.WatchNotices(_shared.Cluster, mailbox);
+        _source.WatchNotices(_shared.Cluster);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)

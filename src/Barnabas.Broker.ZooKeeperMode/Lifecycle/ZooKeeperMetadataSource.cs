@@ -147,9 +147,10 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         }
     }));
 
-    /// <param name="mailbox">Never blocks on a disk.</param>
-    public void WatchNotices(ClusterView cluster, IMailbox mailbox)
+    public void WatchNotices(ClusterView cluster)
     {
+        // A thread of its own, so that thousands of changes delay no heartbeat.
+        IMailbox mailbox = _node.Seams.Scheduler.CreateBlockingMailbox("notice-watch", threads: 1);
         AnnouncedAccess access = new(cluster, _passwords, Entities.AllowsWithoutAcls);
         Entities.Announced = access;
         _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, new(access), mailbox)

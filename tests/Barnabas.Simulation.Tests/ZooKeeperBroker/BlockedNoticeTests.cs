@@ -86,7 +86,7 @@ public sealed class BlockedNoticeTests
         SimulatedClient eve = LogIn()!;
         Block("metadata", Forever);
         Change(early, Acl("eve").Replace("Read", "Write", StringComparison.Ordinal));
-        Block("heartbeat", Forever);
+        Block("notice-watch", Forever);
         Block("metadata", TimeSpan.Zero);
 
         Change(AclPath, Acl("other"));

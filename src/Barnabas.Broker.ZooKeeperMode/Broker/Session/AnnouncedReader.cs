@@ -54,7 +54,8 @@ internal sealed class AnnouncedReader(AnnouncedAccess access)
 
             notices.ForEach(OnNotice);
             _named = isChecked ? [.. _entities.Keys] : _named;
-            List<string> paths = [.. _entities.Keys.Where(AnnouncedAccess.Concerns)];
+            List<string> paths =
+                [.. _entities.Keys.Where(path => _entities[path] > _readNumber && AnnouncedAccess.Concerns(path))];
             long read = access.NextRead();
             ZnodeCalls.ForEach(paths, (path, then) => tree.GetData(path, then), entities =>
             {
