@@ -3,6 +3,7 @@ using System.Net;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Security;
+using Barnabas.Storage;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -189,6 +190,28 @@ public sealed class BlockedNoticeTests
         _rig.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
         Assert.Equal(0, _rig.Offset(1, -2));
+    }
+
+    /// <summary>The read for an earlier notice ends first when the disk recovers, and the next one is slow.</summary>
+    [Fact]
+    public void Retention_also_waits_for_a_notice_that_came_during_a_read()
+    {
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Block("metadata", TimeSpan.FromSeconds(1));
+        Change(AclPath, Acl("other"));
+        Block("reactor", TimeSpan.FromSeconds(1));
+        _rig.World.RunFor(TimeSpan.FromMilliseconds(750));
+        Block("metadata", TimeSpan.FromSeconds(12));
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        PartitionLog log = _rig[1].Gauges.Partitions.Single().Log;
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.False(_rig.World.RunUntil(
+            () => !log.AwaitsConfig && log.Config.RetentionMs != -1, TimeSpan.FromSeconds(20)));
+        Assert.Equal((false, 0), (log.AwaitsConfig, _rig.Offset(1, -2)));
     }
 
     [Fact]

@@ -30,7 +30,7 @@ internal sealed class AnnouncedReader(AnnouncedAccess access)
             paths.Where(entry => entry.Value <= number).ToList().ForEach(entry => paths.Remove(entry.Key));
         }
 
-        (_readNumber, _named) = (Math.Max(_readNumber, number), []);
+        (_readNumber, _named) = (Math.Max(_readNumber, number), [.. _named.Where(_entities.ContainsKey)]);
         access.Retain(_entities.Keys);
         _round = null;
     }

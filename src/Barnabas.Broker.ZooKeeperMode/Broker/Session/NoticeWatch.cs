@@ -4,7 +4,7 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Notices changes that a hanging disk keeps this broker from reading, which Apache Kafka reads on threads of their own
+/// Detects changes that a hanging disk keeps this broker from reading; Apache Kafka reads them on threads of their own
 /// (I-55). If the metadata mailbox is blocked, the notices are seen here, and changes of access enforced. If the
 /// reactor of the client is blocked, anything may have changed.
 /// </summary>
@@ -32,7 +32,10 @@ internal sealed class NoticeWatch(
     // Notices, and checks that find the reactor blocked, are numbered in the order in which they were seen.
     private long _lastNumber;
     private long _lastNotice;
+    private long _lastConfigNotice;
+    private long _overdueConfigNotice;
     private long _lastBlocked;
+    private long _refreshedNumber;
     private int _missedChecks;
     private int _checksLeft;
     private bool _hadTree;
@@ -40,7 +43,7 @@ internal sealed class NoticeWatch(
     private volatile bool _isOverdue;
     private volatile bool _isStopped;
 
-    /// <summary>True while the image may lack an announced change for longer than usual. From any thread.</summary>
+    /// <summary>True while the image may lack a new configuration for longer than usual. From any thread.</summary>
     public bool IsOverdue => _isOverdue || cluster.IsAccessUnknown;
 
     /// <summary>The metadata mailbox.</summary>
@@ -131,6 +134,7 @@ internal sealed class NoticeWatch(
         if (!isFirst && _highest[folder] > known)
         {
             _lastNotice = Interlocked.Increment(ref _lastNumber);
+            _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? _lastNotice : _lastConfigNotice;
             names.Where(name => NoticeCounter.NumberOf(name) > known).ToList()
                 .ForEach(name => announced.Add(ZnodePaths.Child(folder, name), _lastNotice));
             Refresh();
@@ -143,7 +147,8 @@ internal sealed class NoticeWatch(
 
     private void OnTimeout()
     {
-        _isOverdue = true;
+        _overdueConfigNotice = _lastConfigNotice;
+        _isOverdue = _overdueConfigNotice > _refreshedNumber;
         if (!_isStopped && _tree is not null)
         {
             announced.Read(_tree, isChecked: _sessionId == Session.CheckedId);
@@ -167,7 +172,8 @@ internal sealed class NoticeWatch(
     /// <param name="number">The image has what was seen up to this.</param>
     private void OnRefreshed(long number)
     {
-        (_isRefreshing, _isOverdue) = (false, false);
+        // A refresh that began before the mailbox was blocked does not cover what came meanwhile.
+        (_isRefreshing, _refreshedNumber, _isOverdue) = (false, number, _overdueConfigNotice > number);
         announced.Forget(number);
         cluster.IsAccessUnknown &= _lastBlocked > number;
         mailbox.Disarm(_timeout!);
