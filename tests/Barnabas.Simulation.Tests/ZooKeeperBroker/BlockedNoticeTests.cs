@@ -192,26 +192,26 @@ public sealed class BlockedNoticeTests
         Assert.Equal(0, _rig.Offset(1, -2));
     }
 
-    /// <summary>The read for an earlier notice ends first when the disk recovers, and the next one is slow.</summary>
+    /// <summary>The thread is blocked at each step of the reads for an earlier notice, which then end first.</summary>
     [Fact]
     public void Retention_also_waits_for_a_notice_that_came_during_a_read()
     {
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(ErrorCode.None, _rig.Produce(1));
-        Block("metadata", TimeSpan.FromSeconds(1));
-        Change(AclPath, Acl("other"));
-        Block("reactor", TimeSpan.FromSeconds(1));
-        _rig.World.RunFor(TimeSpan.FromMilliseconds(750));
-        Block("metadata", TimeSpan.FromSeconds(12));
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
         PartitionLog log = _rig[1].Gauges.Partitions.Single().Log;
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        for (int steps = 1; steps <= 120; steps++)
+        {
+            (int left, int retentionMs) = (steps, 100_000 + steps);
+            _rig.Announce(AclPath);
+            _rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
+            Block("metadata", TimeSpan.FromSeconds(1));
+            _rig.World.RunFor(TimeSpan.FromMilliseconds(100));
+            _rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
+            _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
 
-        Assert.False(_rig.World.RunUntil(
-            () => !log.AwaitsConfig && log.Config.RetentionMs != -1, TimeSpan.FromSeconds(20)));
-        Assert.Equal((false, 0), (log.AwaitsConfig, _rig.Offset(1, -2)));
+            _rig.Await(() => !log.AwaitsConfig);
+
+            Assert.Equal(retentionMs, log.Config.RetentionMs);
+            _rig.World.RunFor(TimeSpan.FromMilliseconds(100));
+        }
     }
 
     [Fact]
