@@ -165,8 +165,8 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
 
     /// <summary>
     /// Replaces segments by a compacted one, see <see cref="SegmentStore.TryReplace"/>. Also returns false if the log
-    /// is being copied, or was truncated since <paramref name="truncations"/> was read, because the segments may have
-    /// different content then.
+    /// is being copied, is no longer compacted, or was truncated since <paramref name="truncations"/> was read, because
+    /// the segments may have different content then.
     /// </summary>
     public bool TryReplace(int truncations, Segment[] old, Segment compacted, long nowMs)
     {
@@ -174,7 +174,7 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
         lock (_flushing)
         {
             LogContents contents = log.Contents;
-            bool MayReplace() => truncations == _truncations && !log.IsBeingCopied;
+            bool MayReplace() => truncations == _truncations && !log.IsBeingCopied && log.Config.Append.IsCompacted;
             long dueMs = nowMs + log.Config.FileDeleteDelayMs;
             if (!contents.Segments.TryReplace(log.Gate, MayReplace, old, compacted, dueMs))
             {

@@ -287,6 +287,24 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
+    public void So_does_the_end_of_the_policy()
+    {
+        CompactedTopic topic = Open();
+        topic.Append(("a", "1"));
+        topic.Append(("a", "2"));
+        topic.Roll();
+        using IEnumerator<long> steps = topic.Begin()!.Run().GetEnumerator();
+        Assert.True(steps.MoveNext());
+
+        topic.Log.Configure(topic.Log.Config with { Append = topic.Log.Config.Append with { IsCompacted = false } });
+        while (steps.MoveNext())
+        {
+        }
+
+        Assert.Equal([(0, "a", "1"), (1, "a", "2")], topic.Read());
+    }
+
+    [Fact]
     public void Damaged_records_are_not_written_anew()
     {
         CompactedTopic topic = Open();
