@@ -214,6 +214,39 @@ public sealed class BlockedNoticeTests
         }
     }
 
+    /// <summary>A client would give up after SASL_AUTHENTICATION_FAILED.</summary>
+    [Fact]
+    public void A_login_that_began_meanwhile_is_closed_and_not_refused()
+    {
+        Block("reactor", TimeSpan.FromSeconds(5));
+        _rig.Ensemble.Stop(0);
+        _rig.World.RunFor(TimeSpan.FromSeconds(6));
+        SimulatedClient eve = Connect();
+        ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
+        byte[] challenge = Authenticate(eve, scram.Begin())!.AuthBytes;
+
+        _rig.Ensemble.Start(0);
+        _rig.World.RunFor(TimeSpan.FromSeconds(4));
+
+        Assert.NotNull(LogIn());
+        Assert.Null(Authenticate(eve, scram.Respond(challenge)!));
+    }
+
+    [Fact]
+    public void A_slow_ensemble_does_not_hold_retention_back()
+    {
+        PartitionLog log = _rig[1].Gauges.Partitions.Single().Log;
+        for (int change = 0; change < 20; change++)
+        {
+            _rig.Configure("""{"version":1,"config":{}}""");
+            for (int pause = 0; pause < 4; pause++)
+            {
+                Block("reactor", TimeSpan.FromMilliseconds(100));
+                Assert.False(_rig.World.RunUntil(() => log.AwaitsConfig, TimeSpan.FromMilliseconds(100.1)));
+            }
+        }
+    }
+
     [Fact]
     public void A_change_stays_if_its_notice_expires_meanwhile()
     {
@@ -252,18 +285,26 @@ public sealed class BlockedNoticeTests
         _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
     }
 
-    /// <summary>Null if that fails.</summary>
-    private SimulatedClient? LogIn()
+    private SimulatedClient Connect()
     {
         SimulatedClient eve =
             new(_reactor, new IPEndPoint(_rig[1].Node.Address, UsersPort), "eve", new Findings(_rig.World));
         _client.TryAsk<SaslHandshakeResponse>(eve, new SaslHandshakeRequest { Mechanism = "SCRAM-SHA-256" }, 1);
+        return eve;
+    }
+
+    private SaslAuthenticateResponse? Authenticate(SimulatedClient user, byte[] message) =>
+        _client.TryAsk<SaslAuthenticateResponse>(user, new SaslAuthenticateRequest { AuthBytes = message }, 2);
+
+    /// <summary>Null if that fails.</summary>
+    private SimulatedClient? LogIn()
+    {
+        SimulatedClient eve = Connect();
         ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
         byte[]? message = scram.Begin();
         while (message is not null)
         {
-            if (_client.TryAsk<SaslAuthenticateResponse>(eve, new SaslAuthenticateRequest { AuthBytes = message }, 2)
-                is not { ErrorCode: 0 } response)
+            if (Authenticate(eve, message) is not { ErrorCode: 0 } response)
             {
                 return null;
             }

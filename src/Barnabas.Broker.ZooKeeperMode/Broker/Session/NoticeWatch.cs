@@ -40,10 +40,11 @@ internal sealed class NoticeWatch(
     private int _checksLeft;
     private bool _hadTree;
     private bool _isRefreshing;
+    private bool _isProbingReader;
     private volatile bool _isOverdue;
     private volatile bool _isStopped;
 
-    /// <summary>True while the image may lack a new configuration for longer than usual. From any thread.</summary>
+    /// <summary>True while a blocked thread may have kept a configuration from the image. From any thread.</summary>
     public bool IsOverdue => _isOverdue || cluster.IsAccessUnknown;
 
     /// <summary>The metadata mailbox.</summary>
@@ -140,19 +141,34 @@ internal sealed class NoticeWatch(
             Refresh();
             if (!_timeout!.IsArmed)
             {
-                mailbox.Arm(_timeout, Timeout);
+                ArmTimeout();
             }
         }
     }
 
     private void OnTimeout()
     {
-        _overdueConfigNotice = _lastConfigNotice;
-        _isOverdue = _overdueConfigNotice > _refreshedNumber;
+        // A slow ensemble alone does not count, or a stream of changes would hold retention back for ever.
+        if (_isProbingReader)
+        {
+            _overdueConfigNotice = _lastConfigNotice;
+            _isOverdue = _overdueConfigNotice > _refreshedNumber;
+        }
+
         if (!_isStopped && _tree is not null)
         {
             announced.Read(_tree, isChecked: _sessionId == Session.CheckedId);
-            mailbox.Arm(_timeout!, Timeout);
+            ArmTimeout();
+        }
+    }
+
+    private void ArmTimeout()
+    {
+        mailbox.Arm(_timeout!, Timeout);
+        if (!_isProbingReader)
+        {
+            _isProbingReader = true;
+            Reader.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _isProbingReader = false))));
         }
     }
 
@@ -179,7 +195,7 @@ internal sealed class NoticeWatch(
         mailbox.Disarm(_timeout!);
         if (_lastNotice > number)
         {
-            mailbox.Arm(_timeout!, Timeout);
+            ArmTimeout();
         }
 
         if (_lastNumber > number && !_isStopped)

@@ -23,6 +23,9 @@ internal sealed partial class ScramServer(
     private string _clientNonce = "";
     private bool _isToken;
 
+    /// <summary>Set if the salt was made up for lack of metadata, so that no proof can be right.</summary>
+    private LoginFailure? _retriable;
+
     /// <summary>The key of a token is derived when the proof has arrived.</summary>
     public bool IsSlow => _isToken;
 
@@ -46,7 +49,9 @@ internal sealed partial class ScramServer(
 
         (_header, _firstBare, _name, _clientNonce) = (first[..length], first[length..], name, clientNonce);
         _isToken = "true".Equals(SaslText.Attribute(_firstBare, "tokenauth"), StringComparison.OrdinalIgnoreCase);
-        UserScramCredentialRecord? credential = _isToken ? null : accounts.FindUser(algorithm, name, own).Credential;
+        ScramAccount? account = _isToken ? null : accounts.FindUser(algorithm, name, own);
+        UserScramCredentialRecord? credential = account?.Credential;
+        _retriable = account is { Failure.IsRetriable: true } ? account.Failure : null;
         _serverFirst = $"r={clientNonce}{nonce},"
             + $"s={Convert.ToBase64String(credential?.Salt ?? accounts.SaltOf(algorithm, name))},"
             + $"i={credential?.Iterations ?? ScramAlgorithm.IterationsMin}";
@@ -70,6 +75,11 @@ internal sealed partial class ScramServer(
         {
             return SaslOutcome.Fail(
                 "the proof belongs to another exchange", "Check the client; somebody may be replaying its messages");
+        }
+
+        if (_retriable is not null)
+        {
+            return SaslOutcome.Fail(_retriable);
         }
 
         // Looked up again: the credential may have been removed since the challenge.
