@@ -29,6 +29,25 @@ public sealed class ActiveIndexesTests
         Assert.Equal(once, Measure(logs));
     }
 
+    /// <summary>The gates of another directory may be held by writes that hang.</summary>
+    [Fact]
+    public void Each_directory_thins_only_its_own_logs()
+    {
+        List<PartitionLog> logs = Fill();
+        _test.Directory.WriteValidatedPositions();
+        (List<PartitionLog> first, List<PartitionLog> second) = (logs[..(Logs / 2)], logs[(Logs / 2)..]);
+        long before = Measure(second);
+
+        ActiveIndexes.Limit(first, logs, _test.Services.OpenSegments);
+        Assert.Equal(before, Measure(second));
+        Assert.InRange(Measure(first), 1, IndexBytesMax / 4);
+
+        ActiveIndexes.Limit(second, logs, _test.Services.OpenSegments);
+        ActiveIndexes.Limit(first, logs, _test.Services.OpenSegments);
+        ActiveIndexes.Limit(second, logs, _test.Services.OpenSegments);
+        Assert.InRange(Measure(logs), 1, IndexBytesMax / 2);
+    }
+
     [Fact]
     public void Housekeeping_keeps_the_limit()
     {
@@ -76,7 +95,7 @@ public sealed class ActiveIndexesTests
     {
         PartitionLog log = Fill()[0];
         int entries = log.Contents.Segments.Active.Indexes.Offsets.Entries.Length;
-        _test.Directories.LimitIndexes();
+        _test.Directories.LimitIndexes(_test.Directory);
         Assert.Equal(entries, log.Contents.Segments.Active.Indexes.Offsets.Entries.Length);
     }
 
@@ -239,7 +258,7 @@ public sealed class ActiveIndexesTests
     private void Tick()
     {
         _test.Directory.WriteValidatedPositions();
-        _test.Directories.LimitIndexes();
+        _test.Directories.LimitIndexes(_test.Directory);
     }
 
     private void Thin(PartitionLog log)

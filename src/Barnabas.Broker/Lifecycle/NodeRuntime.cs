@@ -202,14 +202,14 @@ internal sealed class NodeRuntime
             _storage.Directories,
             Broker is null ? [_storage.Metadata!] : _storage.All,
             _node.Seams.Time,
-            _node.Seams.Scheduler.CreateBlockingMailbox("housekeeping", threads: 1),
             new LogHousekeepingIntervals
             {
                 HighWatermarks = upkeep.HighWatermarkCheckpointInterval,
                 RecoveryPoints = upkeep.RecoveryPointCheckpointInterval,
                 Retention = upkeep.RetentionCheckInterval,
                 ProducerExpiration = upkeep.ProducerIdExpirationCheckInterval,
-            });
+            },
+            () => _node.Seams.Scheduler.CreateBlockingMailbox("housekeeping", threads: 1));
         _housekeeping.Start();
         return _housekeeping;
     }

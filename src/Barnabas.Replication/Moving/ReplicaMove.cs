@@ -39,7 +39,7 @@ public sealed class ReplicaMove
         To = to;
         Future = future;
         _source = partition.Log;
-        _source.IsBeingCopied = true;
+        _source.MarkCopied(true);
     }
 
     public Partition Partition { get; }
@@ -160,7 +160,7 @@ public sealed class ReplicaMove
     }
 
     /// <summary>Cancels the move, so that the log may be compacted again.</summary>
-    public void Abandon() => _source.IsBeingCopied = false;
+    public void Abandon() => _source.MarkCopied(false);
 
     /// <summary>Truncates the copy where it diverges from the log.</summary>
     private ErrorCode Align(long nowMs)

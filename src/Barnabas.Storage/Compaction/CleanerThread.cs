@@ -8,6 +8,8 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class CleanerThread : WorkItem
 {
+    private static readonly TimeSpan ConfigCheckInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly LogCleaner _cleaner;
     private readonly int _number;
     private readonly IMailbox _mailbox;
@@ -73,7 +75,18 @@ internal sealed class CleanerThread : WorkItem
             return options.Backoff;
         }
 
-        _dirty ??= _number < options.Threads && !_cleaner.Services.AwaitsConfigs() ? _cleaner.Take() : null;
+        if (_cleaner.Services.AwaitsConfigs())
+        {
+            // The change is usually that of another topic, so the work so far is kept.
+            return ConfigCheckInterval;
+        }
+
+        if (_dirty is { Log.Config.Append.IsCompacted: false })
+        {
+            End();
+        }
+
+        _dirty ??= _number < options.Threads ? _cleaner.Take() : null;
         if (_dirty is null)
         {
             // The next log may become dirty only in hours.

@@ -265,9 +265,11 @@ internal sealed class LogCompaction
 
             compacted.Complete();
             BytesWritten += segment.Size;
+            // The sync may have taken long, so the caller gets a chance to wait for a new configuration.
+            yield return 0;
             // Set before the attempt: if it fails halfway, the files of the new segment are needed.
             isInPlace = true;
-            IsComplete = isInPlace = _log.Flusher.TryReplace(_truncations, group, segment, _nowMs);
+            IsComplete = isInPlace = _log.Flusher.TryReplace(_truncations, group, segment, _services, _nowMs);
         }
         finally
         {

@@ -159,15 +159,17 @@ public sealed class LogDirectories
     }
 
     /// <summary>See <see cref="ActiveIndexes.Limit"/>.</summary>
-    internal void LimitIndexes() => ActiveIndexes.Limit(
-        [.. All.SelectMany(static directory => directory.OpenLogsAndFutures)], _services.OpenSegments);
+    internal void LimitIndexes(LogDirectory directory) => ActiveIndexes.Limit(
+        [.. All.Contains(directory) ? directory.OpenLogsAndFutures : []],
+        [.. All.SelectMany(static each => each.OpenLogsAndFutures)],
+        _services.OpenSegments);
 
     /// <summary>Counts the indexes of changed logs, and visits all logs only if the limit may be exceeded.</summary>
-    internal void LimitIndexes(List<PartitionLog> changed)
+    internal void LimitIndexes(LogDirectory directory, List<PartitionLog> changed)
     {
         if (!ActiveIndexes.FitAfterChanges(changed, _services.OpenSegments))
         {
-            LimitIndexes();
+            LimitIndexes(directory);
         }
     }
 

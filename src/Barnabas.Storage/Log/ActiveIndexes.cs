@@ -15,35 +15,54 @@ internal static class ActiveIndexes
     // segments needs about 24 MiB then.
     private const int SpacingMax = 1024 * 1024;
 
-    /// <summary>
-    /// Updates the estimate of the memory. False if it is above the limit. From the thread of <see cref="Limit"/>.
-    /// </summary>
+    /// <summary>Updates the estimate of the memory. False if it is above the limit. From any thread.</summary>
     public static bool FitAfterChanges(List<PartitionLog> changed, OpenSegments open)
     {
-        long before = changed.Sum(static log => (long)log.CountedIndexBytes);
-        open.CountActiveIndexes(changed.Sum(Count) - before);
-        return open.ActiveIndexBytes <= open.ActiveIndexBytesMax;
+        lock (open.ActiveIndexCounting)
+        {
+            long before = changed.Sum(static log => (long)log.CountedIndexBytes);
+            open.CountActiveIndexes(changed.Sum(Count) - before);
+            return open.ActiveIndexBytes <= open.ActiveIndexBytesMax;
+        }
     }
 
-    /// <summary>To be called after the indexes were written. From one thread; takes the gates.</summary>
-    public static void Limit(IReadOnlyList<PartitionLog> logs, OpenSegments open)
+    /// <summary>
+    /// Thins the logs of one directory to their share of the limit. To be called by its housekeeping after the indexes
+    /// were written; takes only their gates.
+    /// </summary>
+    public static void Limit(IReadOnlyList<PartitionLog> own, IReadOnlyList<PartitionLog> all, OpenSegments open)
     {
-        long estimate = open.ActiveIndexBytes;
-        long bytes = logs.Sum(Count);
-        for (int spacing = SpacingMin; bytes > open.ActiveIndexBytesMax && spacing <= SpacingMax; spacing *= 2)
+        long total = Recount(all, open);
+        if (total <= open.ActiveIndexBytesMax)
         {
-            foreach (PartitionLog log in logs.Where(static log => IndexBytesOf(log) > BytesMin))
+            return;
+        }
+
+        long OwnBytes() => own.Sum(static log => (long)IndexBytesOf(log));
+        double share = (double)OwnBytes() / total * open.ActiveIndexBytesMax;
+        for (int spacing = SpacingMin; OwnBytes() > share && spacing <= SpacingMax; spacing *= 2)
+        {
+            foreach (PartitionLog log in own.Where(static log => IndexBytesOf(log) > BytesMin))
             {
                 lock (log.Gate)
                 {
                     log.Contents.Segments.Active.ThinIndexes(spacing);
                 }
             }
-
-            bytes = logs.Sum(Count);
         }
 
-        open.CountActiveIndexes(bytes - estimate);
+        Recount(all, open);
+    }
+
+    private static long Recount(IReadOnlyList<PartitionLog> all, OpenSegments open)
+    {
+        lock (open.ActiveIndexCounting)
+        {
+            long estimate = open.ActiveIndexBytes;
+            long bytes = all.Sum(Count);
+            open.CountActiveIndexes(bytes - estimate);
+            return bytes;
+        }
     }
 
     private static long Count(PartitionLog log) => log.CountedIndexBytes = IndexBytesOf(log);

@@ -165,16 +165,21 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
 
     /// <summary>
     /// Replaces segments by a compacted one, see <see cref="SegmentStore.TryReplace"/>. Also returns false if the log
-    /// is being copied, is no longer compacted, or was truncated since <paramref name="truncations"/> was read, because
-    /// the segments may have different content then.
+    /// is being copied, may no longer be compacted, or was truncated since <paramref name="truncations"/> was read,
+    /// because the segments may have different content then.
     /// </summary>
-    public bool TryReplace(int truncations, Segment[] old, Segment compacted, long nowMs)
+    public bool TryReplace(int truncations, Segment[] old, Segment compacted, LogServices services, long nowMs)
     {
         long[] snapshots;
         lock (_flushing)
         {
             LogContents contents = log.Contents;
-            bool MayReplace() => truncations == _truncations && !log.IsBeingCopied && log.Config.Append.IsCompacted;
+            // The configuration is read last, because it is current once nothing is awaited.
+            bool MayReplace() => truncations == _truncations
+                && !log.IsBeingCopied
+                && !services.IsRetentionPaused
+                && !services.AwaitsConfigs()
+                && log.Config.Append.IsCompacted;
             long dueMs = nowMs + log.Config.FileDeleteDelayMs;
             if (!contents.Segments.TryReplace(log.Gate, MayReplace, old, compacted, dueMs))
             {

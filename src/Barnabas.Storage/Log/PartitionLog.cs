@@ -160,12 +160,18 @@ public sealed partial class PartitionLog
 
     /// <summary>
     /// Prevents compaction while the log is copied to another directory. Otherwise a tombstone could be removed after
-    /// the older value of its key was copied. A replacement of segments that has begun ends under the gate.
+    /// the older value of its key was copied. Takes the gate, under which a compaction replaces segments.
     /// </summary>
     public bool IsBeingCopied
     {
         get => _state.IsBeingCopied;
-        set => _state.IsBeingCopied = value;
+        set
+        {
+            lock (Gate)
+            {
+                _state.IsBeingCopied = value;
+            }
+        }
     }
 
     /// <summary>
@@ -241,6 +247,9 @@ public sealed partial class PartitionLog
         Host.Changed.OnConfigured();
         _state.RequestHousekeeping();
     }
+
+    /// <summary>Sets <see cref="IsBeingCopied"/> without waiting for a replacement of segments that has begun.</summary>
+    public void MarkCopied(bool isBeingCopied) => _state.IsBeingCopied = isBeingCopied;
 
     /// <summary>Takes over the <see cref="CompactedTo"/> of the leader, whose missing offsets it copies.</summary>
     public void OnLeaderCompacted(Offset end)

@@ -43,6 +43,9 @@ public sealed class OpenSegments(int max, long indexBytesMax = 256 * 1024 * 1024
     /// <summary>Half of all, so that those of sealed segments always have the other half.</summary>
     internal long ActiveIndexBytesMax => indexBytesMax / 2;
 
+    /// <summary>Held while <see cref="ActiveIndexes"/> counts, which never waits for a disk.</summary>
+    internal Lock ActiveIndexCounting { get; } = new();
+
     private long SealedIndexBytesMax => indexBytesMax - Math.Min(ActiveIndexBytes, ActiveIndexBytesMax);
 
     internal void CountIndexes(int bytes) => Interlocked.Add(ref _indexBytes, bytes);

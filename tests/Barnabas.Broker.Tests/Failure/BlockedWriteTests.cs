@@ -258,6 +258,42 @@ public sealed class BlockedWriteTests : IDisposable
         Array.ForEach(producers, static producer => producer.Dispose());
     }
 
+    [Fact]
+    public void Retention_goes_on_in_another_directory()
+    {
+        DirectoryInfo second = Directory.CreateTempSubdirectory("barnabas-second");
+        FaultyDisk disk = null!;
+        TestNode node = TestNode.Start(
+            "log.retention.ms=1\nlog.retention.check.interval.ms=20",
+            disk: real => disk = new FaultyDisk(real),
+            moreLogDirectories: [Path.Combine(second.FullName, "data")]);
+        try
+        {
+            node.CreateTopic("slow");
+            node.CreateTopic("fast");
+            string fast = Path.Combine(second.FullName, "data", "fast-0");
+            fast = Directory.Exists(fast) ? fast : $"{node.Data}/fast-0";
+            disk.BeforeWrite = path => Block(path, ".log");
+            using RawConnection blocked = node.Connect();
+            blocked.Send(Frame("slow", "<a>"));
+            Assert.True(_waiting.Wait(Patience));
+
+            using RawConnection producer = node.Connect();
+            for (int round = 0; round < 3; round++)
+            {
+                producer.Send(Frame("fast", "<b>"));
+                string segment = $"{fast}/{Acknowledged(producer):D20}.log";
+                Assert.True(SpinWait.SpinUntil(() => !File.Exists(segment), Patience));
+            }
+        }
+        finally
+        {
+            _permits.Release(1000);
+            node.Dispose();
+            second.Delete(recursive: true);
+        }
+    }
+
     private static byte[] Frame(string topic, string value, int partition = 0) =>
         Wire.Frame(Wire.Produce(topic, TestBatch.Of(value), acks: 1, partition), 9);
 

@@ -34,6 +34,46 @@ public sealed class CompactDeleteTests
         Assert.Equal(1, topic.Log.SegmentCount);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_running_compaction_waits_for_a_configuration_that_is_not_applied_yet(bool staysCompacted)
+    {
+        CompactedTopic topic = Filled();
+        topic.Log.Configure(CompactedTopic.Config);
+        (long before, bool awaits) = (topic.Log.SizeInBytes, false);
+        topic.Test.Services.AwaitsConfigs = () => awaits;
+        SimulatedWorld world = new(1);
+        NodeSeams seams = world.AddNode("node").Start();
+        LogCleanerOptions options = new() { Backoff = TimeSpan.FromHours(1) };
+        new LogCleaner(topic.Test.Directories, topic.Test.Services, seams.Time, seams.Scheduler, options).Start();
+        Assert.True(world.RunUntil(() => topic.Log.IsBeingCompacted, TimeSpan.FromSeconds(1)));
+
+        awaits = true;
+        world.RunFor(TimeSpan.FromMinutes(1));
+        Assert.Equal(before, topic.Log.SizeInBytes);
+
+        topic.Log.Configure(CompactedTopic.Config with { Append = new() { IsCompacted = staysCompacted } });
+        awaits = false;
+        world.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal((staysCompacted, false), (topic.Log.SizeInBytes < before, topic.Log.IsBeingCompacted));
+    }
+
+    /// <summary>A single step can hang on the disk for any time.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Segments_are_not_replaced_once_retention_is_held_back(bool isPaused)
+    {
+        CompactedTopic topic = Filled();
+        long before = topic.Log.SizeInBytes;
+        topic.Test.Services.IsRetentionPaused = isPaused;
+        topic.Test.Services.AwaitsConfigs = () => !isPaused;
+
+        Assert.False(topic.Compact()!.IsComplete);
+        Assert.Equal(before, topic.Log.SizeInBytes);
+    }
+
     /// <summary>The choice reads the disk, which may hang.</summary>
     [Fact]
     public void New_options_do_not_wait_for_the_choice_of_a_log()

@@ -305,6 +305,25 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
+    public void Only_the_setter_waits_for_a_replacement_of_segments()
+    {
+        PartitionLog log = Open().Log;
+        Thread marker = new(() => log.MarkCopied(true));
+        Thread setter = new(() => log.IsBeingCopied = false);
+        lock (log.Gate)
+        {
+            marker.Start();
+            Assert.True(marker.Join(TimeSpan.FromSeconds(30)));
+            setter.Start();
+            Assert.False(setter.Join(TimeSpan.FromMilliseconds(200)));
+            Assert.True(log.IsBeingCopied);
+        }
+
+        Assert.True(setter.Join(TimeSpan.FromSeconds(30)));
+        Assert.False(log.IsBeingCopied);
+    }
+
+    [Fact]
     public void Damaged_records_are_not_written_anew()
     {
         CompactedTopic topic = Open();
