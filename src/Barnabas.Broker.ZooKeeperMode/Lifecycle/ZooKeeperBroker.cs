@@ -38,7 +38,7 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
     private ZooKeeperSilence? _silence;
-    private SessionKeeper? _keeper;
+    private BlockedReactors? _blocked;
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
@@ -106,7 +106,7 @@ internal sealed class ZooKeeperBroker
     public IReadOnlyList<string> Problems =>
     [
         .. _source.Problems.All,
-        .. _source.LocalController.Problem is { } problem ? [problem] : Array.Empty<string>(),
+        .. new[] { _source.LocalController.Problem, _source.NoticeProblem }.OfType<string>(),
         .. _replicas.Services.Unwritable.Problems,
     ];
 
@@ -391,7 +391,8 @@ internal sealed class ZooKeeperBroker
             _replicas.Stamp,
             _replicas.Notices,
             _source.Problems,
-            _source.Mailbox);
+            _source.Mailbox,
+            _node.Seams.Network.Reactors[0]);
         QuorumMembership? quorum = WatchDisks(member, request);
         _replicas.ReportTo(quorum);
         TimeSpan timeout = 2 * _node.Configuration.ZooKeeper!.SessionTimeout;
@@ -423,12 +424,12 @@ internal sealed class ZooKeeperBroker
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
         UnwritableDirectories unwritable = _replicas.Services.Unwritable;
         unwritable.MustStay = _source.Brokers.MustStay;
-        _keeper = new SessionKeeper(_source.Client, _node.Seams, mailbox, _node.Events)
+        _blocked = new BlockedReactors(_source.Client, _node.Seams.Network.Reactors, mailbox, _node.Events)
         {
             MustStay = unwritable.MustStay,
             SuspendController = _source.LocalController.SetSuspended,
         };
-        _keeper.Start();
+        _blocked.Start();
         _source.WatchNotices(_shared.Cluster);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
@@ -500,7 +501,7 @@ internal sealed class ZooKeeperBroker
         }
 
         _silence?.Stop();
-        _keeper?.Stop();
+        _blocked?.Stop();
         _requests.Stop();
         _seen.Stop();
         _unwritten.Stop();

@@ -119,6 +119,9 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueNotices => _notices is { IsOverdue: true };
 
+    /// <inheritdoc cref="NoticeWatch.Problem"/>
+    public string? NoticeProblem => _notices?.Problem;
+
     public short KRaftVersion => 0;
 
     public void Subscribe(IMetadataSubscriber subscriber) => Images.Subscribe(subscriber);
@@ -151,12 +154,10 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     {
         // A thread of its own, so that thousands of changes delay no heartbeat.
         IMailbox mailbox = _node.Seams.Scheduler.CreateBlockingMailbox("notice-watch", threads: 1);
-        AnnouncedAccess access = new(cluster, _passwords, Entities.AllowsWithoutAcls);
-        Entities.Announced = access;
-        _notices = new NoticeWatch(Client, _node.Seams.Network.Reactors[0], cluster, new(access), mailbox)
+        Entities.Early = new EarlyReads(cluster, _passwords);
+        _notices = new NoticeWatch(Client, Session.ClusterId!, new(Entities.Early), mailbox, _node.Events)
         {
             Reader = Mailbox,
-            Session = Session,
             Entities = Entities,
         };
         _notices.Start();

@@ -38,8 +38,11 @@ internal sealed class ZooKeeperNode : IClusterNode
         (_brokerId, string? clusterId, _storage) = NodeStorage.OpenIfKnown(node);
         ZooKeeperSessionKey? previous =
             _storage is null ? null : StoredSession.Read(_storage.Directories, node.Configuration);
+        // A hanging disk can block the other reactors, and changes must still arrive.
         _client = new ZooKeeperClient(
-            options with { PreviousSession = previous, CreatesChroot = clusterId is null }, node.Seams);
+            options with { PreviousSession = previous, CreatesChroot = clusterId is null },
+            node.Seams,
+            node.Seams.Network.SpareReactor);
         _session = new TreeSession(_client, clusterId, _mailbox, node.Seams.Entropy, _problems, node.Events);
         _session.Began += OnSession;
         _session.Refused += OnRefused;

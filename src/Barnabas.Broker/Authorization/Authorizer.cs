@@ -41,12 +41,11 @@ internal sealed class Authorizer(
     /// False if a request cannot be judged yet (I-97). Until the ACLs are loaded only super users are served, so that
     /// the controllers can elect the leader from which they get them.
     /// </summary>
-    /// <param name="isReplication">Brokers need this kind of request to replicate.</param>
-    public bool Admits(Requester requester, string listener, bool isReplication = false)
+    public bool Admits(Requester requester, string listener)
     {
         if (_isLoaded)
         {
-            return !cluster.IsAccessUnknown || AdmitsWithOldAcls(requester, listener, isReplication);
+            return true;
         }
 
         bool isEarly = settings.EarlyStartListeners.Contains(listener, StringComparer.OrdinalIgnoreCase);
@@ -97,24 +96,6 @@ internal sealed class Authorizer(
         string? principal, string[]? groups, IPAddress? address, IPAddress[]? others) =>
         !settings.OnlyLogs && !_policy.Identify(principal ?? "", groups ?? [], IPAddress.None).IsSuperUser
         && HostLimits.Restrict(Acls, principal, groups, address, others);
-
-    /// <summary>
-    /// Only other brokers, which would otherwise drop out of the in-sync replicas. If everybody may act as one, only
-    /// the kind of request tells.
-    /// </summary>
-    private bool AdmitsWithOldAcls(Requester requester, string listener, bool isReplication)
-    {
-        AccessDecision asBroker =
-            _policy.Decide(Acls, requester, Permission.Cluster(AccessOperation.ClusterAction), "kafka-cluster"u8);
-        if (settings.OnlyLogs
-            || (asBroker.IsAllowed && (isReplication || asBroker.Reason != AccessReason.AllowedWithoutAcls)))
-        {
-            return true;
-        }
-
-        _log.OnAclsOutdated(requester, listener);
-        return false;
-    }
 
     private bool Conclude(
         AccessDecision decision,

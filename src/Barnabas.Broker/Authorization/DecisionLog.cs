@@ -45,16 +45,6 @@ internal sealed class DecisionLog(AuthorizerSettings settings, IAuthorizerEvents
             + $"based on rule {RuleOf(decision)}{(settings.OnlyLogs && !decision.IsAllowed ? " (not enforced)" : "")}");
     }
 
-    public void OnAclsOutdated(Requester requester, string listener)
-    {
-        if (IsNew(requester, default, listener))
-        {
-            events.AuthorizerWarning(
-                $"Closed a connection of {requester.Principal} from {requester.Address} on listener {listener}: a "
-                + "blocked network thread has kept this broker from following the ACLs in ZooKeeper.");
-        }
-    }
-
     /// <param name="isEarly">The listener is one of <c>early.start.listeners</c>.</param>
     public void OnNotAdmitted(Requester requester, string listener, bool isEarly)
     {

@@ -13,7 +13,7 @@ internal sealed class SharedState
             ? new ClusterView(clusterId, node.Self, []) { ControllerBroker = BrokerId.None }
             : new ClusterView(clusterId, node.Self, [.. Feature.SupportedByThisSoftware()]);
         node.Peers.ClusterId = clusterId;
-        node.Sasl.Image = () => Cluster.IsAccessUnknown ? MetadataImage.Empty : Cluster.AccessImage;
+        node.Sasl.Image = () => Cluster.AccessImage;
         Configs = new LiveConfigs(node.Configuration) { Follower = node.Tls };
         Quotas = new ClientQuotas(QuotaSettings.From(node.Configuration.Values));
         Authorizer = AuthorizerSettings.From(node.Configuration) is { } settings

@@ -20,7 +20,6 @@ internal sealed class ClusterView(
     private volatile int _controller = EveryBroker;
     private volatile bool _isStalled;
     private volatile bool _isCutOff;
-    private volatile bool _isAccessUnknown;
     private volatile MetadataImage? _announcedImage;
     private long _newestConnection = -1;
 
@@ -77,13 +76,6 @@ internal sealed class ClusterView(
     {
         get => _announcedImage;
         set => _announcedImage = value;
-    }
-
-    /// <summary>With ZooKeeper: revocations cannot reach this broker, so clients have to come again.</summary>
-    public bool IsAccessUnknown
-    {
-        get => _isAccessUnknown;
-        set => _isAccessUnknown = value;
     }
 
     /// <summary>

@@ -37,17 +37,6 @@ public sealed class ZooKeeperClient
 
     public void Start() => Run(_session.Start);
 
-    /// <summary>
-    /// Instead of <see cref="Start"/>: continues the session of a client that is blocked, and creates none of its own.
-    /// </summary>
-    public void Borrow(ZooKeeperSessionKey session) => Run(() => _session.Borrow(session));
-
-    /// <summary>Disconnects from a borrowed session, which stays open.</summary>
-    public void Release() => Run(_session.Release);
-
-    /// <summary>Takes the session back from a client that has borrowed it.</summary>
-    public void Reconnect() => Run(_session.Reconnect);
-
     /// <summary>Reports the current state and every change, in order with results and watch events.</summary>
     public void Subscribe(IMailbox mailbox, Action<ZooKeeperState> changed) =>
         Run(() => _session.Published.Subscribe(mailbox, changed));

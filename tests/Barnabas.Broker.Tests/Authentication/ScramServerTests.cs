@@ -32,6 +32,22 @@ public sealed class ScramServerTests
         Assert.Equal(isValid, server.Evaluate(Encoding.UTF8.GetBytes(message)).Failure is null);
     }
 
+    /// <summary>A client would give up after SASL_AUTHENTICATION_FAILED.</summary>
+    [Fact]
+    public void A_login_that_began_without_metadata_can_be_retried()
+    {
+        MetadataImage image = MetadataImage.Empty;
+        ScramAccounts accounts =
+            new(() => image, new TokenIssuer(ConfigValues.Defaults), TimeProvider.System, new SystemEntropy());
+        ScramServer server = new(ScramAlgorithm.Sha256, accounts, "server");
+        Assert.Null(server.Evaluate("n,,n=a,r=1"u8.ToArray()).Failure);
+        MetadataDelta delta = new(image);
+        delta.Replay(new FeatureLevelRecord { Name = MetadataVersion.FeatureName, FeatureLevel = 20 }, offset: 0);
+        image = delta.Apply(offset: 0, epoch: 0, timestampMs: -1);
+
+        Assert.True(server.Evaluate("c=biws,r=1server,p=AAAA"u8.ToArray()).Failure!.IsRetriable);
+    }
+
     [Theory]
     [InlineData(4095, null)]
     [InlineData(4096, "a")]

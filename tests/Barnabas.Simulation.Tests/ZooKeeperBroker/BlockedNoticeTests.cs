@@ -4,6 +4,7 @@ using Barnabas.Kernel;
 using Barnabas.Protocol;
 using Barnabas.Security;
 using Barnabas.Storage;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -46,6 +47,8 @@ public sealed class BlockedNoticeTests
         _rig.Start().CreateTopic(1, [1]);
     }
 
+    private PartitionLog Log => _rig[1].Gauges.Partitions.Single().Log;
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -60,11 +63,10 @@ public sealed class BlockedNoticeTests
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
-    /// <summary>The tree of a new session has not been checked, and may be that of another cluster.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void So_does_a_grant_in_the_same_session(bool hasNewSession)
+    public void So_does_a_grant(bool hasNewSession)
     {
         SimulatedClient eve = LogIn()!;
         Change(AclPath, Acl("other"));
@@ -72,10 +74,38 @@ public sealed class BlockedNoticeTests
 
         Change(AclPath, Acl("eve"));
 
-        Assert.Equal(hasNewSession ? ErrorCode.TopicAuthorizationFailed : ErrorCode.None, Describe(eve));
+        Assert.Equal(ErrorCode.None, Describe(eve));
         Block("metadata", TimeSpan.Zero);
         _rig.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(ErrorCode.None, Describe(eve));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_tree_of_another_cluster_or_from_a_backup_grants_nothing(bool isBackup)
+    {
+        SimulatedClient eve = LogIn()!;
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Change(AclPath, Acl("other"));
+        // The broker's stamp, by which it notices a backup, follows within a second.
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        Block("metadata", Forever);
+        if (isBackup)
+        {
+            _rig.Tree.Restore(backup);
+        }
+        else
+        {
+            _rig.Tree.Put(ZnodePaths.ClusterId, """{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAQ"}""");
+            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+        }
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(60));
+        Change(AclPath, Acl("eve"));
+        Change(AclPath, Acl("eve"));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
     /// <summary>The watch is held up, as by a slow ensemble, while the metadata thread applies a revocation.</summary>
@@ -110,45 +140,43 @@ public sealed class BlockedNoticeTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void No_client_is_admitted_on_old_ACLs_after_the_reactor_was_blocked(bool fetches)
+    [InlineData(5)]
+    [InlineData(25)]
+    public void A_request_that_has_waited_for_a_blocked_reactor_meets_the_new_ACLs(int seconds)
     {
         SimulatedClient eve = LogIn()!;
-        Block("reactor", TimeSpan.FromSeconds(5));
-        _rig.World.RunFor(TimeSpan.FromSeconds(3.5));
+        Block("reactor", TimeSpan.FromSeconds(seconds));
+        _rig.World.RunFor(TimeSpan.FromSeconds(seconds - 1));
         Change(AclPath, Acl("other"));
 
-        Assert.Null(fetches
-            ? _client.TryAsk<FetchResponse>(eve, new FetchRequest { ReplicaId = -1 }, 12)?.ErrorCode
-            : (short?)Describe(eve));
-
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
     [Fact]
-    public void A_follower_is_admitted_then()
+    public void Clients_are_served_if_ZooKeeper_fails_while_the_reactor_is_blocked()
     {
-        SimulatedClient follower = LogIn()!;
         Block("reactor", TimeSpan.FromSeconds(5));
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        _rig.Ensemble.Stop(0);
         _rig.World.RunFor(TimeSpan.FromSeconds(4));
 
-        Assert.NotNull(_client.TryAsk<FetchResponse>(follower, new FetchRequest { ReplicaId = 2 }, 12));
+        Assert.Equal(ErrorCode.None, Describe(LogIn()!));
     }
 
     [Fact]
-    public void If_ZooKeeper_was_gone_before_it_admits_them_again_after_some_seconds()
+    public void A_broker_is_not_registered_while_its_first_reactor_stays_blocked()
     {
-        _rig.Ensemble.Stop(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Block("reactor", TimeSpan.FromSeconds(5));
-        _rig.World.RunFor(TimeSpan.FromSeconds(6));
-        Assert.Null(LogIn());
+        Block("reactor", Forever);
+        _rig.World.RunFor(TimeSpan.FromSeconds(15));
+        Assert.NotEqual(-1, _rig.EpochOf(1));
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        _rig.World.RunFor(TimeSpan.FromSeconds(7));
+        Assert.False(_rig.World.RunUntil(() => _rig.EpochOf(1) >= 0, TimeSpan.FromMinutes(1)));
+        Assert.Null(_rig.Tree.Get(ZnodePaths.Controller));
 
-        Assert.Equal(ErrorCode.None, Describe(LogIn()!));
+        Block("reactor", TimeSpan.Zero);
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal((1, ErrorCode.None), (_rig.Controller, _rig.Produce(1)));
     }
 
     [Theory]
@@ -185,18 +213,115 @@ public sealed class BlockedNoticeTests
         _rig.Ensemble.Stop(0);
         _rig.World.RunFor(TimeSpan.FromMinutes(2));
 
-        Assert.NotEqual(ErrorCode.None, Describe(eve));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        Assert.Equal(-1, Log.Config.RetentionMs);
         _rig.Ensemble.Start(0);
         _rig.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
         Assert.Equal(0, _rig.Offset(1, -2));
     }
 
+    /// <summary>A running broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>
+    [Theory]
+    [InlineData("metadata", "export")]
+    [InlineData("metadata", "export in a new session")]
+    [InlineData("metadata", "backup")]
+    [InlineData("reactor", "export")]
+    [InlineData("reactor", "backup")]
+    public void They_hold_if_the_tree_has_the_old_values_again_by_then(string threads, string source)
+    {
+        const string Short = """{"version":1,"config":{"retention.ms":"8000"}}""";
+        SimulatedClient eve = LogIn()!;
+        _rig.Configure(Short);
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        (EnsembleBackup backup, byte[]? user) = (_rig.Tree.Backup(), _rig.Tree.Get(UserPath)!.Data);
+        Block(threads, Forever);
+        if (source == "export in a new session")
+        {
+            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        }
+
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Change(AclPath, Acl("other"));
+        Change(UserPath, """{"version":1,"config":{}}""");
+
+        if (source == "backup")
+        {
+            _rig.Tree.Restore(backup);
+        }
+        else
+        {
+            _rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), Short);
+            _rig.Tree.Put(AclPath, Acl("eve"));
+            _rig.Tree.Put(UserPath, user, ZnodeMode.Persistent);
+        }
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Block(threads, TimeSpan.Zero);
+        _rig.World.RunFor(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        Assert.Null(LogIn());
+        Assert.Equal((-1, 0), (Log.Config.RetentionMs, Log.LogStartOffset.Value));
+    }
+
+    /// <summary>The thread is blocked at each step of its own reads, and continues after the export.</summary>
+    [Fact]
+    public void An_export_does_not_win_wherever_the_thread_was_blocked()
+    {
+        for (int steps = 1; steps <= 120; steps++)
+        {
+            (int left, int retentionMs) = (steps, 100_000 + steps);
+            _rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
+            _rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
+            Block("metadata", TimeSpan.FromSeconds(1));
+            _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
+
+            _rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), """{"version":1,"config":{"retention.ms":"1"}}""");
+            _rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+            Assert.Equal(retentionMs, Log.Config.RetentionMs);
+        }
+    }
+
+    [Fact]
+    public void A_topic_that_is_created_again_does_not_get_the_configuration_that_was_read_early()
+    {
+        Block("metadata", Forever);
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"1"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Block("notice-watch", Forever);
+        Block("metadata", TimeSpan.Zero);
+
+        _rig.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(ErrorCode.None, _rig.CreateTopic(1, [1]));
+        Block("notice-watch", TimeSpan.Zero);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(LogConfig.Default.RetentionMs, Log.Config.RetentionMs);
+    }
+
+    [Fact]
+    public void A_long_wait_of_retention_is_reported()
+    {
+        bool IsReported() => _rig[1].Problems.Any(static problem => problem.Contains("Retention and compaction wait"));
+        Block("metadata", Forever);
+        _rig.Configure("""{"version":1,"config":{}}""");
+        _rig.Await(IsReported, seconds: 10);
+
+        Block("metadata", TimeSpan.Zero);
+
+        _rig.Await(() => !IsReported(), seconds: 1);
+    }
+
     /// <summary>The thread is blocked at each step of the reads for an earlier notice, which then end first.</summary>
     [Fact]
     public void Retention_also_waits_for_a_notice_that_came_during_a_read()
     {
-        PartitionLog log = _rig[1].Gauges.Partitions.Single().Log;
+        PartitionLog log = Log;
         for (int steps = 1; steps <= 120; steps++)
         {
             (int left, int retentionMs) = (steps, 100_000 + steps);
@@ -214,34 +339,16 @@ public sealed class BlockedNoticeTests
         }
     }
 
-    /// <summary>A client would give up after SASL_AUTHENTICATION_FAILED.</summary>
-    [Fact]
-    public void A_login_that_began_meanwhile_is_closed_and_not_refused()
-    {
-        Block("reactor", TimeSpan.FromSeconds(5));
-        _rig.Ensemble.Stop(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(6));
-        SimulatedClient eve = Connect();
-        ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
-        byte[] challenge = Authenticate(eve, scram.Begin())!.AuthBytes;
-
-        _rig.Ensemble.Start(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(4));
-
-        Assert.NotNull(LogIn());
-        Assert.Null(Authenticate(eve, scram.Respond(challenge)!));
-    }
-
     [Fact]
     public void A_slow_ensemble_does_not_hold_retention_back()
     {
-        PartitionLog log = _rig[1].Gauges.Partitions.Single().Log;
+        PartitionLog log = Log;
         for (int change = 0; change < 20; change++)
         {
             _rig.Configure("""{"version":1,"config":{}}""");
             for (int pause = 0; pause < 4; pause++)
             {
-                Block("reactor", TimeSpan.FromMilliseconds(100));
+                Block("spare-reactor", TimeSpan.FromMilliseconds(100));
                 Assert.False(_rig.World.RunUntil(() => log.AwaitsConfig, TimeSpan.FromMilliseconds(100.1)));
             }
         }

@@ -14,4 +14,5 @@ internal sealed record BrokerMembership(
     TreeStamp Stamp,
     DirectoryNotices Notices,
     ZooKeeperProblems Problems,
-    IMailbox Mailbox);
+    IMailbox Mailbox,
+    IReactor FirstReactor);

@@ -23,6 +23,8 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
     /// <summary>The session in which the broker is registered.</summary>
     private long _sessionId;
     private bool _hasJoinedQuorum;
+    private bool _isConfirming;
+    private bool _isStopped;
 
     /// <summary>Whether the last stamp could not be written; null before the controlled shutdown.</summary>
     private bool? _isCutOff;
@@ -80,7 +82,17 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
     public void Start() => _registrar.Register();
 
     /// <summary>A later session has begun, and the entities were read in it.</summary>
-    public void RegisterAgain() => _registrar.Register();
+    public void RegisterAgain()
+    {
+        IZooKeeper? session = _member.Session.Current;
+        AfterReactor(() =>
+        {
+            if (_member.Session.Current == session)
+            {
+                _registrar.Register();
+            }
+        });
+    }
 
     /// <summary>An UpdateMetadata was applied.</summary>
     public void OnUpdated(bool isAlive)
@@ -136,6 +148,7 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
 
     public void Stop()
     {
+        _isStopped = true;
         _handover.End();
         _member.Stamp.Stop();
         _member.Previous.OnStopped(
@@ -215,13 +228,32 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
     private void Confirm()
     {
         MonotonicTime until = _member.Client.ConfirmedUntil;
-        if (_member.Client.State.SessionId == _sessionId
-            && Epoch == _member.Brokers.OwnEpoch
-            && !_member.Brokers.Controller.IsKRaft)
+        if (!_isConfirming && _member.Client.State.SessionId == _sessionId && Epoch == _member.Brokers.OwnEpoch)
         {
-            _listener.OnConfirmed(until);
+            long session = _sessionId;
+            _isConfirming = true;
+            AfterReactor(() =>
+            {
+                _isConfirming = false;
+                if (_member.Client.State.SessionId == session && !_member.Brokers.Controller.IsKRaft)
+                {
+                    _listener.OnConfirmed(until);
+                }
+            });
         }
 
         _member.Mailbox.Arm(_confirmation, ConfirmationInterval);
     }
+
+    /// <summary>
+    /// Nothing is done while the first reactor is blocked, since <see cref="BlockedReactors"/> may end the session.
+    /// </summary>
+    private void AfterReactor(Action action) => _member.FirstReactor.Post(new ActionItem(() =>
+        _member.Mailbox.Post(new ActionItem(() =>
+        {
+            if (!_isStopped)
+            {
+                action();
+            }
+        }))));
 }

@@ -40,11 +40,26 @@ internal sealed class NoticeReader
     /// <summary>True until the logs are recovered, which is when Apache Kafka begins to read notices.</summary>
     public bool IsStarting { get; set; } = true;
 
-    /// <summary>The paths of the entities that notices have named. The caller removes those that it has read.</summary>
-    public HashSet<string> Announced { get; } = new(StringComparer.Ordinal);
+    /// <summary>The paths of the unread entities that notices have named, with the zxid of the last one.</summary>
+    public Dictionary<string, long> Announced { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The caller clears it.</summary>
     public MissedNotices Missed { get; } = new();
+
+    public void Announce(string entity, long zxid) =>
+        Announced[entity] = Math.Max(zxid, Announced.GetValueOrDefault(entity));
+
+    /// <summary>Removes entries of <see cref="Announced"/>, unless a later notice has named them meanwhile.</summary>
+    public void OnRead(IEnumerable<KeyValuePair<string, long>> entities)
+    {
+        foreach ((string entity, long zxid) in entities)
+        {
+            if (Announced.GetValueOrDefault(entity) == zxid)
+            {
+                Announced.Remove(entity);
+            }
+        }
+    }
 
     /// <summary>Reads all notices that were written before the call. One call at a time.</summary>
     /// <param name="done">Gets what has failed, if anything; the call must be repeated then.</param>
@@ -156,7 +171,7 @@ internal sealed class NoticeReader
             }
             else
             {
-                Announced.Add(entity);
+                Announce(entity, found.Stat.Czxid);
             }
         }
     }

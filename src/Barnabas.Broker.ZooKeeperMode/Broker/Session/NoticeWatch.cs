@@ -4,53 +4,54 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Detects changes that a hanging disk keeps this broker from reading; Apache Kafka reads them on threads of their own
-/// (I-55). If the metadata mailbox is blocked, the notices are seen here, and changes of access enforced. If the
-/// reactor of the client is blocked, anything may have changed.
+/// Follows the change notices while a hanging disk blocks the metadata mailbox; Apache Kafka reads them on threads of
+/// their own (I-55). Like a <see cref="TreeSession"/>, it uses only the tree of this cluster.
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
-    ZooKeeperClient client, IReactor reactor, ClusterView cluster, AnnouncedReader announced, IMailbox mailbox)
-    : TimerItem
+    ZooKeeperClient client, string clusterId, EarlyReader early, IMailbox mailbox, IBrokerEvents events)
 {
-    /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on the reactor.</summary>
-    private const int ChecksUntilBlocked = 2;
+    private const string Waits = "Retention and compaction wait, because a blocked thread has kept this broker from "
+        + "applying a change of a configuration. They continue when it runs and can use ZooKeeper";
 
-    /// <summary>For how long the broker waits for an ensemble that was gone before the reactor was blocked.</summary>
-    private const int ChecksToCatchUp = 10;
+    /// <summary>The metadata mailbox counts as blocked if a probe takes this long.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, long> _highest = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _unlisted = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
     private ActionTimer? _timeout;
+    private ActionTimer? _retry;
     private Action<WatchEvent>? _watch;
+    private ZooKeeperState? _session;
     private IZooKeeper? _tree;
-    private long _sessionId;
+    private MonotonicTime _overdueSince;
 
-    // Notices, and checks that find the reactor blocked, are numbered in the order in which they were seen.
-    private long _lastNumber;
+    // Notices are numbered in the order in which they were seen.
     private long _lastNotice;
     private long _lastConfigNotice;
     private long _overdueConfigNotice;
-    private long _lastBlocked;
-    private long _refreshedNumber;
-    private int _missedChecks;
-    private int _checksLeft;
-    private bool _hadTree;
+    private bool _isChecked;
+    private bool _hasLostData;
     private bool _isRefreshing;
-    private bool _isProbingReader;
+    private bool _isProbing;
+    private volatile bool _isApplying;
     private volatile bool _isOverdue;
     private volatile bool _isStopped;
+    private volatile string? _problem;
 
-    /// <summary>True while a blocked thread may have kept a configuration from the image. From any thread.</summary>
-    public bool IsOverdue => _isOverdue || cluster.IsAccessUnknown;
+    /// <summary>
+    /// True while the image may lack a configuration. An early read does not end that, because the mailbox must also
+    /// know of a <see cref="RetentionPause"/>. From any thread.
+    /// </summary>
+    public bool IsOverdue => _isOverdue;
+
+    /// <summary>Null unless <see cref="IsOverdue"/> lasts. From any thread.</summary>
+    public string? Problem => _problem;
 
     /// <summary>The metadata mailbox.</summary>
     public required IMailbox Reader { get; init; }
-
-    public required TreeSession Session { get; init; }
 
     /// <summary>Used on <see cref="Reader"/>.</summary>
     public required TreeEntities Entities { get; init; }
@@ -59,9 +60,9 @@ internal sealed class NoticeWatch(
     public void Start()
     {
         _timeout = new ActionTimer(OnTimeout);
+        _retry = new ActionTimer(Check);
         _watch = changed => List(changed.Path);
         client.Subscribe(mailbox, OnState);
-        mailbox.Post(new ActionItem(Fire));
     }
 
     /// <summary>From any thread.</summary>
@@ -71,104 +72,120 @@ internal sealed class NoticeWatch(
         mailbox.Post(new ActionItem(() => _tree?.Dispose()));
     }
 
-    public override void Fire()
+    private void OnState(ZooKeeperState state)
+    {
+        if (state.IsConnected && state.SessionId != _session?.SessionId && !_isStopped)
+        {
+            _tree?.Dispose();
+            early.OnSessionEnded();
+            (_session, _tree, _isChecked) = (state, client.On(mailbox, state.SessionId), false);
+            Check();
+        }
+    }
+
+    private void Check()
+    {
+        mailbox.Disarm(_retry!);
+        _tree!.Sync(static _ => { });
+        _tree.GetData(ZnodePaths.ClusterId, found =>
+        {
+            if (!found.IsOk || ClusterIdZnode.Decode(found.Data).Value?.Id != clusterId)
+            {
+                mailbox.Arm(_retry!, RetryInterval);
+                return;
+            }
+
+            _hasLostData |= _session!.HasLostData;
+            _isChecked = !_hasLostData;
+            if (_isChecked)
+            {
+                ChangeNotices.Folders.ToList().ForEach(List);
+            }
+        });
+    }
+
+    private void List(string folder)
+    {
+        // Only this call watches an absent znode.
+        _tree!.Exists(folder, static _ => { }, _watch);
+        _tree.GetChildren(folder, OnListed, _watch);
+    }
+
+    private void OnListed(ZooKeeperResult listing)
+    {
+        string folder = listing.Path;
+        if (ZnodeCalls.HasFailed(listing))
+        {
+            mailbox.Arm(_retry!, RetryInterval);
+            return;
+        }
+
+        bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
+        NewNotices? found = listing.IsOk ? _counters[folder].Advance(listing) : null;
+        if (isFirst || found is null or { Followed: [], IsComplete: true })
+        {
+            return;
+        }
+
+        long number = Interlocked.Increment(ref _lastNotice);
+        _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? number : _lastConfigNotice;
+        found.Followed.ForEach(name => early.Add(ZnodePaths.Child(folder, name), number));
+        Refresh();
+        if (!_timeout!.IsArmed)
+        {
+            Probe();
+        }
+    }
+
+    private void Probe()
+    {
+        mailbox.Arm(_timeout!, Timeout);
+        if (!_isProbing)
+        {
+            _isProbing = true;
+            Reader.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _isProbing = false))));
+        }
+    }
+
+    private void OnTimeout()
     {
         if (_isStopped)
         {
             return;
         }
 
-        mailbox.Arm(this, CheckInterval);
-        _unlisted.ToList().ForEach(List);
-        if (_missedChecks++ == 0)
+        // A slow ensemble alone does not count, or a stream of changes would hold retention back for ever.
+        if (_isProbing)
         {
-            reactor.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _missedChecks = 0))));
-        }
-
-        if (_missedChecks > ChecksUntilBlocked)
-        {
-            (_lastBlocked, _checksLeft) = (Interlocked.Increment(ref _lastNumber), ChecksToCatchUp);
-            // The client runs on that reactor, so its state is from before.
-            _hadTree = (_hadTree && cluster.IsAccessUnknown) || (_tree is not null && client.State.IsConnected);
-            cluster.IsAccessUnknown = true;
-            Refresh();
-        }
-        else if (cluster.IsAccessUnknown && !_hadTree && --_checksLeft == 0)
-        {
-            cluster.IsAccessUnknown = false;
-        }
-    }
-
-    private void OnState(ZooKeeperState state)
-    {
-        if (state.IsConnected && state.SessionId != _sessionId && !_isStopped)
-        {
-            _tree?.Dispose();
-            announced.OnSessionEnded();
-            _sessionId = state.SessionId;
-            _tree = state.HasLostData ? null : client.On(mailbox, state.SessionId);
-            ChangeNotices.Folders.ToList().ForEach(List);
-        }
-    }
-
-    private void List(string folder)
-    {
-        _unlisted.Remove(folder);
-        // Only this call watches an absent znode.
-        _tree?.Exists(folder, static _ => { }, _watch);
-        _tree?.GetChildren(folder, OnListed, _watch);
-    }
-
-    /// <summary>As in Apache Kafka, only numbers above the highest are followed.</summary>
-    private void OnListed(ZooKeeperResult listing)
-    {
-        string folder = listing.Path;
-        if (ZnodeCalls.HasFailed(listing))
-        {
-            _unlisted.Add(folder);
-            return;
-        }
-
-        IReadOnlyList<string> names = listing.IsOk ? listing.Children : [];
-        bool isFirst = !_highest.TryGetValue(folder, out long known);
-        _highest[folder] = names.Select(NoticeCounter.NumberOf).Append(isFirst ? -1 : known).Max();
-        if (!isFirst && _highest[folder] > known)
-        {
-            _lastNotice = Interlocked.Increment(ref _lastNumber);
-            _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? _lastNotice : _lastConfigNotice;
-            names.Where(name => NoticeCounter.NumberOf(name) > known).ToList()
-                .ForEach(name => announced.Add(ZnodePaths.Child(folder, name), _lastNotice));
-            Refresh();
-            if (!_timeout!.IsArmed)
+            _overdueSince = _isOverdue ? _overdueSince : mailbox.Now;
+            _overdueConfigNotice = _lastConfigNotice;
+            _isOverdue = _overdueConfigNotice > 0;
+            if (_isChecked)
             {
-                ArmTimeout();
+                early.Read(_tree!, Apply);
             }
         }
-    }
 
-    private void OnTimeout()
-    {
-        // A slow ensemble alone does not count, or a stream of changes would hold retention back for ever.
-        if (_isProbingReader)
+        if (_isOverdue && _problem is null && mailbox.Now - _overdueSince >= WarningDelay)
         {
-            _overdueConfigNotice = _lastConfigNotice;
-            _isOverdue = _overdueConfigNotice > _refreshedNumber;
+            _problem = Waits;
+            events.ClusterImpaired(Waits);
         }
 
-        if (!_isStopped && _tree is not null)
-        {
-            announced.Read(_tree, isChecked: _sessionId == Session.CheckedId);
-            ArmTimeout();
-        }
+        Probe();
     }
 
-    private void ArmTimeout()
+    /// <summary>ZooKeeper may be gone when the mailbox runs again.</summary>
+    private void Apply()
     {
-        mailbox.Arm(_timeout!, Timeout);
-        if (!_isProbingReader)
+        if (!_isApplying)
         {
-            _isProbingReader = true;
-            Reader.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _isProbingReader = false))));
+            _isApplying = true;
+            Reader.Post(new ActionItem(() =>
+            {
+                _isApplying = false;
+                Entities.ApplyEarlyReads();
+            }));
         }
     }
 
@@ -179,27 +196,29 @@ internal sealed class NoticeWatch(
             _isRefreshing = true;
             Reader.Post(new ActionItem(() =>
             {
-                long number = Volatile.Read(ref _lastNumber);
-                Entities.CatchUp(announced.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
+                long number = Volatile.Read(ref _lastNotice);
+                Entities.CatchUp(early.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
             }));
         }
     }
 
-    /// <param name="number">The image has what was seen up to this.</param>
+    /// <param name="number">The image has the notices up to this.</param>
     private void OnRefreshed(long number)
     {
         // A refresh that began before the mailbox was blocked does not cover what came meanwhile.
-        (_isRefreshing, _refreshedNumber, _isOverdue) = (false, number, _overdueConfigNotice > number);
-        announced.Forget(number);
-        cluster.IsAccessUnknown &= _lastBlocked > number;
-        mailbox.Disarm(_timeout!);
-        if (_lastNotice > number)
+        (_isRefreshing, _isOverdue) = (false, _overdueConfigNotice > number);
+        _lastConfigNotice = _lastConfigNotice > number ? _lastConfigNotice : 0;
+        if (!_isOverdue && _problem is not null)
         {
-            ArmTimeout();
+            _problem = null;
+            events.ClusterChanged("Retention and compaction no longer wait for a configuration");
         }
 
-        if (_lastNumber > number && !_isStopped)
+        early.Forget(number);
+        mailbox.Disarm(_timeout!);
+        if (_lastNotice > number && !_isStopped)
         {
+            Probe();
             Refresh();
         }
     }

@@ -71,7 +71,7 @@ internal sealed class TreeEntities
     public Action? Changed { get; set; }
 
     /// <summary>Null until the broker registers.</summary>
-    public AnnouncedAccess? Announced { get; set; }
+    public EarlyReads? Early { get; set; }
 
     /// <summary>A sentence about a znode with ACLs that cannot be read; null if there is none.</summary>
     public string? MalformedAcls => _warnings.FirstOrDefault(static found => EntityPaths.IsAcl(found.Key)).Value;
@@ -91,12 +91,19 @@ internal sealed class TreeEntities
 
     /// <summary>Runs an action when the image has all announced changes, even if that outlasts an outage.</summary>
     /// <param name="announced">Entities whose notices another reader has seen. These may have expired since.</param>
-    public void CatchUp(IEnumerable<string> announced, Action whenDone)
+    public void CatchUp(IReadOnlyDictionary<string, long> announced, Action whenDone)
     {
-        _notices.Announced.UnionWith(announced);
+        foreach ((string entity, long zxid) in announced)
+        {
+            _notices.Announce(entity, zxid);
+        }
+
         _waiting.Add(new Waiter([], whenDone) { NeedsConnection = true });
         Read();
     }
+
+    /// <summary>Needs no connection.</summary>
+    public void ApplyEarlyReads() => Apply(Early!.Unapplied);
 
     /// <summary>Takes stored values that keep more records, even if no notice has named them.</summary>
     public void ExtendRetention(Action whenDone)
@@ -183,26 +190,27 @@ internal sealed class TreeEntities
 
     private void ReadNamed(Round round)
     {
-        List<string> paths =
-            [.. _notices.Announced.Union(round.Waiting.SelectMany(static waiter => waiter.Paths ?? []))];
-        long number = Announced?.NextRead() ?? 0;
+        Dictionary<string, long> announced = new(_notices.Announced, StringComparer.Ordinal);
+        HashSet<string> requested = [.. round.Waiting.SelectMany(static waiter => waiter.Paths ?? [])];
+        long number = Early?.NextNumber() ?? 0;
+        List<string> paths = [.. announced.Keys.Union(requested)];
         ZnodeCalls.ForEach(paths, (path, then) => round.Tree.GetData(path, then), results =>
         {
-            ZnodeTree tree = new();
-            results.FindAll(static read => read.IsOk).ForEach(read => tree.Put(Znode.Of(read.Path, read)));
             HashSet<string> failed = [.. results.Where(ZnodeCalls.HasFailed).Select(static read => read.Path)];
             round.Failure ??= results.Find(ZnodeCalls.HasFailed)?.ToString();
             round.WasCutOff |= results.Exists(ZnodeCalls.LacksConnection);
             round.Waiting.RemoveAll(waiter => failed.Overlaps(waiter.Paths ?? []));
-            if (!failed.IsSupersetOf(_notices.Announced))
+            if (!failed.IsSupersetOf(announced.Keys))
             {
                 // A tree from before this notice would reuse its number, so such a restore must be detected.
                 Changed?.Invoke();
             }
 
-            _notices.Announced.IntersectWith(failed);
-            Apply(tree, [.. paths.Except(failed)]);
-            Announced?.OnApplied(paths.Except(failed), number);
+            _notices.OnRead(announced.Where(entity => !failed.Contains(entity.Key)));
+            Apply([.. results
+                .Where(found => !failed.Contains(found.Path))
+                .Select(found => new EntityRead(found, number, announced.GetValueOrDefault(found.Path)))
+                .Select(read => Early?.Choose(read, requested.Contains(read.Found.Path)) ?? read)]);
             if (round.NeedsAll || !_notices.Missed.IsEmpty)
             {
                 TreeReader.Read(round.Tree, TreeParts.Entities, (all, problem) => OnAllRead(round, all, problem));
@@ -280,7 +288,7 @@ internal sealed class TreeEntities
         {
             _images.Update(delta => revocations.ForEach(found => delta.Replay(found.Record, offset: -1)));
             List<string> paths = [.. revocations.Select(static found => found.Path).Distinct()];
-            Announced?.OnApplied(paths, Announced.NextRead());
+            Early?.OnRevoked(paths);
             _missed.OnRevoked(paths);
             Changed?.Invoke();
         }
@@ -329,6 +337,12 @@ internal sealed class TreeEntities
         {
             Read();
         }
+    }
+
+    private void Apply(List<EntityRead> reads)
+    {
+        Apply(EntityRead.TreeOf(reads), EntityRead.PathsOf(reads));
+        Early?.OnApplied(reads);
     }
 
     /// <param name="paths">Null for all.</param>

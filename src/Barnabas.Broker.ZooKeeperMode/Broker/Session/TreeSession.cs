@@ -42,13 +42,6 @@ internal sealed class TreeSession(
 
     public ZooKeeperSessionKey? Key { get; private set; }
 
-    /// <summary>The last session that was <see cref="Current"/>. From any thread.</summary>
-    public long CheckedId
-    {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
-    }
-
     public string? ClusterId => clusterId;
 
     /// <summary>Why calls cannot be expected to succeed now; null if they can.</summary>
@@ -221,7 +214,7 @@ internal sealed class TreeSession(
         }
 
         problems.Clear(Tree);
-        (Current, _unchecked, CheckedId) = (_unchecked, null, Key!.Id);
+        (Current, _unchecked) = (_unchecked, null);
         mailbox.Disarm(_retry ??= new ActionTimer(Check));
         Began?.Invoke();
     }

@@ -59,13 +59,6 @@ internal sealed class FetchHandler(
         }
 
         request.IsFromFollower = reader.ReplicaId >= 0;
-        if (!request.IsFromFollower
-            && request.Authorizer?.Admits(request.Requester(), request.Context.ListenerName) == false)
-        {
-            request.Abort();
-            return true;
-        }
-
         ErrorCode error = FindSession(request, in reader, out FetchSession? session);
         if (reader.PartitionTotal + CountToRead(request, in reader, session) <= PartitionsOfTurnMax || request.IsLong)
         {

@@ -67,7 +67,7 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
         request.Authorizer = authorizer;
         if (authorizer is not null
             && !handler.Access.IsOpen
-            && !authorizer.Admits(request.Requester(), request.Context.ListenerName, IsReplication(handler.Api)))
+            && !authorizer.Admits(request.Requester(), request.Context.ListenerName))
         {
             // Every client connects again, whereas an error of authorization would be final.
             request.Abort();
@@ -76,8 +76,4 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
 
         return handler.Handle(request, frame, bodyStart);
     }
-
-    /// <summary>The handler of Fetch asks again for a consumer.</summary>
-    private static bool IsReplication(ApiKey api) => api is ApiKey.Fetch or ApiKey.OffsetForLeaderEpoch
-        or ApiKey.LeaderAndIsr or ApiKey.StopReplica or ApiKey.UpdateMetadata or ApiKey.AlterPartition;
 }

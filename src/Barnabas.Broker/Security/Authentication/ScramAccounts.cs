@@ -15,11 +15,7 @@ internal sealed class ScramAccounts
     private const int CachedTokensMax = 10_000;
 
     private static readonly LoginFailure NotLoaded =
-        new("this node has no metadata yet, or a blocked thread has left them outdated",
-            "Wait for a controller, or for ZooKeeper")
-        {
-            IsRetriable = true,
-        };
+        new("this node has no metadata yet", "Wait for a controller") { IsRetriable = true };
 
     private readonly Func<MetadataImage> _image;
     private readonly TokenIssuer _issuer;

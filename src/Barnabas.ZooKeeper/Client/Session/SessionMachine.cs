@@ -28,7 +28,6 @@ internal sealed class SessionMachine
     private MonotonicTime? _turnedAwaySince;
     private long _lostZxid;
     private bool _lacksWitness;
-    private bool _isBorrowed;
     private bool _isClosing;
     private Action? _whenClosed;
 
@@ -64,16 +63,6 @@ internal sealed class SessionMachine
             Connect();
         }
     }
-
-    public void Borrow(ZooKeeperSessionKey session)
-    {
-        (_session, _abandoned, _lastZxid, _isBorrowed, _isClosing) = (session, null, 0, true, false);
-        Start();
-    }
-
-    public void Release() => FinishClose();
-
-    public void Reconnect() => _connection?.Fail("another connection has taken the session over");
 
     public void Submit(ZooKeeperCall call)
     {
@@ -300,12 +289,6 @@ internal sealed class SessionMachine
 
     private void Expire(string reason)
     {
-        if (_isBorrowed)
-        {
-            FinishClose();
-            return;
-        }
-
         Published.ConfirmedUntil = default;
         if (Published.State.Session is { } known)
         {

@@ -4,26 +4,37 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Keeps the session of a group coordinator that must not be replaced, while a disk blocks the reactor of its ZooKeeper
-/// client. Such a broker cannot act as the controller, so it gives that role up when its session would have expired.
+/// Gives up what a broker cannot do while a disk blocks its reactors; its ZooKeeper client runs on the spare one. After
+/// a session timeout without its first reactor it ends its session. A group coordinator that must not be replaced
+/// keeps that, and gives up only the role of controller.
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
-internal sealed class SessionKeeper(ZooKeeperClient client, NodeSeams seams, IMailbox mailbox, IBrokerEvents events)
-    : TimerItem
+internal sealed class BlockedReactors(
+    ZooKeeperClient client, IReadOnlyList<IReactor> reactors, IMailbox mailbox, IBrokerEvents events) : TimerItem
 {
     /// <summary>Counted in checks, not in time, so that a pause of the process is not blamed on a reactor.</summary>
     private const int ChecksPerTimeout = 12;
 
-    private const int ChecksUntilKept = 2;
+    private const int ChecksUntilLogged = 2;
+    private const string Blocked = "A network thread is blocked, perhaps by a disk. ";
 
     /// <summary>By reactor, the checks since its probe was posted; 0 if that has returned.</summary>
-    private readonly int[] _missed = new int[seams.Network.Reactors.Count];
+    private readonly int[] _missed = new int[reactors.Count];
 
-    private ZooKeeperClient? _spare;
-    private ZooKeeperSessionKey? _kept;
+    private SessionState _session;
+
+    /// <summary>The broker may rely on its session until then. It confirms that only through its first reactor.</summary>
+    private MonotonicTime _confirmedUntil;
     private bool _isSuspended;
     private bool _isResigning;
     private volatile bool _isStopped;
+
+    private enum SessionState
+    {
+        Undecided,
+        Kept,
+        Ended,
+    }
 
     /// <summary>See <see cref="ClusterBrokers.MustStay"/>.</summary>
     public required Func<bool> MustStay { get; init; }
@@ -35,11 +46,7 @@ internal sealed class SessionKeeper(ZooKeeperClient client, NodeSeams seams, IMa
     public void Start() => mailbox.Post(new ActionItem(Fire));
 
     /// <summary>From any thread.</summary>
-    public void Stop()
-    {
-        _isStopped = true;
-        mailbox.Post(new ActionItem(() => Keep(null)));
-    }
+    public void Stop() => _isStopped = true;
 
     public override void Fire()
     {
@@ -49,23 +56,27 @@ internal sealed class SessionKeeper(ZooKeeperClient client, NodeSeams seams, IMa
         }
 
         mailbox.Arm(this, client.Options.SessionTimeout / ChecksPerTimeout);
+        if (_missed[0] == 0)
+        {
+            (_session, _confirmedUntil) = (SessionState.Undecided, client.ConfirmedUntil);
+        }
+
         bool mustStay = MustStay();
         for (int reactor = 0; reactor < _missed.Length; reactor++)
         {
-            Probe(reactor, mustStay);
+            Probe(reactor, isNeeded: mustStay || reactor == 0);
         }
 
-        Keep(mustStay && _missed[0] > ChecksUntilKept ? client.State.Session : null);
+        DecideOnSession(mustStay);
         if (_isSuspended != (_missed.Max() > ChecksPerTimeout))
         {
             _isSuspended = !_isSuspended;
             SuspendController(_isSuspended);
         }
 
-        ZooKeeperClient working = _kept is null ? client : _spare!;
-        if (_isSuspended && !_isResigning && working.State is { IsConnected: true } state)
+        if (_isSuspended && !_isResigning && client.State is { IsConnected: true } state)
         {
-            Resign(working.On(mailbox, state.SessionId), state.SessionId);
+            Resign(client.On(mailbox, state.SessionId), state.SessionId);
         }
     }
 
@@ -78,34 +89,28 @@ internal sealed class SessionKeeper(ZooKeeperClient client, NodeSeams seams, IMa
         else if (isNeeded)
         {
             _missed[reactor] = 1;
-            seams.Network.Reactors[reactor].Post(
-                new ActionItem(() => mailbox.Post(new ActionItem(() => _missed[reactor] = 0))));
+            reactors[reactor].Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _missed[reactor] = 0))));
         }
     }
 
-    private void Keep(ZooKeeperSessionKey? session)
+    private void DecideOnSession(bool mustStay)
     {
-        if (session?.Id == _kept?.Id)
+        if (mustStay && _session == SessionState.Undecided && _missed[0] > ChecksUntilLogged)
         {
-            return;
+            _session = SessionState.Kept;
+            events.ClusterImpaired(Blocked + "This broker keeps its ZooKeeper session, since it coordinates groups "
+                + "whose next coordinator may be Apache Kafka or an earlier release. If it does not recover, stop it, "
+                + "and check for offsets of topics that were deleted meanwhile");
         }
-
-        if (_kept is not null)
+        else if (!mustStay
+            && _session != SessionState.Ended
+            && _missed[0] > ChecksPerTimeout
+            && mailbox.Now >= _confirmedUntil)
         {
-            _spare!.Release();
-            client.Reconnect();
-        }
-
-        // A call of the other client may never return.
-        (_kept, _isResigning) = (session, false);
-        if (session is not null)
-        {
-            events.ClusterImpaired("A network thread is blocked, perhaps by a disk. This broker keeps its ZooKeeper "
-                + "session, since it coordinates groups whose next coordinator may be Apache Kafka or an earlier "
-                + "release. If it does not recover, stop it, and check for offsets of topics that were deleted "
-                + "meanwhile");
-            _spare ??= new ZooKeeperClient(client.Options, seams, seams.Network.SpareReactor);
-            _spare.Borrow(session);
+            _session = SessionState.Ended;
+            events.ClusterImpaired(
+                Blocked + "This broker ends its ZooKeeper session, and registers again when the thread runs");
+            client.Renew();
         }
     }
 
