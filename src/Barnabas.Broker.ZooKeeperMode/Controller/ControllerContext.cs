@@ -17,6 +17,9 @@ internal sealed record ControllerContext(
 
     public required string InterBrokerListenerName { get; init; }
 
+    /// <summary>A broker does not run for controller while a disk blocks it.</summary>
+    public required IReactor FirstReactor { get; init; }
+
     /// <summary><c>barnabas.death.detection.enable</c>.</summary>
     public bool DeathDetectionEnabled { get; init; } = true;
 

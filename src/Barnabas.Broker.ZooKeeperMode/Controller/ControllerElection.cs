@@ -127,7 +127,8 @@ internal sealed class ControllerElection
         else if (holder is null)
         {
             _deposing = null;
-            RunForVacancy(epoch, last);
+            _context.FirstReactor.Post(
+                new ActionItem(() => _context.Mailbox.Post(new ActionItem(() => RunForVacancy(epoch, last)))));
         }
         else
         {

@@ -45,6 +45,7 @@ internal static class ZooKeeperControllerSetup
             Version = images.Version,
             ListenerName = ListenerName(configuration),
             InterBrokerListenerName = configuration.InterBrokerListenerName,
+            FirstReactor = node.Seams.Network.Reactors[0],
             DeathDetectionEnabled = configuration.Quorum.DeathDetectionEnabled,
             IsMigrating = configuration.ZooKeeper!.IsMigrationEnabled,
             LastQuorumEpoch = lastQuorumEpoch,

@@ -179,6 +179,17 @@ public sealed class BlockedNoticeTests
         Assert.Equal((1, ErrorCode.None), (_rig.Controller, _rig.Produce(1)));
     }
 
+    [Fact]
+    public void Nor_does_it_run_for_controller()
+    {
+        Block("reactor", TimeSpan.FromSeconds(10));
+        _rig.Tree.Delete(ZnodePaths.Controller);
+        bool HasController() => _rig.Tree.Get(ZnodePaths.Controller) is not null;
+
+        Assert.False(_rig.World.RunUntil(HasController, TimeSpan.FromSeconds(9)));
+        _rig.Await(HasController, seconds: 2);
+    }
+
     [Theory]
     [InlineData("metadata")]
     [InlineData("reactor")]
