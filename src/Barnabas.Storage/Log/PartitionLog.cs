@@ -248,7 +248,7 @@ public sealed partial class PartitionLog
         _state.RequestHousekeeping();
     }
 
-    /// <summary>Sets <see cref="IsBeingCopied"/> without waiting for a replacement of segments that has begun.</summary>
+    /// <summary>Sets <see cref="IsBeingCopied"/> without waiting for a running replacement of segments.</summary>
     public void MarkCopied(bool isBeingCopied) => _state.IsBeingCopied = isBeingCopied;
 
     /// <summary>Takes over the <see cref="CompactedTo"/> of the leader, whose missing offsets it copies.</summary>

@@ -23,7 +23,7 @@ internal sealed class BlockedReactors(
 
     private SessionState _session;
 
-    /// <summary>The broker may rely on its session until then. It confirms that only through its first reactor.</summary>
+    /// <summary>The broker may rely on its session until then, and on no more without its first reactor.</summary>
     private MonotonicTime _confirmedUntil;
     private bool _isSuspended;
     private bool _isResigning;

@@ -30,7 +30,7 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords)
     /// <summary>The number of reads that are about to be sent.</summary>
     public long NextNumber() => Interlocked.Increment(ref _lastNumber);
 
-    /// <summary>To be called before early reads get their number, so that later reads of the mailbox are noted.</summary>
+    /// <summary>Called before early reads get their number, so that later reads of the mailbox are noted.</summary>
     public void Expect(IEnumerable<string> entities)
     {
         lock (_lock)
