@@ -107,6 +107,14 @@ public sealed class RemovedReplicaTests
         ClusterLayout layout = new(0, 1 - zooKeepers, 4) { ZooKeepers = zooKeepers, Properties = properties };
         _cluster = new(_world, layout, new Findings(_world));
         _client = new(_world);
+        if (zooKeepers > 0)
+        {
+            // The simulated tools send changes to the first broker, so that has to be the controller.
+            SimulatedBroker first = _cluster.Brokers.First();
+            first.Start();
+            Assert.True(_world.RunUntil(() => first.IsReady, TimeSpan.FromSeconds(30)));
+        }
+
         _cluster.Revive();
         Assert.True(_cluster.Settle(_cluster.IsWhole, "start"));
         SimulatedBroker[] brokers = [.. _cluster.Brokers.Where(broker => broker != _cluster.Controller)];
