@@ -71,6 +71,7 @@ internal sealed class ScriptedBroker(ControlRig rig, int id) : IConnectionAccept
                 Version = rig.Version,
                 ListenerName = "PLAINTEXT",
                 InterBrokerListenerName = "PLAINTEXT",
+                FirstReactor = seams.Network.Reactors[0],
             });
         long session = 0;
         client.Subscribe(Mailbox, state =>

@@ -240,6 +240,20 @@ public sealed class HangingCoordinatorTests
         Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_coordinator, "both", acks: 1).Error);
     }
 
+    /// <summary>Only the reactor is blocked, so it is not stalled, and ZooKeeper goes on confirming.</summary>
+    [Fact]
+    public void It_does_not_rely_on_a_session_that_it_has_ended_for_a_blocked_reactor()
+    {
+        Start("zookeeper without pings", isController: false, isMixed: false);
+        Replication.Partition led = _coordinator.Gauges.Partitions.First(static own => own.Id.Topic == Offsets);
+        Assert.True(led.IsConfirmed(_world.Now));
+
+        _coordinator.Node.BlockAll("reactor", Forever);
+        Await(() => State.Leader.Value == _other.Id);
+
+        Assert.False(led.IsConfirmed(_world.Now));
+    }
+
     [Fact]
     public void It_returns_no_offsets_after_a_change_of_coordinator_that_it_has_yet_to_apply()
     {

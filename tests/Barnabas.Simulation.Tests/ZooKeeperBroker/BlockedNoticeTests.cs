@@ -380,6 +380,41 @@ public sealed class BlockedNoticeTests
         Assert.Equal(ErrorCode.None, Describe(LogIn()!));
     }
 
+    /// <summary>As without a blocked thread, the tree may be an export, so only revocations count.</summary>
+    [Theory]
+    [InlineData("is deleted", false)]
+    [InlineData("is deleted", true)]
+    [InlineData("has a reused number", false)]
+    public void A_revocation_holds_although_its_notice(string fate, bool isPaused)
+    {
+        const string Folder = "/kafka-acl-changes";
+        SimulatedClient eve = LogIn()!;
+        Change(AclPath, Acl("eve"));
+        if (isPaused)
+        {
+            _rig.Tree.Put(ZnodePaths.RetentionPaused, "");
+        }
+
+        Block("metadata", Forever);
+        Block("notice-watch", TimeSpan.FromSeconds(1));
+        _rig.Tree.Put(AclPath, Acl("other"));
+        if (fate == "is deleted")
+        {
+            _rig.Tree.Delete(_rig.Announce(AclPath));
+        }
+        else
+        {
+            _rig.Tree.Delete(Folder);
+            _rig.Announce(AclPath);
+        }
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        Assert.Equal(isPaused ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed, Describe(eve));
+
+        Change(AclPath, Acl("eve"));
+        Assert.Equal(ErrorCode.None, Describe(eve));
+    }
+
     private static string Acl(string user) => $$"""
         {"version":1,"acls":[{"principal":"User:{{user}}","permissionType":"Allow","operation":"Read","host":"*"}]}
         """;

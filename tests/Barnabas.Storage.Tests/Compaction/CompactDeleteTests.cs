@@ -50,7 +50,7 @@ public sealed class CompactDeleteTests
         Assert.True(world.RunUntil(() => topic.Log.IsBeingCompacted, TimeSpan.FromSeconds(1)));
 
         awaits = true;
-        world.RunFor(TimeSpan.FromMinutes(1));
+        Assert.False(world.RunUntil(() => !topic.Log.IsBeingCompacted, TimeSpan.FromMinutes(1)));
         Assert.Equal(before, topic.Log.SizeInBytes);
 
         topic.Log.Configure(CompactedTopic.Config with { Append = new() { IsCompacted = staysCompacted } });

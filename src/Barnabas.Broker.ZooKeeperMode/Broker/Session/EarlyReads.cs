@@ -9,11 +9,13 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// and tokens are laid over the image at once. The mailbox later applies all of them instead of what the tree has by
 /// then, which may be from a backup or an export. From any thread.
 /// </summary>
-internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords)
+/// <param name="allowsWithoutAcls"><c>allow.everyone.if.no.acl.found</c>.</param>
+internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
 {
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private long _lastNumber;
+    private MissedRead? _missed;
 
     /// <summary>Those that are not in the image yet.</summary>
     public List<EntityRead> Unapplied
@@ -84,6 +86,28 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords)
         }
     }
 
+    /// <summary>Enforces only the <see cref="Revocations"/> of entities that missed notices may have named.</summary>
+    public void SetMissed(ZnodeTree entities, Func<string, bool> isAffected, long number)
+    {
+        lock (_lock)
+        {
+            IEnumerable<string> differing = Differences(entities, WithUnapplied(cluster.Image), paths: null)
+                .Select(static found => found.Path)
+                .Distinct();
+            _missed = new MissedRead(entities, [.. differing.Where(ConcernsAccess).Where(isAffected)], number);
+            Publish();
+        }
+    }
+
+    public void ForgetMissed()
+    {
+        lock (_lock)
+        {
+            _missed = null;
+            Publish();
+        }
+    }
+
     /// <summary>Forgets all other entities.</summary>
     public void Retain(IEnumerable<string> entities)
     {
@@ -116,16 +140,40 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords)
 
     private void Publish()
     {
-        MetadataImage image = cluster.Image;
-        List<EntityRead> reads = Unapplied.FindAll(static read => ConcernsAccess(read.Found.Path));
-        List<IRecordMessage> records = reads.Count == 0
-            ? []
-            : EntityChanges.ToImage(EntityRead.TreeOf(reads), image, passwords, EntityRead.PathsOf(reads), []);
-        cluster.AnnouncedImage = records.Count == 0 ? null : With(image, records);
+        MetadataImage applied = cluster.Image;
+        MetadataImage image = WithUnapplied(applied);
+        if (_missed is { } missed)
+        {
+            List<string> paths =
+                missed.Paths.FindAll(path => !(_entries.GetValueOrDefault(path)?.Number > missed.Number));
+            image = With(image, [.. Revocations.Among(Differences(missed.Tree, image, paths), image, allowsWithoutAcls)
+                .Select(static found => found.Record)]);
+        }
+
+        cluster.AnnouncedImage = ReferenceEquals(image, applied) ? null : image;
     }
+
+    private MetadataImage WithUnapplied(MetadataImage image)
+    {
+        List<EntityRead> reads = Unapplied.FindAll(static read => ConcernsAccess(read.Found.Path));
+        return reads.Count == 0
+            ? image
+            : With(image, EntityChanges.ToImage(
+                EntityRead.TreeOf(reads), image, passwords, EntityRead.PathsOf(reads), problems: []));
+    }
+
+    private IEnumerable<(string Path, IRecordMessage Record)> Differences(
+        ZnodeTree tree, MetadataImage image, List<string>? paths) =>
+        EntityChanges.ToImage(tree, image, passwords, paths, problems: [])
+            .SelectMany(record => EntityChanges.PathsOf([record], image).Select(path => (path, record)));
 
     private static MetadataImage With(MetadataImage image, List<IRecordMessage> records)
     {
+        if (records.Count == 0)
+        {
+            return image;
+        }
+
         MetadataDelta delta = new(image);
         records.ForEach(record => delta.Replay(record, offset: -1));
         return delta.Apply(image.Offset, epoch: 0, timestampMs: -1);
@@ -133,4 +181,6 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords)
 
     /// <param name="Read">Null if there is none that could be applied again.</param>
     private sealed record Entry(EntityRead? Read, long Number, bool IsApplied);
+
+    private sealed record MissedRead(ZnodeTree Tree, List<string> Paths, long Number);
 }

@@ -9,7 +9,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
-    ZooKeeperClient client, string clusterId, EarlyReader early, IMailbox mailbox, IBrokerEvents events)
+    ZooKeeperClient client, string clusterId, EarlyReads reads, IMailbox mailbox, IBrokerEvents events)
 {
     private const string Waits = "Retention and compaction wait, because a blocked thread has kept this broker from "
         + "applying a change of a configuration. They continue when it runs and can use ZooKeeper";
@@ -21,6 +21,8 @@ internal sealed class NoticeWatch(
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
+    private readonly EarlyReader _early = new(reads);
+    private readonly MissedNoticeReader _missed = new(reads);
     private ActionTimer? _timeout;
     private ActionTimer? _retry;
     private Action<WatchEvent>? _watch;
@@ -77,7 +79,9 @@ internal sealed class NoticeWatch(
         if (state.IsConnected && state.SessionId != _session?.SessionId && !_isStopped)
         {
             _tree?.Dispose();
-            early.OnSessionEnded();
+            _early.OnSessionEnded();
+            _missed.OnSessionEnded();
+            _counters.Values.ToList().ForEach(static counter => counter.OnSessionEnded());
             (_session, _tree, _isChecked) = (state, client.On(mailbox, state.SessionId), false);
             Check();
         }
@@ -121,15 +125,19 @@ internal sealed class NoticeWatch(
         }
 
         bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
-        NewNotices? found = listing.IsOk ? _counters[folder].Advance(listing) : null;
-        if (isFirst || found is null or { Followed: [], IsComplete: true })
+        NoticeCounter counter = _counters[folder];
+        NewNotices found = listing.IsOk
+            ? counter.Advance(listing)
+            : new([], []) { IsComplete = !counter.WasUnwatched, HasLost = counter.WasUnwatched };
+        if (isFirst || found is { Followed: [], IsComplete: true })
         {
             return;
         }
 
         long number = Interlocked.Increment(ref _lastNotice);
         _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? number : _lastConfigNotice;
-        found.Followed.ForEach(name => early.Add(ZnodePaths.Child(folder, name), number));
+        found.Followed.ForEach(name => _early.Add(ZnodePaths.Child(folder, name), number));
+        _missed.Add(folder, found, number);
         Refresh();
         if (!_timeout!.IsArmed)
         {
@@ -162,7 +170,8 @@ internal sealed class NoticeWatch(
             _isOverdue = _overdueConfigNotice > 0;
             if (_isChecked)
             {
-                early.Read(_tree!, Apply);
+                _early.Read(_tree!, Apply);
+                _missed.Read(_tree!);
             }
         }
 
@@ -197,7 +206,7 @@ internal sealed class NoticeWatch(
             Reader.Post(new ActionItem(() =>
             {
                 long number = Volatile.Read(ref _lastNotice);
-                Entities.CatchUp(early.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
+                Entities.CatchUp(_early.Named, () => mailbox.Post(new ActionItem(() => OnRefreshed(number))));
             }));
         }
     }
@@ -214,7 +223,8 @@ internal sealed class NoticeWatch(
             events.ClusterChanged("Retention and compaction no longer wait for a configuration");
         }
 
-        early.Forget(number);
+        _early.Forget(number);
+        _missed.Forget(number);
         mailbox.Disarm(_timeout!);
         if (_lastNotice > number && !_isStopped)
         {
