@@ -81,7 +81,7 @@ internal sealed class CleanerThread : WorkItem
             return ConfigCheckInterval;
         }
 
-        if (_dirty is { Log.Config.Append.IsCompacted: false })
+        if (_compaction is { IsOutdated: true })
         {
             End();
         }
@@ -143,8 +143,7 @@ internal sealed class CleanerThread : WorkItem
 
         _began = _cleaner.Time.Monotonic;
         dirty.Directory.BeginCompaction(dirty.Log);
-        _compaction = new LogCompaction(
-            dirty.Log, dirty.Dirtiness, _memory, _cleaner.Services, _cleaner.Time.UnixMilliseconds, dirty.ReplicatedTo);
+        _compaction = new LogCompaction(dirty, _memory, _cleaner.Services, _cleaner.Time.UnixMilliseconds);
         return _compaction.Run().GetEnumerator();
     }
 

@@ -19,7 +19,9 @@ public sealed class LogCleaner
     /// <summary>A lock of its own, because choosing a log reads the disk.</summary>
     private readonly Lock _configuring = new();
     private readonly HashSet<PartitionLog> _busy = [];
-    private readonly Dictionary<PartitionLog, string> _uncleanable = [];
+
+    /// <summary>Replaced as a whole under the lock for choosing, for which metrics must not wait.</summary>
+    private volatile HashSet<PartitionLog> _uncleanable = [];
     private CleanerThread[] _threads = [];
     private LogCleanerOptions _options;
     private volatile bool _isStarted;
@@ -126,21 +128,9 @@ public sealed class LogCleaner
     /// <summary>The logs of a directory that cannot be compacted, and how many bytes of them are dirty.</summary>
     public (int Logs, long Bytes) UncleanableIn(LogDirectory directory)
     {
-        lock (_choosing)
-        {
-            int logs = 0;
-            long bytes = 0;
-            foreach (PartitionLog log in _uncleanable.Count == 0 ? [] : directory.OpenLogs)
-            {
-                if (_uncleanable.ContainsKey(log))
-                {
-                    logs++;
-                    bytes += Look(log, directory, Time.UnixMilliseconds)?.Dirtiness.DirtyBytes ?? 0;
-                }
-            }
-
-            return (logs, bytes);
-        }
+        HashSet<PartitionLog> uncleanable = _uncleanable;
+        PartitionLog[] logs = uncleanable.Count == 0 ? [] : [.. directory.OpenLogs.Where(uncleanable.Contains)];
+        return (logs.Length, logs.Sum(log => Look(log, directory, Time.UnixMilliseconds)?.Dirtiness.DirtyBytes ?? 0));
     }
 
     /// <summary>
@@ -160,7 +150,7 @@ public sealed class LogCleaner
                 {
                     if (log.IsBeingCopied
                         || _busy.Contains(log)
-                        || _uncleanable.ContainsKey(log)
+                        || _uncleanable.Contains(log)
                         || Look(log, directory, now) is not { } dirty)
                     {
                         continue;
@@ -205,23 +195,18 @@ public sealed class LogCleaner
     {
         lock (_choosing)
         {
-            foreach (PartitionLog gone in _uncleanable.Keys.Where(static log => log.OfflineReason is not null).ToList())
-            {
-                _uncleanable.Remove(gone);
-            }
-
-            _uncleanable[log] = reason;
+            _uncleanable = [.. _uncleanable.Where(static known => known.OfflineReason is null), log];
         }
 
         FoundUncleanable?.Invoke(log.Partition, reason);
     }
 
-    /// <summary>Null if the log is not to be compacted, or has no inactive segment.</summary>
+    /// <summary>Null if the log is not to be compacted, has no inactive segment, or its disk hangs.</summary>
     private static DirtyLog? Look(PartitionLog log, LogDirectory directory, long nowMs)
     {
         LogConfig config = log.Config;
         Segment[] segments = log.Contents.Segments.All;
-        if (!config.Append.IsCompacted || segments.Length == 1 || log.OfflineReason is not null)
+        if (!config.Append.IsCompacted || segments.Length == 1 || log.OfflineReason is not null || log.Hangs)
         {
             return null;
         }
@@ -246,7 +231,7 @@ public sealed class LogCleaner
                     hasMin ? segment.Timestamps.ReadMax() : RecordBatch.NoTimestamp);
             }
 
-            return new DirtyLog(log, directory, Dirtiness.Of(
+            return new DirtyLog(log, directory, config, Dirtiness.Of(
                 ages,
                 cleanedTo,
                 log.LogStartOffset,

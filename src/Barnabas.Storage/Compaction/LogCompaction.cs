@@ -14,6 +14,7 @@ namespace Barnabas.Storage;
 internal sealed class LogCompaction
 {
     private readonly PartitionLog _log;
+    private readonly LogConfig _chosenBy;
     private readonly LogServices _services;
     private readonly CompactionMemory _memory;
     private readonly Dirtiness _dirtiness;
@@ -30,17 +31,12 @@ internal sealed class LogCompaction
 
     private delegate bool Predicate(RecordBatch batch);
 
-    /// <param name="dirtiness">Must have something to compact.</param>
-    /// <param name="replicatedTo">See <see cref="DirtyLog.ReplicatedTo"/>.</param>
-    public LogCompaction(
-        PartitionLog log,
-        Dirtiness dirtiness,
-        CompactionMemory memory,
-        LogServices services,
-        long nowMs,
-        Offset? replicatedTo = null)
+    /// <param name="dirty">Must have something to compact.</param>
+    public LogCompaction(DirtyLog dirty, CompactionMemory memory, LogServices services, long nowMs)
     {
+        (PartitionLog log, Dirtiness dirtiness) = (dirty.Log, dirty.Dirtiness);
         _log = log;
+        _chosenBy = dirty.Config;
         _services = services;
         _memory = memory;
         _dirtiness = dirtiness;
@@ -62,9 +58,9 @@ internal sealed class LogCompaction
         _filter = new BatchFilter(memory.Map, services.Codecs, new CompactionTerms
         {
             End = dirtiness.End,
-            ReplicatedTo = replicatedTo ?? dirtiness.End,
+            ReplicatedTo = dirty.ReplicatedTo ?? dirtiness.End,
             NowMs = nowMs,
-            DeleteRetentionMs = log.Config.DeleteRetentionMs,
+            DeleteRetentionMs = _chosenBy.DeleteRetentionMs,
             ActiveProducers = producers,
         });
     }
@@ -87,6 +83,12 @@ internal sealed class LogCompaction
 
     /// <summary>False if the compaction was abandoned because the log has changed.</summary>
     public bool IsComplete { get; private set; }
+
+    /// <summary>The topic now keeps records that this compaction may remove.</summary>
+    public bool IsOutdated => _log.Config is var config
+        && (!config.Append.IsCompacted
+            || config.MinCompactionLagMs > _chosenBy.MinCompactionLagMs
+            || config.DeleteRetentionMs > _chosenBy.DeleteRetentionMs);
 
     /// <summary>
     /// Parts of the log were truncated or deleted since the compaction began, so missing files or apparent damage may
@@ -269,7 +271,7 @@ internal sealed class LogCompaction
             yield return 0;
             // Set before the attempt: if it fails halfway, the files of the new segment are needed.
             isInPlace = true;
-            IsComplete = isInPlace = _log.Flusher.TryReplace(_truncations, group, segment, _services, _nowMs);
+            IsComplete = isInPlace = _log.Flusher.TryReplace(_truncations, group, segment, MayReplace, _nowMs);
         }
         finally
         {
@@ -279,6 +281,9 @@ internal sealed class LogCompaction
             }
         }
     }
+
+    /// <summary>The configuration is read last, because it is current once nothing is awaited.</summary>
+    private bool MayReplace() => !_services.IsRetentionPaused && !_services.AwaitsConfigs() && !IsOutdated;
 
     /// <summary>Always returns false, because filtering never has to stop.</summary>
     private bool Filter(RecordBatch batch, CompactedSegment compacted)

@@ -19,6 +19,10 @@ internal sealed class DirectoryCheckpoints(
     private readonly Lock _positions = new();
     private readonly Lock _offsets = new();
 
+    // The cleaner reads its positions of all directories, so this is never held during a write. Changes need both this
+    // and <c>_offsets</c>.
+    private readonly Lock _cleaned = new();
+
     // Taken first, and held while all logs are examined. Opening a log does not need it.
     private readonly Lock _validating = new();
     private readonly HighWatermarkText _highWatermarks = new();
@@ -151,7 +155,10 @@ internal sealed class DirectoryCheckpoints(
                 _hasStaleEntries |= found.HighWatermarks.Remove(partition)
                     | found.RecoveryPoints.Remove(partition)
                     | found.LogStartOffsets.Remove(partition);
-                _hasStaleCleanerEntries |= found.CleanerPositions.Remove(partition);
+                lock (_cleaned)
+                {
+                    _hasStaleCleanerEntries |= found.CleanerPositions.Remove(partition);
+                }
             }
 
             if (_hasStaleCleanerEntries)
@@ -180,8 +187,7 @@ internal sealed class DirectoryCheckpoints(
             if (found.CleanerPositions.TryGetValue(partition, out Offset cleaned) && cleaned > recoveryPoint)
             {
                 // The records that will replace the truncated ones were never compacted.
-                found.CleanerPositions[partition] = recoveryPoint;
-                WriteCleanerPositions();
+                WriteCleanerPosition(partition, recoveryPoint);
             }
 
             Write(OffsetCheckpoint.RecoveryPoints, points);
@@ -191,7 +197,7 @@ internal sealed class DirectoryCheckpoints(
     /// <summary>The end of the last compaction of a log; null if there was none.</summary>
     public Offset? CleanedTo(TopicPartition partition)
     {
-        lock (_offsets)
+        lock (_cleaned)
         {
             return found.CleanerPositions.TryGetValue(partition, out Offset cleaned) ? cleaned : null;
         }
@@ -207,8 +213,7 @@ internal sealed class DirectoryCheckpoints(
         {
             if (openLogs().Contains(log))
             {
-                found.CleanerPositions[log.Partition] = Offset.Min(end, log.RecoveryPoint);
-                WriteCleanerPositions();
+                WriteCleanerPosition(log.Partition, Offset.Min(end, log.RecoveryPoint));
             }
         }
     }
@@ -518,6 +523,16 @@ internal sealed class DirectoryCheckpoints(
                     log.Partition, segments == position.Sealed ? position : position with { Sealed = segments });
             }
         }
+    }
+
+    private void WriteCleanerPosition(TopicPartition partition, Offset position)
+    {
+        lock (_cleaned)
+        {
+            found.CleanerPositions[partition] = position;
+        }
+
+        WriteCleanerPositions();
     }
 
     private void WriteCleanerPositions()

@@ -165,21 +165,17 @@ internal sealed class LogFlusher(IDisk disk, LogState log, OpenedLog opened)
 
     /// <summary>
     /// Replaces segments by a compacted one, see <see cref="SegmentStore.TryReplace"/>. Also returns false if the log
-    /// is being copied, may no longer be compacted, or was truncated since <paramref name="truncations"/> was read,
-    /// because the segments may have different content then.
+    /// is being copied, or was truncated since <paramref name="truncations"/> was read, because the segments may have
+    /// different content then.
     /// </summary>
-    public bool TryReplace(int truncations, Segment[] old, Segment compacted, LogServices services, long nowMs)
+    /// <param name="isWanted">Called last, under the gate.</param>
+    public bool TryReplace(int truncations, Segment[] old, Segment compacted, Func<bool> isWanted, long nowMs)
     {
         long[] snapshots;
         lock (_flushing)
         {
             LogContents contents = log.Contents;
-            // The configuration is read last, because it is current once nothing is awaited.
-            bool MayReplace() => truncations == _truncations
-                && !log.IsBeingCopied
-                && !services.IsRetentionPaused
-                && !services.AwaitsConfigs()
-                && log.Config.Append.IsCompacted;
+            bool MayReplace() => truncations == _truncations && !log.IsBeingCopied && isWanted();
             long dueMs = nowMs + log.Config.FileDeleteDelayMs;
             if (!contents.Segments.TryReplace(log.Gate, MayReplace, old, compacted, dueMs))
             {

@@ -98,6 +98,55 @@ public sealed class CompactDeleteTests
         Assert.Equal(2, cleaner.Options.Threads);
     }
 
+    [Fact]
+    public void Metrics_do_not_wait_for_the_choice_nor_that_for_a_checkpoint()
+    {
+        WatchedDisk disk = new(new SimulatedDisk(1));
+        CompactedTopic topic = Filled(disk);
+        NodeSeams seams = new SimulatedWorld(1).AddNode("node").Start();
+        LogCleaner cleaner = null!;
+        Thread metrics = new(() => cleaner.UncleanableIn(topic.Test.Directory));
+        (bool hasMetrics, bool hasChosen) = (false, false);
+        cleaner = new(topic.Test.Directories, topic.Test.Services, seams.Time, seams.Scheduler, new LogCleanerOptions())
+        {
+            ReplicatedTo = log =>
+            {
+                hasMetrics = Ends(metrics);
+                return log.LogEndOffset;
+            },
+        };
+        disk.OnWrite = (_, _) =>
+        {
+            disk.OnWrite = null;
+            hasChosen = Ends(new Thread(() => cleaner.Take()));
+        };
+
+        topic.Test.Directory.CheckpointHighWatermarks();
+
+        Assert.Equal((true, true), (hasMetrics, hasChosen));
+
+        static bool Ends(Thread thread)
+        {
+            thread.Start();
+            return thread.Join(TimeSpan.FromSeconds(30));
+        }
+    }
+
+    [Fact]
+    public void A_log_on_a_hanging_disk_is_not_chosen()
+    {
+        CompactedTopic topic = Filled();
+        NodeSeams seams = new SimulatedWorld(1).AddNode("node").Start();
+        LogCleaner cleaner = new(
+            topic.Test.Directories, topic.Test.Services, seams.Time, seams.Scheduler, new LogCleanerOptions());
+
+        topic.Test.Directory.Probe.Hangs = true;
+        Assert.Null(cleaner.Take());
+
+        topic.Test.Directory.Probe.Hangs = false;
+        Assert.NotNull(cleaner.Take());
+    }
+
     /// <summary>Its file is as young as the compaction, and the records behind it are older.</summary>
     [Fact]
     public void A_segment_that_compaction_has_emptied_does_not_hold_back_retention()
@@ -207,9 +256,9 @@ public sealed class CompactDeleteTests
     }
 
     /// <summary>Each segment is full and has the same keys.</summary>
-    private static CompactedTopic Filled()
+    private static CompactedTopic Filled(IDisk? disk = null)
     {
-        CompactedTopic topic = new(new TestLog(config: _both, disk: new SimulatedDisk(1, time: new Clock())));
+        CompactedTopic topic = new(new TestLog(config: _both, disk: disk ?? new SimulatedDisk(1, time: new Clock())));
         for (int round = 0; round < 4; round++)
         {
             topic.Append([.. Enumerable.Range(0, 15).Select(static key => ($"{key}", (string?)new string('v', 100)))]);

@@ -120,7 +120,8 @@ internal sealed class CompactedTopic
         Log.IsBeingCompacted = true;
         Test.Directory.BeginCompaction(Log);
         var memory = new CompactionMemory(mapBytes, 0.9, bufferSize, Test.Services.Entropy);
-        return new LogCompaction(Log, dirtiness, memory, Test.Services, now, ReplicatedTo);
+        DirtyLog dirty = new(Log, Test.Directory, Log.Config, dirtiness) { ReplicatedTo = ReplicatedTo };
+        return new LogCompaction(dirty, memory, Test.Services, now);
     }
 
     /// <summary>What a consumer gets that reads from the start: offset, key and value of each record.</summary>

@@ -32,7 +32,8 @@ public sealed class LogCompactionTests
         CompactedTopic topic = Open();
         topic.Append(("a", "1"));
         var memory = new CompactionMemory(0, 0.9, 0, topic.Test.Services.Entropy);
-        var compaction = new LogCompaction(topic.Log, default, memory, topic.Test.Services, TestLog.Now);
+        DirtyLog dirty = new(topic.Log, topic.Test.Directory, topic.Log.Config, Dirtiness: default);
+        var compaction = new LogCompaction(dirty, memory, topic.Test.Services, TestLog.Now);
 
         Assert.True(compaction.HasLogChanged);
     }
@@ -286,8 +287,11 @@ public sealed class LogCompactionTests
         Assert.Equal([(0, "a", "1"), (1, "a", null)], topic.Read());
     }
 
-    [Fact]
-    public void So_does_the_end_of_the_policy()
+    [Theory]
+    [InlineData("cleanup.policy")]
+    [InlineData("min.compaction.lag.ms")]
+    [InlineData("delete.retention.ms")]
+    public void So_does_a_configuration_that_keeps_more(string key)
     {
         CompactedTopic topic = Open();
         topic.Append(("a", "1"));
@@ -296,7 +300,13 @@ public sealed class LogCompactionTests
         using IEnumerator<long> steps = topic.Begin()!.Run().GetEnumerator();
         Assert.True(steps.MoveNext());
 
-        topic.Log.Configure(topic.Log.Config with { Append = topic.Log.Config.Append with { IsCompacted = false } });
+        LogConfig config = topic.Log.Config;
+        topic.Log.Configure(key switch
+        {
+            "cleanup.policy" => config with { Append = config.Append with { IsCompacted = false } },
+            "min.compaction.lag.ms" => config with { MinCompactionLagMs = 60_000 },
+            _ => config with { DeleteRetentionMs = 60_000 },
+        });
         while (steps.MoveNext())
         {
         }
