@@ -39,6 +39,7 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperYielding? _yielding;
     private ZooKeeperSilence? _silence;
     private BlockedReactors? _blocked;
+    private LeadershipDoubt? _doubt;
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
@@ -430,6 +431,8 @@ internal sealed class ZooKeeperBroker
             SuspendController = _source.LocalController.SetSuspended,
         };
         _blocked.Start();
+        _doubt = new LeadershipDoubt(_replicas.Services.Brokers, unwritable, member.FirstReactor, mailbox);
+        _doubt.Start();
         _source.WatchNotices(_shared.Cluster);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
@@ -502,6 +505,7 @@ internal sealed class ZooKeeperBroker
 
         _silence?.Stop();
         _blocked?.Stop();
+        _doubt?.Stop();
         _requests.Stop();
         _seen.Stop();
         _unwritten.Stop();

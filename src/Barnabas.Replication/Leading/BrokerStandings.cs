@@ -63,6 +63,13 @@ public sealed class BrokerStandings(BrokerId self)
         set => Volatile.Write(ref _acknowledgesAloneUntil, value.Ticks);
     }
 
+    /// <summary>While true, records with acks=1 wait for the followers whatever the time.</summary>
+    public bool MayBeReplaced
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>If null, <see cref="AcknowledgesAloneUntil"/> is not set, and appends take the caller's time.</summary>
     public TimeProvider? Time { get; init; }
 
@@ -101,8 +108,9 @@ public sealed class BrokerStandings(BrokerId self)
     public bool IsConfirmed(MonotonicTime now) => ConfirmedUntil > now && !IsLeaving && !IsStalled;
 
     /// <summary>Reads the clock, because the process may have been paused since the current turn began.</summary>
-    internal bool AcknowledgesAlone() =>
-        AcknowledgesAloneUntil is var until && (until == MonotonicTime.Never || Time!.Monotonic < until);
+    internal bool AcknowledgesAlone() => !MayBeReplaced
+        && AcknowledgesAloneUntil is var until
+        && (until == MonotonicTime.Never || Time!.Monotonic < until);
 
     /// <summary>
     /// Whether a follower may join the in-sync replicas: it is not fenced or shutting down, and the fetching process is

@@ -240,6 +240,30 @@ public sealed class HangingCoordinatorTests
         Assert.Equal(ErrorCode.RequestTimedOut, _client.Produce(_coordinator, "both", acks: 1).Error);
     }
 
+    /// <summary>It has ended its session, and cannot register again.</summary>
+    [Theory]
+    [InlineData("reactor")]
+    [InlineData("metadata")]
+    public void Nor_after_a_hang_until_it_is_confirmed_again(string threads)
+    {
+        Start("zookeeper without pings", isController: false, isMixed: false);
+        _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
+        Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
+        Replication.Partition led = _coordinator.Gauges.Partitions.Single(static own => own.Id.Topic == "both");
+        Hang(threads, Forever);
+        _world.RunFor(TimeSpan.FromSeconds(40));
+        Assert.Equal(ErrorCode.None, _client.Produce(_other, "both").Error);
+        _cluster.Ensemble!.Stop(0);
+        _world.RunFor(TimeSpan.FromSeconds(1));
+
+        Hang(threads, TimeSpan.Zero);
+        _world.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.NotEqual(ErrorCode.None, _client.Produce(_coordinator, "both", acks: 1).Error);
+        _cluster.Ensemble.Start(0);
+        Await(() => _cluster.IsWhole() && led.AcknowledgesAlone());
+    }
+
     /// <summary>Only the reactor is blocked, so it is not stalled, and ZooKeeper goes on confirming.</summary>
     [Fact]
     public void It_does_not_rely_on_a_session_that_it_has_ended_for_a_blocked_reactor()

@@ -232,6 +232,23 @@ public sealed class BlockedNoticeTests
         Assert.Equal(0, _rig.Offset(1, -2));
     }
 
+    [Theory]
+    [InlineData(50)]
+    [InlineData(60_000)]
+    public void A_revocation_holds_if_ZooKeeper_fails_just_after_it(int blockedMs)
+    {
+        SimulatedClient eve = LogIn()!;
+        Block("metadata", TimeSpan.FromMilliseconds(blockedMs));
+        _rig.Tree.Put(AclPath, Acl("other"));
+        _rig.Announce(AclPath);
+        _rig.World.RunFor(TimeSpan.FromMilliseconds(45));
+
+        _rig.Ensemble.Stop(0);
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+    }
+
     /// <summary>A running broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>
     [Theory]
     [InlineData("metadata", "export")]

@@ -3,7 +3,7 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Reads overdue change notices, and the entities that they name, into <see cref="EarlyReads"/>. On the mailbox of the
+/// Reads change notices, and the entities that they name, into <see cref="EarlyReads"/>. On the mailbox of the
 /// <see cref="NoticeWatch"/>, which numbers the notices.
 /// </summary>
 internal sealed class EarlyReader(EarlyReads reads)
@@ -18,7 +18,7 @@ internal sealed class EarlyReader(EarlyReads reads)
     private object? _round;
 
     /// <summary>The entities that notices have named, with the zxid of the last one. From any thread.</summary>
-    public IReadOnlyDictionary<string, long> Named => _named;
+    public IReadOnlyDictionary<string, long> Named => reads.IsEnforced ? _named : [];
 
     public void Add(string notice, long number) => _unread[notice] = _lastNumber = number;
 
@@ -32,9 +32,8 @@ internal sealed class EarlyReader(EarlyReads reads)
         reads.Retain(_entities.Keys);
     }
 
-    /// <summary>Reads what is new. After a failure the next call tries again.</summary>
-    /// <param name="added">Called if there may be more to apply.</param>
-    public void Read(IZooKeeper tree, Action added)
+    /// <summary>Reads what is new. Only after a failure must it be called again.</summary>
+    public void Read(IZooKeeper tree)
     {
         if (_round is not null || _readNumber >= _lastNumber)
         {
@@ -65,7 +64,10 @@ internal sealed class EarlyReader(EarlyReads reads)
                 (_round, _readNumber) = (null, isComplete ? number : _readNumber);
                 entities.RemoveAll(ZnodeCalls.HasFailed);
                 reads.Add(entities.Select(found => new EntityRead(found, readNumber, _named[found.Path])));
-                added();
+                if (isComplete)
+                {
+                    Read(tree);
+                }
             });
         });
     }

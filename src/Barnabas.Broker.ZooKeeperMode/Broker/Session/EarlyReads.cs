@@ -5,9 +5,9 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// The entities that an <see cref="EarlyReader"/> has read while the metadata mailbox was blocked. ACLs, credentials
-/// and tokens are laid over the image at once. The mailbox later applies all of them instead of what the tree has by
-/// then, which may be from a backup or an export. From any thread.
+/// The entities that an <see cref="EarlyReader"/> has read. They count only if the metadata mailbox turns out to be
+/// blocked. ACLs, credentials and tokens are then laid over the image. The mailbox later applies all of them instead of
+/// what the tree has by then, which may be from a backup or an export. From any thread.
 /// </summary>
 /// <param name="allowsWithoutAcls"><c>allow.everyone.if.no.acl.found</c>.</param>
 internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords, bool allowsWithoutAcls)
@@ -16,6 +16,23 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private long _lastNumber;
     private MissedRead? _missed;
+    private volatile bool _isEnforced;
+
+    public bool IsEnforced
+    {
+        get => _isEnforced;
+        set
+        {
+            lock (_lock)
+            {
+                if (value != _isEnforced)
+                {
+                    _isEnforced = value;
+                    Publish();
+                }
+            }
+        }
+    }
 
     /// <summary>Those that are not in the image yet.</summary>
     public List<EntityRead> Unapplied
@@ -55,7 +72,7 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
     {
         lock (_lock)
         {
-            return _entries.Count > 0
+            return _isEnforced
                 && _entries.GetValueOrDefault(EntityPaths.Canonical(read.Found.Path))?.Read is { } known
                 && (known.Number > read.Number || (!isRequested && known.NoticeZxid >= read.NoticeZxid))
                     ? known
@@ -140,6 +157,12 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
 
     private void Publish()
     {
+        if (!_isEnforced)
+        {
+            cluster.AnnouncedImage = null;
+            return;
+        }
+
         MetadataImage applied = cluster.Image;
         MetadataImage image = WithUnapplied(applied);
         if (_missed is { } missed)

@@ -138,6 +138,12 @@ internal sealed class NoticeWatch(
         _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? number : _lastConfigNotice;
         found.Followed.ForEach(name => _early.Add(ZnodePaths.Child(folder, name), number));
         _missed.Add(folder, found, number);
+        if (_isApplying)
+        {
+            HoldRetention();
+        }
+
+        Read();
         Refresh();
         if (!_timeout!.IsArmed)
         {
@@ -165,15 +171,13 @@ internal sealed class NoticeWatch(
         // A slow ensemble alone does not count, or a stream of changes would hold retention back for ever.
         if (_isProbing)
         {
-            _overdueSince = _isOverdue ? _overdueSince : mailbox.Now;
-            _overdueConfigNotice = _lastConfigNotice;
-            _isOverdue = _overdueConfigNotice > 0;
-            if (_isChecked)
-            {
-                _early.Read(_tree!, Apply);
-                _missed.Read(_tree!);
-            }
+            HoldRetention();
+            Apply();
         }
+
+        // A short block is enough to miss the last moment in which ZooKeeper could be read.
+        reads.IsEnforced |= _isProbing || !client.State.IsConnected;
+        Read();
 
         if (_isOverdue && _problem is null && mailbox.Now - _overdueSince >= WarningDelay)
         {
@@ -182,6 +186,26 @@ internal sealed class NoticeWatch(
         }
 
         Probe();
+    }
+
+    private void HoldRetention()
+    {
+        _overdueSince = _isOverdue ? _overdueSince : mailbox.Now;
+        _overdueConfigNotice = _lastConfigNotice;
+        _isOverdue = _overdueConfigNotice > 0;
+    }
+
+    /// <summary>At once, because ZooKeeper may fail before the mailbox is known to be blocked.</summary>
+    private void Read()
+    {
+        if (_isChecked)
+        {
+            _early.Read(_tree!);
+            if (reads.IsEnforced)
+            {
+                _missed.Read(_tree!);
+            }
+        }
     }
 
     /// <summary>ZooKeeper may be gone when the mailbox runs again.</summary>
@@ -226,8 +250,10 @@ internal sealed class NoticeWatch(
         _early.Forget(number);
         _missed.Forget(number);
         mailbox.Disarm(_timeout!);
+        reads.IsEnforced &= _lastNotice > number;
         if (_lastNotice > number && !_isStopped)
         {
+            Read();
             Probe();
             Refresh();
         }
