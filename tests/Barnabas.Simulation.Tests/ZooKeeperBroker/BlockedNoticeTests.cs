@@ -249,7 +249,7 @@ public sealed class BlockedNoticeTests
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
-    /// <summary>A running broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>
+    /// <summary>A broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>
     [Theory]
     [InlineData("metadata", "export")]
     [InlineData("metadata", "export in a new session")]
