@@ -14,6 +14,8 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     /// <summary>As in KRaft mode. Further commands fail at once with a retriable error.</summary>
     private const int CommandsMax = 10_000;
 
+    private static readonly TimeSpan ConfigCheckInterval = TimeSpan.FromSeconds(1);
+
     private readonly ControllerContext _context;
     private readonly CommandInbox _inbox = new(CommandsMax);
     private readonly ActionItem _wake;
@@ -31,10 +33,22 @@ internal sealed class ZooKeeperController : IZooKeeperController, IMetadataSubsc
     public ZooKeeperController(ControllerContext context)
     {
         Func<MetadataImage> published = context.Tree.BrokerImage;
+        ActionTimer configCheck = new(Wake);
         ControlledTreeOptions tree = context.Tree with
         {
             BrokerImage = () => _applied ?? published(),
             IsRetentionPaused = () => _isRetentionPaused,
+            MayLackConfigs = () =>
+            {
+                bool mayLack = context.Tree.MayLackConfigs();
+                if (mayLack)
+                {
+                    // Nothing else begins a round when that ends.
+                    context.Mailbox.Arm(configCheck, ConfigCheckInterval);
+                }
+
+                return mayLack;
+            },
             FoundOlderTree = () =>
             {
                 // At once, because the next round may come before the broker has paused.

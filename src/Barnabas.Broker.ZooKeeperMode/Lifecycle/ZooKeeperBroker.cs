@@ -38,7 +38,6 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperRegistration? _registration;
     private ZooKeeperYielding? _yielding;
     private ZooKeeperSilence? _silence;
-    private BlockedReactors? _blocked;
     private LeadershipDoubt? _doubt;
     private long _usedSession;
     private bool _startedUnderQuorum;
@@ -425,12 +424,12 @@ internal sealed class ZooKeeperBroker
         IMailbox mailbox = _node.Seams.Scheduler.CreateMailbox("heartbeat");
         UnwritableDirectories unwritable = _replicas.Services.Unwritable;
         unwritable.MustStay = _source.Brokers.MustStay;
-        _blocked = new BlockedReactors(_source.Client, _node.Seams.Network.Reactors, mailbox, _node.Events)
+        _source.Blocked = new BlockedReactors(_source.Client, _node.Seams.Network.Reactors, mailbox, _node.Events)
         {
             MustStay = unwritable.MustStay,
             SuspendController = _source.LocalController.SetSuspended,
         };
-        _blocked.Start();
+        _source.Blocked.Start();
         _doubt = new LeadershipDoubt(_replicas.Services.Brokers, unwritable, member.FirstReactor, mailbox);
         _doubt.Start();
         _source.WatchNotices(_shared.Cluster);
@@ -504,7 +503,7 @@ internal sealed class ZooKeeperBroker
         }
 
         _silence?.Stop();
-        _blocked?.Stop();
+        _source.Blocked?.Stop();
         _doubt?.Stop();
         _requests.Stop();
         _seen.Stop();

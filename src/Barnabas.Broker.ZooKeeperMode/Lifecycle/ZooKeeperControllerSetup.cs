@@ -24,6 +24,7 @@ internal static class ZooKeeperControllerSetup
         ZooKeeperImages images,
         Func<string, Uuid?> storedTopicId,
         Func<int> lastQuorumEpoch,
+        Func<bool> mayLackConfigs,
         OlderTreeWatch olderTree)
     {
         NodeConfiguration configuration = node.Configuration;
@@ -32,6 +33,7 @@ internal static class ZooKeeperControllerSetup
         {
             DeletesTopics = configuration.TopicCreation.DeletionAllowed,
             BrokerImage = () => images.Image,
+            MayLackConfigs = mayLackConfigs,
             StoredTopicId = storedTopicId,
             FoundOlderTree = olderTree.Report,
             UnixMilliseconds = () => node.Seams.Time.UnixMilliseconds,

@@ -55,6 +55,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             Images,
             topic => StoredTopicId?.Invoke(topic),
             () => LastQuorum?.ControllerEpoch ?? -1,
+            // The configuration of a new topic has no notice; it is read for the controller's request.
+            () => HasOverdueNotices || HasOverdueUpdates || Blocked is { IsFirstBlocked: true },
             OlderTree);
         _voters = configuration.ZooKeeper.IsMigrationEnabled ? new QuorumVoters(configuration) : null;
         ControllerLocation location =
@@ -90,6 +92,9 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     public ZooKeeperCommands Commands { get; }
 
     public ControlBacklog Backlog { get; }
+
+    /// <summary>Null until the broker registers.</summary>
+    public BlockedReactors? Blocked { get; set; }
 
     /// <summary>The id in this broker's logs of a topic. Set before the start, like the following three.</summary>
     public Func<string, Uuid?>? StoredTopicId { get; set; }

@@ -35,7 +35,7 @@ public sealed record ControllerOptions
     /// <summary>In ZooKeeper mode: the epochs of a broker's last two registrations; -1 if unknown.</summary>
     public Func<BrokerId, (long Last, long Previous)> BrokerEpochs { get; init; } = static _ => (-1, -1);
 
-    /// <summary>In ZooKeeper mode: true while <c>unclean.leader.election.enable</c> may be from a backup.</summary>
+    /// <summary>In ZooKeeper mode: true while <c>unclean.leader.election.enable</c> may be outdated.</summary>
     public Func<bool> IgnoresUncleanSetting { get; init; } = static () => false;
 
     /// <summary><c>zookeeper.metadata.migration.enable</c> on a KRaft controller.</summary>

@@ -235,18 +235,21 @@ public sealed class BlockedNoticeTests
     [Theory]
     [InlineData(50)]
     [InlineData(60_000)]
-    public void A_revocation_holds_if_ZooKeeper_fails_just_after_it(int blockedMs)
+    public void Changes_hold_if_ZooKeeper_fails_just_after_them(int blockedMs)
     {
         SimulatedClient eve = LogIn()!;
         Block("metadata", TimeSpan.FromMilliseconds(blockedMs));
         _rig.Tree.Put(AclPath, Acl("other"));
         _rig.Announce(AclPath);
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
         _rig.World.RunFor(TimeSpan.FromMilliseconds(45));
 
         _rig.Ensemble.Stop(0);
         _rig.World.RunFor(TimeSpan.FromSeconds(1));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        Block("metadata", TimeSpan.Zero);
+        _rig.Await(() => Log.Config.RetentionMs == -1, seconds: 1);
     }
 
     /// <summary>A broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>

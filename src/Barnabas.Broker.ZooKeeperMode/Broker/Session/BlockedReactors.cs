@@ -36,6 +36,9 @@ internal sealed class BlockedReactors(
         Ended,
     }
 
+    /// <summary>From any thread.</summary>
+    public bool IsFirstBlocked => Volatile.Read(ref _missed[0]) > 1;
+
     /// <summary>See <see cref="ClusterBrokers.MustStay"/>.</summary>
     public required Func<bool> MustStay { get; init; }
 

@@ -169,14 +169,14 @@ internal sealed class NoticeWatch(
         }
 
         // A slow ensemble alone does not count, or a stream of changes would hold retention back for ever.
-        if (_isProbing)
+        // But a short block is enough to miss the last moment in which ZooKeeper could be read.
+        if (_isProbing || (!client.State.IsConnected && reads.Unapplied.Count > 0))
         {
             HoldRetention();
+            reads.IsEnforced = true;
             Apply();
         }
 
-        // A short block is enough to miss the last moment in which ZooKeeper could be read.
-        reads.IsEnforced |= _isProbing || !client.State.IsConnected;
         Read();
 
         if (_isOverdue && _problem is null && mailbox.Now - _overdueSince >= WarningDelay)

@@ -35,6 +35,7 @@ public sealed partial class ControlledTree
     private ImmutableSortedSet<(TopicIdPartition, BrokerId)> _offline = [];
     private bool _isLoaded;
     private bool _isRetentionPaused;
+    private bool _mayLackConfigs;
     private bool _hasPauseEnded;
     private bool _needsRepair;
 
@@ -47,7 +48,7 @@ public sealed partial class ControlledTree
         {
             TopicNameConflict = NameConflict,
             BrokerEpochs = id => RegistrationTrace.EpochsOf(tree, id),
-            IgnoresUncleanSetting = () => _isRetentionPaused,
+            IgnoresUncleanSetting = () => _isRetentionPaused || _mayLackConfigs,
         };
         _observer = new TreeObserver(controller, options.Configs, options.Entropy, now);
         _brokers = new RegisteredBrokers(tree, memory);
@@ -113,6 +114,8 @@ public sealed partial class ControlledTree
 
         _isRetentionPaused = isPaused;
         _memory.SuspectsExport |= isPaused;
+        bool mayLackConfigs = _options.MayLackConfigs();
+        (_needsRepair, _mayLackConfigs) = (_needsRepair || (_mayLackConfigs && !mayLackConfigs), mayLackConfigs);
         foreach (string topic in removable)
         {
             RemoveZnodes(topic);

@@ -15,6 +15,11 @@ public sealed record ControlledTreeOptions(ControllerOptions Controller, IConfig
     /// <summary>While true, the configurations may be from a backup, and allow no unclean election.</summary>
     public Func<bool> IsRetentionPaused { get; init; } = static () => false;
 
+    /// <summary>
+    /// While true, <see cref="BrokerImage"/> may lack changes, and allows no unclean election. Asked in each round.
+    /// </summary>
+    public Func<bool> MayLackConfigs { get; init; } = static () => false;
+
     /// <summary>Called if the tree has older states than this node has seen. It is to pause retention.</summary>
     public Action? FoundOlderTree { get; init; }
 
