@@ -430,7 +430,11 @@ internal sealed class ZooKeeperBroker
             SuspendController = _source.LocalController.SetSuspended,
         };
         _source.Blocked.Start();
-        _doubt = new LeadershipDoubt(_replicas.Services.Brokers, unwritable, member.FirstReactor, mailbox);
+        _doubt = new LeadershipDoubt(_replicas.Services.Brokers, unwritable, member.FirstReactor, mailbox)
+        {
+            Client = _source.Client,
+            Events = _node.Events,
+        };
         _doubt.Start();
         _source.WatchNotices(_shared.Cluster);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);

@@ -227,7 +227,7 @@ public sealed class LogCleaner
                 ages[i] = new SegmentAge(
                     end,
                     segment.Size,
-                    hasMax ? SegmentSearch.FirstTimestamp(segment) : RecordBatch.NoTimestamp,
+                    hasMax ? segment.Timestamps.ReadFirst() : RecordBatch.NoTimestamp,
                     hasMin ? segment.Timestamps.ReadMax() : RecordBatch.NoTimestamp);
             }
 

@@ -5,15 +5,16 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// The first and the largest timestamp of a segment, which are read from its files at their first use. Only the writer
-/// of the log uses it, except for <see cref="ReadMax"/>.
+/// of the log uses it, except for <see cref="ReadMax"/> and <see cref="ReadFirst"/>.
 /// </summary>
 /// <param name="gate">The lock under which the segment is sealed and reopened.</param>
 internal sealed class SegmentTimestamps(Segment segment, Lock gate)
 {
     private const long Unknown = -2;
 
-    // Cached by readers of a sealed segment whose writer has not looked it up.
+    // Cached by readers of a sealed segment whose writer has not looked them up.
     private long _sealedMax = Unknown;
+    private long _sealedFirst = Unknown;
     private long _first = Unknown;
 
     /// <summary>The largest timestamp; -1 if there is none. Valid after <see cref="LookUpMax"/>.</summary>
@@ -73,6 +74,23 @@ internal sealed class SegmentTimestamps(Segment segment, Lock gate)
         return _first == Unknown ? RecordBatch.NoTimestamp : _first;
     }
 
+    /// <summary><see cref="LookUpFirst"/> from any thread.</summary>
+    public long ReadFirst()
+    {
+        long known = Interlocked.Read(ref _first);
+        known = known == Unknown ? Interlocked.Read(ref _sealedFirst) : known;
+        if (known == Unknown)
+        {
+            known = SegmentSearch.FirstTimestamp(segment);
+            lock (gate)
+            {
+                _sealedFirst = segment.IsSealed ? known : Unknown;
+            }
+        }
+
+        return known;
+    }
+
     public void OnAppended(RecordBatch batch, int position)
     {
         long timestamp = batch.MaxTimestamp;
@@ -95,7 +113,7 @@ internal sealed class SegmentTimestamps(Segment segment, Lock gate)
     }
 
     /// <summary>Under the gate, when a sealed segment is written again.</summary>
-    public void OnReopened() => _sealedMax = Unknown;
+    public void OnReopened() => _sealedMax = _sealedFirst = Unknown;
 
     public void SetMax(long timestamp, Offset offset) => (Max, OffsetOfMax) = (timestamp, offset);
 }

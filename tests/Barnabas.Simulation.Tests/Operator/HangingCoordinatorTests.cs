@@ -264,6 +264,26 @@ public sealed class HangingCoordinatorTests
         Await(() => _cluster.IsWhole() && led.AcknowledgesAlone());
     }
 
+    [Theory]
+    [InlineData("reactor", 3)]
+    [InlineData("reactor", 40)]
+    [InlineData("metadata", 40)]
+    public void A_hang_during_an_outage_of_ZooKeeper_does_not_make_it_wait_for_a_dead_follower(
+        string threads, int seconds)
+    {
+        Start("zookeeper without pings", isController: false, isMixed: false);
+        _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
+        Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
+        _cluster.Ensemble!.Stop(0);
+        _other.Stop(SimulatedEnd.Kill);
+        _world.RunFor(TimeSpan.FromSeconds(20));
+
+        Hang(threads, TimeSpan.FromSeconds(seconds));
+        _world.RunFor(TimeSpan.FromSeconds(seconds + 10));
+
+        Assert.Equal(ErrorCode.None, _client.Produce(_coordinator, "both", acks: 1).Error);
+    }
+
     /// <summary>Only the reactor is blocked, so it is not stalled, and ZooKeeper goes on confirming.</summary>
     [Fact]
     public void It_does_not_rely_on_a_session_that_it_has_ended_for_a_blocked_reactor()

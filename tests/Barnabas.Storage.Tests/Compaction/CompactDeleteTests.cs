@@ -132,6 +132,34 @@ public sealed class CompactDeleteTests
         }
     }
 
+    /// <summary>A read that hangs would stop all threads of the cleaner.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_choice_reads_the_age_of_a_segment_at_most_once(bool isRestarted)
+    {
+        WatchedDisk disk = new(new SimulatedDisk(1));
+        TestLog test = Filled(disk).Test;
+        if (isRestarted)
+        {
+            test.Directory.Close(1);
+            test = new(config: _both, disk: disk);
+            test.Open();
+        }
+
+        PartitionLog log = test.Directory.OpenLogs.Single();
+        log.Configure(_both with { MaxCompactionLagMs = 1000, MinCompactionLagMs = 1 });
+        NodeSeams seams = new SimulatedWorld(1).AddNode("node").Start();
+        LogCleaner cleaner = new(test.Directories, test.Services, new Clock(), seams.Scheduler, new());
+        Dirtiness first = cleaner.Take()!.Dirtiness;
+        cleaner.GiveBack(log);
+
+        disk.OnRead = static (path, _) => Assert.Fail(path);
+
+        Assert.Equal(first, cleaner.Take()!.Dirtiness);
+        Assert.True(first.OverdueMs > 0);
+    }
+
     [Fact]
     public void A_log_on_a_hanging_disk_is_not_chosen()
     {

@@ -1,31 +1,42 @@
 using Barnabas.Kernel;
 using Barnabas.Replication;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Sets <see cref="BrokerStandings.MayBeReplaced"/> when a disk may have cost the broker its session, by a stall or by
-/// blocking the reactor that accepts the controller's connections. That lasts until the broker is confirmed again.
+/// blocking the reactor that accepts the controller's connections. That lasts until the broker is confirmed again. A
+/// broker that had no contact before the hang goes on as without it.
 /// </summary>
 /// <param name="mailbox">That of <paramref name="unwritable"/>. Owns the state, and never blocks on a disk.</param>
 internal sealed class LeadershipDoubt(
     BrokerStandings standings, UnwritableDirectories unwritable, IReactor reactor, IMailbox mailbox) : TimerItem
 {
     private const int ChecksUntilBlocked = 2;
+    private const int ChecksUntilLogged = 10;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private MonotonicTime _confirmedUntil;
     private int _missedChecks;
+    private int _checksSinceCause;
+    private bool _wasConfirmed;
     private bool _wasRenewed;
     private volatile bool _isStopped;
 
-    /// <summary>From any thread.</summary>
+    public required ZooKeeperClient Client { get; init; }
+
+    public required IBrokerEvents Events { get; init; }
+
+    private bool HasStalled => unwritable.YieldsToStall && Client.State.IsConnected;
+
+    /// <summary>Before <see cref="ZooKeeperYielding"/> starts, which ends the session. From any thread.</summary>
     public void Start()
     {
         unwritable.Changed += () =>
         {
-            if (unwritable.YieldsToStall)
+            if (HasStalled)
             {
                 Begin();
             }
@@ -46,11 +57,12 @@ internal sealed class LeadershipDoubt(
         mailbox.Arm(this, Interval);
         if (_missedChecks++ == 0)
         {
+            _wasConfirmed = standings.ConfirmedUntil > mailbox.Now;
             reactor.Post(new ActionItem(() => mailbox.Post(new ActionItem(() => _missedChecks = 0))));
         }
 
         bool isUnconfirmed = _missedChecks > ChecksUntilBlocked && standings.ConfirmedUntil <= mailbox.Now + Interval;
-        if (isUnconfirmed || unwritable.YieldsToStall)
+        if ((isUnconfirmed && _wasConfirmed) || HasStalled)
         {
             Begin();
         }
@@ -59,9 +71,17 @@ internal sealed class LeadershipDoubt(
             // One check later, because a quorum's LeaderAndIsr may follow its confirmation.
             standings.MayBeReplaced = !_wasRenewed;
             _wasRenewed = standings.ConfirmedUntil > _confirmedUntil && standings.ConfirmedUntil > mailbox.Now;
+            if (++_checksSinceCause == ChecksUntilLogged && standings.MayBeReplaced)
+            {
+                Events.ClusterImpaired("This broker may have been replaced while its disk hung. Records with acks=1 "
+                    + "wait for the followers until it has registered again");
+            }
         }
     }
 
-    private void Begin() =>
-        (standings.MayBeReplaced, _confirmedUntil, _wasRenewed) = (true, standings.ConfirmedUntil, false);
+    private void Begin()
+    {
+        standings.MayBeReplaced = true;
+        (_confirmedUntil, _wasRenewed, _checksSinceCause) = (standings.ConfirmedUntil, false, 0);
+    }
 }
