@@ -80,7 +80,9 @@ internal sealed class ZooKeeperBroker
             IsMigrating = node.Configuration.ZooKeeper!.IsMigrationEnabled,
             ControllerChanged = OnControllerChanged,
             Backlog = source.Backlog,
+            HasLostTree = () => source.Session.HasLostData,
         };
+        source.Session.Refused += _ => _requests.OnTreeRefused();
         _topics = new CachedTopics(
             source.Images, source.Brokers, _replicas.Orders, _replicas.Ordered, _replicas.Logs, node.Self, node.Events)
         {

@@ -21,6 +21,7 @@ internal sealed class ControlRequestQueue(
     private ControlOrigin _lastRefused = ControlOrigin.None;
     private ControlSequence _lastAccepted;
     private bool _isReading;
+    private bool _hasOmitted;
     private bool _isStopped;
 
     /// <summary>False if the broker will never have an epoch in the quorum.</summary>
@@ -32,19 +33,24 @@ internal sealed class ControlRequestQueue(
     /// <summary>Leaves out the waits for ZooKeeper, without which nothing is deleted.</summary>
     public required ControlBacklog Backlog { get; init; }
 
+    /// <summary>See <see cref="TreeSession.HasLostData"/>.</summary>
+    public required Func<bool> HasLostTree { get; init; }
+
     /// <param name="topics">The topics whose configuration the request depends on.</param>
+    /// <param name="omit">Makes the request create no replicas of these topics.</param>
     /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
     public void Add(
         ApiKey api,
         ControlOrigin origin,
         ControlSequence sequence,
         IEnumerable<(string Name, Uuid Id)> topics,
+        Action<HashSet<string>> omit,
         Action<ErrorCode> handle)
     {
         Backlog.Begin();
         mailbox.Post(new ActionItem(() =>
         {
-            _queue.Enqueue(new Pending(api, origin, sequence, topics, handle));
+            _queue.Enqueue(new Pending(api, origin, sequence, topics, omit, handle));
             Continue();
             Backlog.End();
         }));
@@ -80,6 +86,16 @@ internal sealed class ControlRequestQueue(
         }
     }
 
+    /// <summary>If <see cref="HasLostTree"/>, a read that is under way never ends.</summary>
+    public void OnTreeRefused()
+    {
+        if (HasLostTree())
+        {
+            _isReading = false;
+            Continue();
+        }
+    }
+
     /// <summary>The logs are about to be closed.</summary>
     public void Stop()
     {
@@ -104,6 +120,12 @@ internal sealed class ControlRequestQueue(
     {
         List<string> paths = request.HasConfigs ? [] : unread.PathsFor(request.Api, request.Origin, request.Topics);
         _isReading = paths.Count > 0;
+        if (_isReading && HasLostTree())
+        {
+            _isReading = !TryOmitUnread(request);
+            return _isReading;
+        }
+
         if (_isReading)
         {
             entities.Refresh(paths, () =>
@@ -114,6 +136,29 @@ internal sealed class ControlRequestQueue(
         }
 
         return paths.Count > 0;
+    }
+
+    /// <summary>
+    /// A quorum goes on giving this broker leaderships, so new topics must not hold up the others until its restart.
+    /// Only one that replaces a topic with open logs does.
+    /// </summary>
+    private bool TryOmitUnread(Pending request)
+    {
+        HashSet<string> topics = [.. unread.Among(request.Api, request.Origin, request.Topics)];
+        if (!request.Origin.IsKRaft || topics.Any(unread.HasOpenLogs))
+        {
+            return false;
+        }
+
+        request.Omit(topics);
+        if (!_hasOmitted)
+        {
+            _hasOmitted = true;
+            events.ClusterImpaired($"This broker cannot read the configurations of new topics, such as {topics.First()}"
+                + ", since ZooKeeper was restored. It has no replicas of them; restart it");
+        }
+
+        return true;
     }
 
     private void Note(ControlOrigin origin, ErrorCode error)
@@ -144,6 +189,7 @@ internal sealed class ControlRequestQueue(
         ControlOrigin Origin,
         ControlSequence Sequence,
         IEnumerable<(string Name, Uuid Id)> Topics,
+        Action<HashSet<string>> Omit,
         Action<ErrorCode> Handle)
     {
         public bool HasConfigs { get; set; }

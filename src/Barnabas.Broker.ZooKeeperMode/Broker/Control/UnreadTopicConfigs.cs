@@ -11,11 +11,14 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed class UnreadTopicConfigs(ZooKeeperImages images, StoredLogs logs, DisputedTopicIds disputed)
 {
     public List<string> PathsFor(ApiKey api, ControlOrigin origin, IEnumerable<(string Name, Uuid Id)> topics) =>
-    [
-        .. topics
+        [.. Among(api, origin, topics).Select(ZnodePaths.TopicConfig)];
+
+    public IEnumerable<string> Among(ApiKey api, ControlOrigin origin, IEnumerable<(string Name, Uuid Id)> topics) =>
+        topics
             .Where(topic => ControlPartitions.IsValid(topic.Name, 0) && IsUnread(api, origin, topic.Name, topic.Id))
-            .Select(static topic => ZnodePaths.TopicConfig(topic.Name)),
-    ];
+            .Select(static topic => topic.Name);
+
+    public bool HasOpenLogs(string topic) => !logs.IdOfOpen(topic).IsZero;
 
     private bool IsUnread(ApiKey api, ControlOrigin origin, string topic, Uuid id)
     {

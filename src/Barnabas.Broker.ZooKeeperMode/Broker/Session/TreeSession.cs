@@ -44,6 +44,9 @@ internal sealed class TreeSession(
 
     public string? ClusterId => clusterId;
 
+    /// <summary>The tree is older than what this process has seen, which therefore never uses it again.</summary>
+    public bool HasLostData => _hasLostData;
+
     /// <summary>Why calls cannot be expected to succeed now; null if they can.</summary>
     public string? Obstacle => Current is not null && client.State.IsConnected
         ? null
