@@ -122,7 +122,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueUpdates => Backlog.IsOverdue;
 
-    public bool HasOverdueNotices => _notices is { IsOverdue: true };
+    public bool HasOverdueNotices => _notices is { IsOverdue: true } || Session.HasLostData;
 
     /// <inheritdoc cref="NoticeWatch.Problem"/>
     public string? NoticeProblem => _notices?.Problem;

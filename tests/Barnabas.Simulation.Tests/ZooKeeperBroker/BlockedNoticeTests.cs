@@ -108,6 +108,29 @@ public sealed class BlockedNoticeTests
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
+    /// <summary>A quorum, or a broker that was restarted, goes on accepting changes.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_that_refuses_a_restored_tree_takes_revocations_and_deletes_nothing(bool isBlocked)
+    {
+        SimulatedClient eve = LogIn()!;
+        EnsembleBackup backup = _rig.Tree.Backup();
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(TimeSpan.FromSeconds(60));
+        Assert.Equal((ErrorCode.None, ErrorCode.None), (Describe(eve), _rig.Produce(1)));
+
+        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Change(AclPath, Acl("other"));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+        _rig.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.Equal((0, ErrorCode.TopicAuthorizationFailed), (Log.LogStartOffset.Value, Describe(eve)));
+    }
+
     /// <summary>The watch is held up, as by a slow ensemble, while the metadata thread applies a revocation.</summary>
     [Theory]
     [InlineData(AclPath)]

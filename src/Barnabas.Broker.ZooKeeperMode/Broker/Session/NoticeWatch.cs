@@ -5,7 +5,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Follows the change notices while a hanging disk blocks the metadata mailbox; Apache Kafka reads them on threads of
-/// their own (I-55). Like a <see cref="TreeSession"/>, it uses only the tree of this cluster.
+/// their own (I-55). Like a <see cref="TreeSession"/>, it uses only the tree of this cluster. Of one that has lost data
+/// it takes the <see cref="Revocations"/> that new notices announce, which a quorum or restarted brokers may write.
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
@@ -35,9 +36,9 @@ internal sealed class NoticeWatch(
     private long _lastConfigNotice;
     private long _overdueConfigNotice;
     private bool _isChecked;
-    private bool _hasLostData;
     private bool _isRefreshing;
     private bool _isProbing;
+    private volatile bool _hasLostData;
     private volatile bool _isApplying;
     private volatile bool _isOverdue;
     private volatile bool _isStopped;
@@ -47,9 +48,9 @@ internal sealed class NoticeWatch(
     /// True while the image may lack a configuration. An early read does not end that, because the mailbox must also
     /// know of a <see cref="RetentionPause"/>. From any thread.
     /// </summary>
-    public bool IsOverdue => _isOverdue;
+    public bool IsOverdue => _isOverdue || _hasLostData;
 
-    /// <summary>Null unless <see cref="IsOverdue"/> lasts. From any thread.</summary>
+    /// <summary>Null unless a blocked thread has held retention back for a while. From any thread.</summary>
     public string? Problem => _problem;
 
     /// <summary>The metadata mailbox.</summary>
@@ -100,11 +101,8 @@ internal sealed class NoticeWatch(
             }
 
             _hasLostData |= _session!.HasLostData;
-            _isChecked = !_hasLostData;
-            if (_isChecked)
-            {
-                ChangeNotices.Folders.ToList().ForEach(List);
-            }
+            _isChecked = true;
+            ChangeNotices.Folders.ToList().ForEach(List);
         });
     }
 
@@ -129,9 +127,15 @@ internal sealed class NoticeWatch(
         NewNotices found = listing.IsOk
             ? counter.Advance(listing)
             : new([], []) { IsComplete = !counter.WasUnwatched, HasLost = counter.WasUnwatched };
-        if (isFirst || found is { Followed: [], IsComplete: true })
+        if (isFirst || (found.Followed.Count == 0 && (found.IsComplete || _hasLostData)))
         {
             return;
+        }
+
+        if (_hasLostData)
+        {
+            found = new NewNotices(Followed: [], Doubtful: found.Followed) { IsComplete = false, HasLost = false };
+            reads.IsEnforced = true;
         }
 
         long number = Interlocked.Increment(ref _lastNotice);
@@ -198,13 +202,14 @@ internal sealed class NoticeWatch(
     /// <summary>At once, because ZooKeeper may fail before the mailbox is known to be blocked.</summary>
     private void Read()
     {
-        if (_isChecked)
+        if (_isChecked && !_hasLostData)
         {
             _early.Read(_tree!);
-            if (reads.IsEnforced)
-            {
-                _missed.Read(_tree!);
-            }
+        }
+
+        if (_isChecked && reads.IsEnforced)
+        {
+            _missed.Read(_tree!);
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class TreeSession(
     private IZooKeeper? _unchecked;
     private ActionTimer? _retry;
     private bool _isBehind;
-    private bool _hasLostData;
+    private volatile bool _hasLostData;
     private bool _hasPausedRetention;
     private bool _isStopped;
 
@@ -44,7 +44,7 @@ internal sealed class TreeSession(
 
     public string? ClusterId => clusterId;
 
-    /// <summary>The tree is older than what this process has seen, which therefore never uses it again.</summary>
+    /// <summary>The tree is older than what this process has seen, and is not used again. From any thread.</summary>
     public bool HasLostData => _hasLostData;
 
     /// <summary>Why calls cannot be expected to succeed now; null if they can.</summary>
@@ -176,6 +176,7 @@ internal sealed class TreeSession(
         return _hasLostData
             ? "ZooKeeper has lost changes that this broker has seen, perhaps because it was restored from a backup. "
                 + "The broker keeps serving what it has, and does not register. To continue with this tree, restart it"
+                + ". Until then it misses changes, so its retention and compaction wait"
             : null;
     }
 
