@@ -284,6 +284,26 @@ public sealed class HangingCoordinatorTests
         Assert.Equal(ErrorCode.None, _client.Produce(_coordinator, "both", acks: 1).Error);
     }
 
+    [Fact]
+    public void It_acknowledges_nothing_alone_if_the_hang_outlasts_the_outage()
+    {
+        Start("zookeeper without pings", isController: false, isMixed: false);
+        _client.CreateTopic(Admin, "both", [_coordinator.Id, _other.Id]);
+        Await(() => _client.Produce(_coordinator, "both").Error == ErrorCode.None);
+        _cluster.Ensemble!.Stop(0);
+        _world.RunFor(TimeSpan.FromSeconds(15));
+        _coordinator.Node.BlockAll("reactor", Forever);
+        _world.RunFor(TimeSpan.FromSeconds(2));
+        _cluster.Ensemble.Start(0);
+        _world.RunFor(TimeSpan.FromSeconds(40));
+        Assert.Equal(ErrorCode.None, _client.Produce(_other, "both").Error);
+        _cluster.Ensemble.Stop(0);
+
+        _coordinator.Node.BlockAll("reactor", TimeSpan.Zero);
+
+        Assert.NotEqual(ErrorCode.None, _client.Produce(_coordinator, "both", acks: 1).Error);
+    }
+
     /// <summary>Only the reactor is blocked, so it is not stalled, and ZooKeeper goes on confirming.</summary>
     [Fact]
     public void It_does_not_rely_on_a_session_that_it_has_ended_for_a_blocked_reactor()

@@ -128,7 +128,12 @@ public sealed class BlockedNoticeTests
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
         _rig.World.RunFor(TimeSpan.FromSeconds(30));
-        Assert.Equal((0, ErrorCode.TopicAuthorizationFailed), (Log.LogStartOffset.Value, Describe(eve)));
+        Assert.Equal(0, Log.LogStartOffset.Value);
+
+        // Old values come back without a notice, and another entity is changed.
+        _rig.Tree.Put(AclPath, Acl("eve"));
+        Change("/kafka-acl/Topic/unrelated", Acl("other"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
     /// <summary>The watch is held up, as by a slow ensemble, while the metadata thread applies a revocation.</summary>

@@ -7,7 +7,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// <summary>
 /// Sets <see cref="BrokerStandings.MayBeReplaced"/> when a disk may have cost the broker its session, by a stall or by
 /// blocking the reactor that accepts the controller's connections. That lasts until the broker is confirmed again. A
-/// broker that had no contact before the hang goes on as without it.
+/// hang within an outage of ZooKeeper costs nothing, and neither does a short one within an outage of the quorum.
 /// </summary>
 /// <param name="mailbox">That of <paramref name="unwritable"/>. Owns the state, and never blocks on a disk.</param>
 internal sealed class LeadershipDoubt(
@@ -26,6 +26,9 @@ internal sealed class LeadershipDoubt(
     private volatile bool _isStopped;
 
     public required ZooKeeperClient Client { get; init; }
+
+    /// <summary>The shortest of the broker's sessions.</summary>
+    public required TimeSpan SessionTimeout { get; init; }
 
     public required IBrokerEvents Events { get; init; }
 
@@ -62,7 +65,9 @@ internal sealed class LeadershipDoubt(
         }
 
         bool isUnconfirmed = _missedChecks > ChecksUntilBlocked && standings.ConfirmedUntil <= mailbox.Now + Interval;
-        if ((isUnconfirmed && _wasConfirmed) || HasStalled)
+        // The outage may have ended meanwhile. One check early, since the block began before its probe was posted.
+        bool mayHaveExpired = Interval * (_missedChecks + 1) >= SessionTimeout && Client.State.IsConnected;
+        if ((isUnconfirmed && (_wasConfirmed || mayHaveExpired)) || HasStalled)
         {
             Begin();
         }

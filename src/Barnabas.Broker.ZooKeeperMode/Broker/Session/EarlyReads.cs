@@ -14,8 +14,8 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
 {
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, MissedRead> _missed = new(StringComparer.Ordinal);
     private long _lastNumber;
-    private MissedRead? _missed;
     private volatile bool _isEnforced;
 
     public bool IsEnforced
@@ -103,15 +103,23 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
         }
     }
 
-    /// <summary>Enforces only the <see cref="Revocations"/> of entities that missed notices may have named.</summary>
-    public void SetMissed(ZnodeTree entities, Func<string, bool> isAffected, long number)
+    /// <summary>
+    /// Enforces only the <see cref="Revocations"/> of entities that missed notices may have named. Those of other
+    /// entities stay, whatever the tree has now.
+    /// </summary>
+    public void AddMissed(ZnodeTree entities, Func<string, bool> isAffected, long number)
     {
         lock (_lock)
         {
-            IEnumerable<string> differing = Differences(entities, WithUnapplied(cluster.Image), paths: null)
-                .Select(static found => found.Path)
-                .Distinct();
-            _missed = new MissedRead(entities, [.. differing.Where(ConcernsAccess).Where(isAffected)], number);
+            _missed.Keys.Where(isAffected).ToList().ForEach(path => _missed.Remove(path));
+            foreach ((string path, _) in Differences(entities, WithUnapplied(cluster.Image), paths: null))
+            {
+                if (ConcernsAccess(path) && isAffected(path))
+                {
+                    _missed[path] = new MissedRead(entities.Find(path), number);
+                }
+            }
+
             Publish();
         }
     }
@@ -120,7 +128,7 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
     {
         lock (_lock)
         {
-            _missed = null;
+            _missed.Clear();
             Publish();
         }
     }
@@ -165,11 +173,13 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
 
         MetadataImage applied = cluster.Image;
         MetadataImage image = WithUnapplied(applied);
-        if (_missed is { } missed)
+        List<string> paths =
+            [.. _missed.Keys.Where(path => !(_entries.GetValueOrDefault(path)?.Number > _missed[path].Number))];
+        if (paths.Count > 0)
         {
-            List<string> paths =
-                missed.Paths.FindAll(path => !(_entries.GetValueOrDefault(path)?.Number > missed.Number));
-            image = With(image, [.. Revocations.Among(Differences(missed.Tree, image, paths), image, allowsWithoutAcls)
+            ZnodeTree tree = new();
+            paths.Select(path => _missed[path].Znode).OfType<Znode>().ToList().ForEach(znode => tree.Put(znode));
+            image = With(image, [.. Revocations.Among(Differences(tree, image, paths), image, allowsWithoutAcls)
                 .Select(static found => found.Record)]);
         }
 
@@ -205,5 +215,6 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
     /// <param name="Read">Null if there is none that could be applied again.</param>
     private sealed record Entry(EntityRead? Read, long Number, bool IsApplied);
 
-    private sealed record MissedRead(ZnodeTree Tree, List<string> Paths, long Number);
+    /// <param name="Znode">Null if it was absent.</param>
+    private sealed record MissedRead(Znode? Znode, long Number);
 }

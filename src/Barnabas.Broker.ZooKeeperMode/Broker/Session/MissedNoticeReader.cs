@@ -65,8 +65,13 @@ internal sealed class MissedNoticeReader(EarlyReads reads)
                     results[1..].ForEach(OnDoubtful);
                     // An export lacks all later grants.
                     bool isPaused = results[0].IsOk;
-                    reads.SetMissed(
+                    reads.AddMissed(
                         entities, path => _missed.Names(path) || (!isPaused && _missed.IsLostFor(path)), readNumber);
+                    if (_lastNumber == number)
+                    {
+                        // A later read may find an older tree.
+                        _missed.Clear();
+                    }
                 }
             }));
     }
