@@ -160,7 +160,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         // A thread of its own, so that thousands of changes delay no heartbeat.
         IMailbox mailbox = _node.Seams.Scheduler.CreateBlockingMailbox("notice-watch", threads: 1);
         Entities.Early = new EarlyReads(cluster, _passwords, Entities.AllowsWithoutAcls);
-        _notices = new NoticeWatch(Client, Session.ClusterId!, Entities.Early, mailbox, _node.Events)
+        _notices = new NoticeWatch(Client, Session, Entities.Early, mailbox, _node.Events)
         {
             Reader = Mailbox,
             Entities = Entities,

@@ -160,38 +160,6 @@ public sealed class DualWriteTests
         }
     }
 
-    /// <summary>The brokers cannot read its configuration, because they no longer use the tree.</summary>
-    [Fact]
-    public void A_topic_that_is_created_after_a_restore_does_not_hold_up_the_others()
-    {
-        DualWriteRig rig = new();
-        EnsembleBackup backup = rig.Cluster.Tree.Backup();
-        rig.Migrate().WithTopic().Pause();
-        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
-        rig.Quorum.Until(() => rig.Cluster.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic)) is not null);
-        ScriptedClient client = new(rig.Cluster.World);
-        CreateTopicsRequest.CreatableTopic topic = new() { Name = "new", NumPartitions = 1, ReplicationFactor = 2 };
-        rig.Cluster.Ask<CreateTopicsResponse>(1, new CreateTopicsRequest { Topics = [topic], TimeoutMs = 0 }, 7);
-        rig.Pause();
-
-        foreach (int restarted in new[] { 1, 2 })
-        {
-            Assert.DoesNotContain("new-0", rig.Cluster[restarted].Node.Disk.List(Data));
-            rig.Stop(restarted);
-            rig.Pause();
-            Assert.Equal(ErrorCode.None, rig.Cluster.Produce(3 - restarted));
-            rig.Start(restarted);
-            Assert.Equal(restarted + 1, rig.AwaitInSync(2));
-            rig.Cluster.World.RunFor(TimeSpan.FromSeconds(10));
-        }
-
-        // Neither broker can tell that it never had a log of it.
-        ElectLeadersRequest unclean = new() { ElectionType = 1, TopicPartitions = null };
-        rig.Cluster.Ask<ElectLeadersResponse>(1, unclean, 2);
-        rig.Pause();
-        Assert.Contains(rig.Cluster.Brokers, broker => client.Produce(broker, "new").Error == ErrorCode.None);
-    }
-
     [Fact]
     public void No_broker_becomes_the_controller_of_an_ensemble_from_before_the_copy()
     {

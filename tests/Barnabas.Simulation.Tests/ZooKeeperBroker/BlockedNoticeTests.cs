@@ -36,13 +36,7 @@ public sealed class BlockedNoticeTests
     {
         _client = new ScriptedClient(_rig.World);
         _reactor = _rig.World.AddNode("user").Start().Network.Reactors[0];
-        byte[] salted = ScramAlgorithm.Sha256.SaltPassword("secret", "a"u8, 4096);
-        string stored = Convert.ToBase64String(ScramAlgorithm.Sha256.StoredKey(salted));
-        string server = Convert.ToBase64String(ScramAlgorithm.Sha256.ServerKey(salted));
-        _rig.Tree.Put(UserPath, $$"""
-            {"version":1,"config":{
-                "SCRAM-SHA-256":"salt=YQ==,stored_key={{stored}},server_key={{server}},iterations=4096"} }
-            """);
+        _rig.Tree.Put(UserPath, User(salt: "a"u8));
         _rig.Tree.Put(AclPath, Acl("eve"));
         _rig.Start().CreateTopic(1, [1]);
     }
@@ -80,30 +74,73 @@ public sealed class BlockedNoticeTests
         Assert.Equal(ErrorCode.None, Describe(eve));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_tree_of_another_cluster_or_from_a_backup_grants_nothing(bool isBackup)
+    [Fact]
+    public void The_tree_of_another_cluster_grants_nothing()
     {
         SimulatedClient eve = LogIn()!;
-        EnsembleBackup backup = _rig.Tree.Backup();
         Change(AclPath, Acl("other"));
-        // The broker's stamp, by which it notices a backup, follows within a second.
-        _rig.World.RunFor(TimeSpan.FromSeconds(2));
         Block("metadata", Forever);
-        if (isBackup)
-        {
-            _rig.Tree.Restore(backup);
-        }
-        else
-        {
-            _rig.Tree.Put(ZnodePaths.ClusterId, """{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAQ"}""");
-            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-        }
+        _rig.Tree.Put(ZnodePaths.ClusterId, """{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAQ"}""");
+        _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
 
         _rig.World.RunFor(TimeSpan.FromSeconds(60));
         Change(AclPath, Acl("eve"));
+
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_restore_only_notices_with_new_numbers_count_as_in_Apache_Kafka(bool isBlocked)
+    {
+        SimulatedClient eve = LogIn()!;
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
+        _rig.Announce(AclPath);
+        Change(AclPath, Acl("other"));
+        Restore(backup);
+
         Change(AclPath, Acl("eve"));
+        Change(AclPath, Acl("eve"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
+
+        Change(AclPath, Acl("eve"));
+        Assert.Equal(ErrorCode.None, Describe(eve));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_restore_a_password_can_be_set_again(bool isBlocked)
+    {
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Change(AclPath, Acl("eve"));
+        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
+        Restore(backup);
+
+        Change(UserPath, User(salt: "b"u8));
+        Assert.NotNull(LogIn());
+
+        Change(UserPath, """{"version":1,"config":{}}""");
+        Assert.Null(LogIn());
+    }
+
+    /// <summary>The notices of the lost tree had expired before the broker started.</summary>
+    [Fact]
+    public void After_a_restore_a_number_is_new_unless_the_broker_has_seen_it()
+    {
+        EnsembleBackup backup = _rig.Tree.Backup();
+        _rig.Tree.Delete(_rig.Announce(AclPath));
+        _rig.Tree.Delete(_rig.Announce(AclPath));
+        _rig.Close(1);
+        _rig.Start();
+        SimulatedClient eve = LogIn()!;
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+
+        _rig.Tree.Restore(backup);
+        Change(AclPath, Acl("other"));
+        _rig.World.RunFor(TimeSpan.FromSeconds(60));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
@@ -112,15 +149,14 @@ public sealed class BlockedNoticeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_broker_that_refuses_a_restored_tree_takes_revocations_and_deletes_nothing(bool isBlocked)
+    public void After_a_restore_revocations_hold_and_nothing_is_deleted(bool isBlocked)
     {
         SimulatedClient eve = LogIn()!;
         EnsembleBackup backup = _rig.Tree.Backup();
         _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
         _rig.World.RunFor(TimeSpan.FromSeconds(2));
         Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
-        _rig.Tree.Restore(backup);
-        _rig.World.RunFor(TimeSpan.FromSeconds(60));
+        Restore(backup);
         Assert.Equal((ErrorCode.None, ErrorCode.None), (Describe(eve), _rig.Produce(1)));
 
         _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
@@ -466,6 +502,24 @@ public sealed class BlockedNoticeTests
     private static string Acl(string user) => $$"""
         {"version":1,"acls":[{"principal":"User:{{user}}","permissionType":"Allow","operation":"Read","host":"*"}]}
         """;
+
+    private static string User(ReadOnlySpan<byte> salt)
+    {
+        byte[] salted = ScramAlgorithm.Sha256.SaltPassword("secret", salt, 4096);
+        string credential = $"salt={Convert.ToBase64String(salt)},"
+            + $"stored_key={Convert.ToBase64String(ScramAlgorithm.Sha256.StoredKey(salted))},"
+            + $"server_key={Convert.ToBase64String(ScramAlgorithm.Sha256.ServerKey(salted))},iterations=4096";
+        return $$"""{"version":1,"config":{"SCRAM-SHA-256":"{{credential}}"} }""";
+    }
+
+    /// <summary>The broker notices it by the zxid, or by its stamp, which follows a change within a second.</summary>
+    private void Restore(EnsembleBackup backup)
+    {
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(TimeSpan.FromSeconds(60));
+        Assert.Equal(-1, _rig.EpochOf(1));
+    }
 
     private void Block(string threads, TimeSpan time) => _rig[1].Node.BlockAll(threads, time);
 

@@ -19,11 +19,6 @@ internal abstract class ControlRequestHandler<TRequest>(ControlRequestQueue queu
     /// <summary>The topics whose configuration must be known.</summary>
     protected abstract IEnumerable<(string Name, Uuid Id)> TopicsOf(TRequest message);
 
-    /// <summary>Removes what would create replicas of these topics.</summary>
-    protected virtual void Omit(TRequest message, HashSet<string> topics)
-    {
-    }
-
     /// <summary>On the metadata mailbox.</summary>
     protected abstract IApiMessage Apply(TRequest message);
 
@@ -34,6 +29,5 @@ internal abstract class ControlRequestHandler<TRequest>(ControlRequestQueue queu
         OriginOf(message),
         ControlSequence.Of(message),
         TopicsOf(message),
-        topics => Omit(message, topics),
         error => request.Reply(error == ErrorCode.None ? Apply(message) : Refuse((short)error)));
 }

@@ -21,7 +21,6 @@ internal sealed class ControlRequestQueue(
     private ControlOrigin _lastRefused = ControlOrigin.None;
     private ControlSequence _lastAccepted;
     private bool _isReading;
-    private bool _hasOmitted;
     private bool _isStopped;
 
     /// <summary>False if the broker will never have an epoch in the quorum.</summary>
@@ -37,20 +36,18 @@ internal sealed class ControlRequestQueue(
     public required Func<bool> HasLostTree { get; init; }
 
     /// <param name="topics">The topics whose configuration the request depends on.</param>
-    /// <param name="omit">Makes the request create no replicas of these topics.</param>
     /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
     public void Add(
         ApiKey api,
         ControlOrigin origin,
         ControlSequence sequence,
         IEnumerable<(string Name, Uuid Id)> topics,
-        Action<HashSet<string>> omit,
         Action<ErrorCode> handle)
     {
         Backlog.Begin();
         mailbox.Post(new ActionItem(() =>
         {
-            _queue.Enqueue(new Pending(api, origin, sequence, topics, omit, handle));
+            _queue.Enqueue(new Pending(api, origin, sequence, topics, handle));
             Continue();
             Backlog.End();
         }));
@@ -86,7 +83,7 @@ internal sealed class ControlRequestQueue(
         }
     }
 
-    /// <summary>If <see cref="HasLostTree"/>, a read that is under way never ends.</summary>
+    /// <summary>If <see cref="HasLostTree"/>, repeats a read that has failed or that would never end.</summary>
     public void OnTreeRefused()
     {
         if (HasLostTree())
@@ -107,58 +104,51 @@ internal sealed class ControlRequestQueue(
     /// <summary>True if a read was begun.</summary>
     private bool CheckTopicIds(Pending request)
     {
-        _isReading = request is { Origin.IsKRaft: true, HasCheckedIds: false } && copiedIds.Begin(request.Topics, () =>
+        // The quorum has named the ids of the logs before, and a restored tree may still have a deleted topic.
+        request.HasCheckedIds |= HasLostTree() && brokers.Controller.IsKRaft;
+        if (request is not { Origin.IsKRaft: true, HasCheckedIds: false })
+        {
+            copiedIds.Stop();
+            return false;
+        }
+
+        return _isReading = copiedIds.Begin(request.Topics, () =>
         {
             (request.HasCheckedIds, _isReading) = (true, false);
             Continue();
         });
-        return _isReading;
     }
 
-    /// <summary>True if a read was begun.</summary>
+    /// <summary>True if the request must wait.</summary>
     private bool ReadConfigs(Pending request)
     {
         List<string> paths = request.HasConfigs ? [] : unread.PathsFor(request.Api, request.Origin, request.Topics);
-        _isReading = paths.Count > 0;
-        if (_isReading && HasLostTree())
-        {
-            _isReading = !TryOmitUnread(request);
-            return _isReading;
-        }
-
-        if (_isReading)
-        {
-            entities.Refresh(paths, () =>
-            {
-                (request.HasConfigs, _isReading) = (true, false);
-                Continue();
-            });
-        }
-
-        return paths.Count > 0;
-    }
-
-    /// <summary>
-    /// A quorum goes on giving this broker leaderships, so new topics must not hold up the others until its restart.
-    /// Only one that replaces a topic with open logs does.
-    /// </summary>
-    private bool TryOmitUnread(Pending request)
-    {
-        HashSet<string> topics = [.. unread.Among(request.Api, request.Origin, request.Topics)];
-        if (!request.Origin.IsKRaft || topics.Any(unread.HasOpenLogs))
+        if (paths.Count == 0)
         {
             return false;
         }
 
-        request.Omit(topics);
-        if (!_hasOmitted)
+        _isReading = true;
+        if (!HasLostTree())
         {
-            _hasOmitted = true;
-            events.ClusterImpaired($"This broker cannot read the configurations of new topics, such as {topics.First()}"
-                + ", since ZooKeeper was restored. It has no replicas of them; restart it");
+            entities.Refresh(paths, OnRead);
+        }
+        else if (request.Origin.IsKRaft)
+        {
+            // A quorum writes the tree before its requests. A broker that is the controller only has the backup.
+            entities.ReadRestored(paths, OnRead);
         }
 
         return true;
+
+        void OnRead()
+        {
+            if (!request.HasConfigs)
+            {
+                (request.HasConfigs, _isReading) = (true, false);
+                Continue();
+            }
+        }
     }
 
     private void Note(ControlOrigin origin, ErrorCode error)
@@ -189,7 +179,6 @@ internal sealed class ControlRequestQueue(
         ControlOrigin Origin,
         ControlSequence Sequence,
         IEnumerable<(string Name, Uuid Id)> Topics,
-        Action<HashSet<string>> Omit,
         Action<ErrorCode> Handle)
     {
         public bool HasConfigs { get; set; }

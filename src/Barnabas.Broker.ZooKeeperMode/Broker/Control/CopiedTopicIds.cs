@@ -42,7 +42,7 @@ internal sealed class CopiedTopicIds(
 
         // A session that ends runs no callbacks.
         mailbox.Arm(this, RetryInterval);
-        if (session is { Obstacle: null, Current: { } client })
+        if ((session.Obstacle is null ? session.Current : session.Restored) is { } client)
         {
             ZnodeTree tree = new();
             IEnumerable<string> paths = check.Topics.Select(static topic => ZnodePaths.Topic(topic.Name));

@@ -19,9 +19,6 @@ internal sealed class LeaderAndIsrHandler(
     protected override IEnumerable<(string Name, Uuid Id)> TopicsOf(LeaderAndIsrRequest message) =>
         message.TopicStates.Select(static topic => (topic.TopicName, topic.TopicId));
 
-    protected override void Omit(LeaderAndIsrRequest message, HashSet<string> topics) =>
-        message.TopicStates.RemoveAll(topic => topics.Contains(topic.TopicName));
-
     protected override IApiMessage Apply(LeaderAndIsrRequest message) => apply(message);
 
     protected override IApiMessage Refuse(short error) => new LeaderAndIsrResponse { ErrorCode = error };

@@ -11,14 +11,11 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed class UnreadTopicConfigs(ZooKeeperImages images, StoredLogs logs, DisputedTopicIds disputed)
 {
     public List<string> PathsFor(ApiKey api, ControlOrigin origin, IEnumerable<(string Name, Uuid Id)> topics) =>
-        [.. Among(api, origin, topics).Select(ZnodePaths.TopicConfig)];
-
-    public IEnumerable<string> Among(ApiKey api, ControlOrigin origin, IEnumerable<(string Name, Uuid Id)> topics) =>
-        topics
+    [
+        .. topics
             .Where(topic => ControlPartitions.IsValid(topic.Name, 0) && IsUnread(api, origin, topic.Name, topic.Id))
-            .Select(static topic => topic.Name);
-
-    public bool HasOpenLogs(string topic) => !logs.IdOfOpen(topic).IsZero;
+            .Select(static topic => ZnodePaths.TopicConfig(topic.Name)),
+    ];
 
     private bool IsUnread(ApiKey api, ControlOrigin origin, string topic, Uuid id)
     {

@@ -8,6 +8,9 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// </summary>
 internal sealed class EarlyReader(EarlyReads reads)
 {
+    /// <summary>Higher than any zxid.</summary>
+    private const long FirstRestoredZxid = long.MaxValue / 2;
+
     private readonly SortedDictionary<string, long> _unread = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (long Number, long Zxid)> _entities = new(StringComparer.Ordinal);
     private volatile Dictionary<string, long> _named = [];
@@ -19,6 +22,11 @@ internal sealed class EarlyReader(EarlyReads reads)
 
     /// <summary>The entities that notices have named, with the zxid of the last one. From any thread.</summary>
     public IReadOnlyDictionary<string, long> Named => reads.IsEnforced ? _named : [];
+
+    /// <summary>Zxids may have gone back, so notices get made-up ones that are in order.</summary>
+    public bool IsRestored { get; set; }
+
+    public bool HasReadAll => _readNumber >= _lastNumber;
 
     public void Add(string notice, long number) => _unread[notice] = _lastNumber = number;
 
@@ -35,7 +43,7 @@ internal sealed class EarlyReader(EarlyReads reads)
     /// <summary>Reads what is new. Only after a failure must it be called again.</summary>
     public void Read(IZooKeeper tree)
     {
-        if (_round is not null || _readNumber >= _lastNumber)
+        if (_round is not null || HasReadAll)
         {
             return;
         }
@@ -86,7 +94,8 @@ internal sealed class EarlyReader(EarlyReads reads)
             && ChangeNotices.Decode(found.Path, found.Data).TryGet(out string? entity))
         {
             (long Number, long Zxid) known = _entities.GetValueOrDefault(entity);
-            _entities[entity] = (Math.Max(number, known.Number), Math.Max(found.Stat.Czxid, known.Zxid));
+            long zxid = IsRestored ? FirstRestoredZxid + number : found.Stat.Czxid;
+            _entities[entity] = (Math.Max(number, known.Number), Math.Max(zxid, known.Zxid));
         }
     }
 }

@@ -173,8 +173,9 @@ internal sealed class EarlyReads(ClusterView cluster, PasswordEncoder passwords,
 
         MetadataImage applied = cluster.Image;
         MetadataImage image = WithUnapplied(applied);
-        List<string> paths =
-            [.. _missed.Keys.Where(path => !(_entries.GetValueOrDefault(path)?.Number > _missed[path].Number))];
+        _missed.Keys.Where(path => _entries.GetValueOrDefault(path)?.Number > _missed[path].Number).ToList()
+            .ForEach(path => _missed.Remove(path));
+        List<string> paths = [.. _missed.Keys];
         if (paths.Count > 0)
         {
             ZnodeTree tree = new();

@@ -52,6 +52,16 @@ internal sealed class NoticeCounter
         return found;
     }
 
+    /// <summary>
+    /// Takes a listing of a restored folder, whose own count has gone back. Apache Kafka's rule is all that is left.
+    /// </summary>
+    public NewNotices AdvanceRestored(ZooKeeperResult listing)
+    {
+        List<string> followed = listing.IsOk ? [.. listing.Children.Where(name => NumberOf(name) > _highestSeen)] : [];
+        _highestSeen = followed.Select(NumberOf).Append(_highestSeen).Max();
+        return new NewNotices(followed, Doubtful: []) { IsComplete = true, HasLost = false };
+    }
+
     /// <summary>The sequence number of a notice; -1 if the name has none.</summary>
     public static long NumberOf(string name) =>
         long.TryParse(name.AsSpan(name.LastIndexOf('_') + 1), CultureInfo.InvariantCulture, out long number)

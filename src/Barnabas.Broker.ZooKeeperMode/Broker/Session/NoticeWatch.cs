@@ -5,12 +5,12 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Follows the change notices while a hanging disk blocks the metadata mailbox; Apache Kafka reads them on threads of
-/// their own (I-55). Like a <see cref="TreeSession"/>, it uses only the tree of this cluster. Of one that has lost data
-/// it takes the <see cref="Revocations"/> that new notices announce, which a quorum or restarted brokers may write.
+/// their own (I-55). Like a <see cref="TreeSession"/>, it uses only the tree of this cluster. If that has lost data, it
+/// alone follows the notices, which a quorum or restarted brokers go on writing.
 /// </summary>
 /// <param name="mailbox">Owns the state, and never blocks on a disk.</param>
 internal sealed class NoticeWatch(
-    ZooKeeperClient client, string clusterId, EarlyReads reads, IMailbox mailbox, IBrokerEvents events)
+    ZooKeeperClient client, TreeSession metadataSession, EarlyReads reads, IMailbox mailbox, IBrokerEvents events)
 {
     private const string Waits = "Retention and compaction wait, because a blocked thread has kept this broker from "
         + "applying a change of a configuration. They continue when it runs and can use ZooKeeper";
@@ -21,6 +21,7 @@ internal sealed class NoticeWatch(
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(5);
 
+    private readonly string _clusterId = metadataSession.ClusterId!;
     private readonly Dictionary<string, NoticeCounter> _counters = new(StringComparer.Ordinal);
     private readonly EarlyReader _early = new(reads);
     private readonly MissedNoticeReader _missed = new(reads);
@@ -94,13 +95,18 @@ internal sealed class NoticeWatch(
         _tree!.Sync(static _ => { });
         _tree.GetData(ZnodePaths.ClusterId, found =>
         {
-            if (!found.IsOk || ClusterIdZnode.Decode(found.Data).Value?.Id != clusterId)
+            if (!found.IsOk || ClusterIdZnode.Decode(found.Data).Value?.Id != _clusterId)
             {
                 mailbox.Arm(_retry!, RetryInterval);
                 return;
             }
 
-            _hasLostData |= _session!.HasLostData;
+            if (_session!.HasLostData || metadataSession.HasLostData)
+            {
+                // The session reports that, and retention waits for the restart.
+                (_hasLostData, _early.IsRestored, _isOverdue, _problem) = (true, true, false, null);
+            }
+
             _isChecked = true;
             ChangeNotices.Folders.ToList().ForEach(List);
         });
@@ -124,24 +130,24 @@ internal sealed class NoticeWatch(
 
         bool isFirst = _counters.TryAdd(folder, new NoticeCounter());
         NoticeCounter counter = _counters[folder];
-        NewNotices found = listing.IsOk
-            ? counter.Advance(listing)
+        NewNotices found = _hasLostData ? counter.AdvanceRestored(listing)
+            : listing.IsOk ? counter.Advance(listing)
             : new([], []) { IsComplete = !counter.WasUnwatched, HasLost = counter.WasUnwatched };
-        if (isFirst || (found.Followed.Count == 0 && (found.IsComplete || _hasLostData)))
+        if (isFirst || (found.Followed.Count == 0 && found.IsComplete))
         {
             return;
-        }
-
-        if (_hasLostData)
-        {
-            found = new NewNotices(Followed: [], Doubtful: found.Followed) { IsComplete = false, HasLost = false };
-            reads.IsEnforced = true;
         }
 
         long number = Interlocked.Increment(ref _lastNotice);
         _lastConfigNotice = folder == ZnodePaths.ConfigChanges ? number : _lastConfigNotice;
         found.Followed.ForEach(name => _early.Add(ZnodePaths.Child(folder, name), number));
         _missed.Add(folder, found, number);
+        if (_hasLostData)
+        {
+            ReadRestored();
+            return;
+        }
+
         if (_isApplying)
         {
             HoldRetention();
@@ -169,6 +175,12 @@ internal sealed class NoticeWatch(
     {
         if (_isStopped)
         {
+            return;
+        }
+
+        if (_hasLostData)
+        {
+            ReadRestored();
             return;
         }
 
@@ -202,14 +214,38 @@ internal sealed class NoticeWatch(
     /// <summary>At once, because ZooKeeper may fail before the mailbox is known to be blocked.</summary>
     private void Read()
     {
-        if (_isChecked && !_hasLostData)
+        if (_isChecked)
         {
             _early.Read(_tree!);
         }
 
-        if (_isChecked && reads.IsEnforced)
+        // A restored tree lacks all later grants.
+        if (_isChecked && reads.IsEnforced && !_hasLostData)
         {
             _missed.Read(_tree!);
+        }
+    }
+
+    /// <summary>
+    /// The metadata mailbox reads no notices of a restored tree. Repeated until it has applied the early reads.
+    /// </summary>
+    private void ReadRestored()
+    {
+        reads.IsEnforced = true;
+        Read();
+        if (reads.Unapplied.Count > 0)
+        {
+            Apply();
+        }
+        else if (_early.HasReadAll)
+        {
+            _early.Forget(_lastNotice);
+            return;
+        }
+
+        if (!_timeout!.IsArmed)
+        {
+            mailbox.Arm(_timeout, Timeout);
         }
     }
 
@@ -243,6 +279,11 @@ internal sealed class NoticeWatch(
     /// <param name="number">The image has the notices up to this.</param>
     private void OnRefreshed(long number)
     {
+        if (_hasLostData)
+        {
+            return;
+        }
+
         // A refresh that began before the mailbox was blocked does not cover what came meanwhile.
         (_isRefreshing, _isOverdue) = (false, _overdueConfigNotice > number);
         _lastConfigNotice = _lastConfigNotice > number ? _lastConfigNotice : 0;

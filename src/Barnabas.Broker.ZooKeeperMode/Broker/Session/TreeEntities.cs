@@ -102,6 +102,30 @@ internal sealed class TreeEntities
         Read();
     }
 
+    /// <summary>
+    /// Reads entities from <see cref="TreeSession.Restored"/>, where no round runs. Calls back only if that succeeds.
+    /// </summary>
+    public void ReadRestored(List<string> paths, Action whenDone)
+    {
+        if (_session.Restored is not { } tree)
+        {
+            return;
+        }
+
+        long number = Early?.NextNumber() ?? 0;
+        tree.Sync(static _ => { });
+        ZnodeCalls.ForEach(paths, (path, then) => tree.GetData(path, then), results =>
+        {
+            if (!results.Exists(ZnodeCalls.HasFailed))
+            {
+                Apply([.. results
+                    .Select(found => new EntityRead(found, number, NoticeZxid: 0))
+                    .Select(read => Early?.Choose(read, isRequested: true) ?? read)]);
+                whenDone();
+            }
+        });
+    }
+
     /// <summary>Needs no connection.</summary>
     public void ApplyEarlyReads() => Apply(Early!.Unapplied);
 

@@ -24,6 +24,7 @@ internal sealed class TreeSession(
     private IZooKeeper? _unchecked;
     private ActionTimer? _retry;
     private bool _isBehind;
+    private bool _hasOwnClusterId;
     private volatile bool _hasLostData;
     private bool _hasPausedRetention;
     private bool _isStopped;
@@ -44,8 +45,13 @@ internal sealed class TreeSession(
 
     public string? ClusterId => clusterId;
 
-    /// <summary>The tree is older than what this process has seen, and is not used again. From any thread.</summary>
+    /// <summary>
+    /// The tree is older than what this process has seen, so there is no <see cref="Current"/> again. From any thread.
+    /// </summary>
     public bool HasLostData => _hasLostData;
+
+    /// <summary>For reads, if <see cref="HasLostData"/> and the client is connected to this cluster's tree.</summary>
+    public IZooKeeper? Restored => _hasLostData && _hasOwnClusterId && client.State.IsConnected ? _unchecked : null;
 
     /// <summary>Why calls cannot be expected to succeed now; null if they can.</summary>
     public string? Obstacle => Current is not null && client.State.IsConnected
@@ -111,7 +117,7 @@ internal sealed class TreeSession(
         mailbox.Disarm(_retry ??= new ActionTimer(Check));
         (Current ?? _unchecked)?.Dispose();
         bool wasCurrent = Current is not null;
-        (Current, _unchecked) = (null, null);
+        (Current, _unchecked, _hasOwnClusterId) = (null, null, false);
         if (wasCurrent)
         {
             Ended?.Invoke();
@@ -127,6 +133,7 @@ internal sealed class TreeSession(
     private void OnClusterId(ZooKeeperResult found)
     {
         Decoded<ClusterIdZnode> stored = ClusterIdZnode.Decode(found.Data);
+        _hasOwnClusterId = found.IsOk && stored.Value?.Id == clusterId;
         if (found.Error == ZooKeeperError.NoNode && clusterId is null)
         {
             byte[] created = new ClusterIdZnode(Uuid.Random(entropy).ToString()).Encode();
@@ -139,7 +146,7 @@ internal sealed class TreeSession(
         }
         else if (Objection(found.IsOk ? stored : null) is { } objection)
         {
-            if (_hasLostData && !_hasPausedRetention && found.IsOk && stored.Value?.Id == clusterId)
+            if (_hasLostData && !_hasPausedRetention && _hasOwnClusterId)
             {
                 // This broker keeps its configurations, but one that starts now would take those of the tree.
                 _unchecked!.EnsurePath(ZnodePaths.RetentionPaused, written => _hasPausedRetention = written.IsOk);
@@ -176,7 +183,7 @@ internal sealed class TreeSession(
         return _hasLostData
             ? "ZooKeeper has lost changes that this broker has seen, perhaps because it was restored from a backup. "
                 + "The broker keeps serving what it has, and does not register. To continue with this tree, restart it"
-                + ". Until then it misses changes, so its retention and compaction wait"
+                + ". Until then it may miss changes, so its retention and compaction wait"
             : null;
     }
 

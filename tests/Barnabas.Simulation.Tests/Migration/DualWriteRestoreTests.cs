@@ -1,0 +1,112 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+using Barnabas.Storage;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>In dual write, brokers that have run through a restore follow the quorum until their restart.</summary>
+public sealed class DualWriteRestoreTests
+{
+    private readonly DualWriteRig _rig = new();
+    private readonly ScriptedClient _client;
+
+    public DualWriteRestoreTests() => _client = new ScriptedClient(_rig.Cluster.World);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_new_topic_gets_its_configuration_and_outlasts_the_restarts(bool isCreatedDuringOutage)
+    {
+        EnsembleBackup backup = _rig.Cluster.Tree.Backup();
+        _rig.Migrate().WithTopic().Pause();
+        if (isCreatedDuringOutage)
+        {
+            _rig.Cluster.Ensemble.Stop(0);
+            Create("new");
+            _rig.Cluster.Ensemble.Start(0);
+        }
+
+        Restore(backup);
+        if (!isCreatedDuringOutage)
+        {
+            Create("new");
+        }
+
+        _rig.Pause();
+        Assert.Equal(ErrorCode.None, _client.Produce(_rig.Cluster[1], "new").Error);
+        foreach (int restarted in new[] { 1, 2 })
+        {
+            Assert.True(LogOf(restarted, "new").AwaitsConfig);
+            Assert.Equal(1234, LogOf(restarted, "new").Config.RetentionBytes);
+            _rig.Stop(restarted);
+            _rig.Pause();
+            Assert.Equal(ErrorCode.None, _rig.Cluster.Produce(3 - restarted));
+            Assert.Equal(ErrorCode.None, _client.Produce(_rig.Cluster[3 - restarted], "new").Error);
+            _rig.Start(restarted);
+            Assert.Equal(restarted + 1, _rig.AwaitInSync(2));
+            _rig.Cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        }
+
+        Assert.All(_rig.Cluster.Brokers, broker => Assert.Equal(3, LogOf(broker.Id, "new").LogEndOffset.Value));
+        Assert.All(_rig.Cluster.Brokers, broker => Assert.Empty(broker.Problems));
+    }
+
+    /// <summary>With a second restore, the tree has the deleted topic when the broker continues.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_broker_that_has_missed_a_deletion_gets_the_topic_that_is_created_again(bool isRestoredAgain)
+    {
+        _rig.WithTopic().Migrate().Pause();
+        EnsembleBackup backup = _rig.Cluster.Tree.Backup();
+        Create("later");
+        Restore(backup);
+        string[] threads = ["reactor", "spare-reactor", "metadata", "heartbeat"];
+        Array.ForEach(threads, name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.FromHours(1)));
+        _rig.Cluster.Await(() => _rig.Partition!.Isr.Length == 1);
+        _rig.Cluster.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 4);
+        _rig.Pause();
+        Create(BrokerRig.Topic);
+        Assert.Equal(ErrorCode.None, _rig.Cluster.Produce(1));
+        Assert.Equal(ErrorCode.None, _rig.Cluster.Produce(1));
+        if (isRestoredAgain)
+        {
+            Restore(backup);
+        }
+
+        Array.ForEach(threads, name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.Zero));
+
+        Assert.Equal(2, _rig.AwaitInSync(2));
+        Assert.Equal(1234, LogOf(2, BrokerRig.Topic).Config.RetentionBytes);
+        _rig.Stop(1);
+        Assert.Equal(2, _rig.AwaitInSync(1));
+    }
+
+    private PartitionLog LogOf(int broker, string topic) =>
+        _rig.Cluster[broker].Gauges.Partitions.Single(partition => partition.Id.Topic == topic).Log;
+
+    private void Create(string name)
+    {
+        CreateTopicsRequest.CreatableTopic topic = new()
+        {
+            Name = name,
+            NumPartitions = -1,
+            ReplicationFactor = -1,
+            Assignments = [new() { PartitionIndex = 0, BrokerIds = [1, 2] }],
+            Configs = [new() { Name = "retention.bytes", Value = "1234" }],
+        };
+        _rig.Cluster.Ask<CreateTopicsResponse>(1, new CreateTopicsRequest { Topics = [topic], TimeoutMs = 0 }, 7);
+        _rig.Pause();
+        Assert.True(_rig.Quorum.Image.Topics.TryGet(name, out TopicImage? _));
+    }
+
+    private void Restore(EnsembleBackup backup)
+    {
+        _rig.Cluster.Tree.Restore(backup with { Zxid = _rig.Cluster.Tree.Last.Zxid + (1L << 32) });
+        _rig.Cluster.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.All(_rig.Cluster.Brokers, broker =>
+            Assert.Contains(broker.Problems, problem => problem.Contains("ZooKeeper has lost changes")));
+    }
+}
