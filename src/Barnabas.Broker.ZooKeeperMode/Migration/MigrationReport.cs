@@ -80,7 +80,7 @@ internal sealed class MigrationReport(UpdateFeaturesResponse response)
             .Where(broker => broker is { IsMigratingZkBroker: true, IsActive: true } && !live.Contains(broker.Id))
             .Select(static broker => new Finding(
                 $"broker {broker.Id}",
-                "it is not registered in ZooKeeper, so it learns of no changes of configurations, ACLs and "
+                "it is not registered in ZooKeeper, so it may miss changes of configurations, ACLs and "
                 + "credentials; see its log, and restart it if ZooKeeper was restored"));
 
     private static string Shorten(string text) => text.Length > TextLengthMax ? $"{text[..TextLengthMax]}..." : text;

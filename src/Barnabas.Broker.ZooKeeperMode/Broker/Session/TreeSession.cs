@@ -80,8 +80,8 @@ internal sealed class TreeSession(
         if (state.Status == ZooKeeperStatus.Expired)
         {
             End();
-            events.ClusterImpaired(
-                "The session with ZooKeeper has expired. The broker keeps serving, and registers again");
+            events.ClusterImpaired("The session with ZooKeeper has expired. The broker keeps serving"
+                + (_hasLostData ? "" : ", and registers again"));
         }
         else if (!state.IsConnected && state.Problem is { } problem)
         {
