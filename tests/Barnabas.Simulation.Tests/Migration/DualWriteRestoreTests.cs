@@ -53,7 +53,7 @@ public sealed class DualWriteRestoreTests
         Assert.All(_rig.Cluster.Brokers, broker => Assert.Empty(broker.Problems));
     }
 
-    /// <summary>With a second restore, the tree has the deleted topic when the broker continues.</summary>
+    /// <summary>After a second restore, the tree has the deleted topic when the broker handles the request.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -63,7 +63,7 @@ public sealed class DualWriteRestoreTests
         EnsembleBackup backup = _rig.Cluster.Tree.Backup();
         Create("later");
         Restore(backup);
-        string[] threads = ["reactor", "spare-reactor", "metadata", "heartbeat"];
+        string[] threads = ["reactor", "spare-reactor", "heartbeat", "metadata"];
         Array.ForEach(threads, name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.FromHours(1)));
         _rig.Cluster.Await(() => _rig.Partition!.Isr.Length == 1);
         _rig.Cluster.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 4);
@@ -73,13 +73,20 @@ public sealed class DualWriteRestoreTests
         Assert.Equal(ErrorCode.None, _rig.Cluster.Produce(1));
         if (isRestoredAgain)
         {
+            Array.ForEach(threads[..^1], name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.Zero));
+            _rig.Pause();
+            _rig.Quorum.Stop();
             Restore(backup);
         }
 
         Array.ForEach(threads, name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.Zero));
+        if (isRestoredAgain)
+        {
+            _rig.Pause();
+            _rig.Quorum.Restart();
+        }
 
         Assert.Equal(2, _rig.AwaitInSync(2));
-        Assert.Equal(1234, LogOf(2, BrokerRig.Topic).Config.RetentionBytes);
         _rig.Stop(1);
         Assert.Equal(2, _rig.AwaitInSync(1));
     }

@@ -1,48 +1,13 @@
-using System.Net;
-
 using Barnabas.Kernel;
 using Barnabas.Protocol;
-using Barnabas.Security;
 using Barnabas.Storage;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
 /// <summary>A change is announced while a hanging disk blocks the threads that would read it.</summary>
-public sealed class BlockedNoticeTests
+public sealed class BlockedNoticeTests : NoticeTestBase
 {
-    private const int UsersPort = 9094;
-    private const string AclPath = "/kafka-acl/Topic/t";
-    private const string UserPath = "/config/users/eve";
-
-    private static readonly TimeSpan Forever = TimeSpan.FromHours(1);
-
-    private readonly BrokerRig _rig = new(1, $"""
-        log.retention.check.interval.ms=500
-        authorizer.class.name=kafka.security.authorizer.AclAuthorizer
-        super.users=User:ANONYMOUS
-        allow.everyone.if.no.acl.found=true
-        listeners=PLAINTEXT://:{SimulatedBroker.Port},USERS://:{UsersPort}
-        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT
-        sasl.enabled.mechanisms=SCRAM-SHA-256
-        listener.name.users.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule \
-            required;
-        """);
-
-    private readonly ScriptedClient _client;
-    private readonly IReactor _reactor;
-
-    public BlockedNoticeTests()
-    {
-        _client = new ScriptedClient(_rig.World);
-        _reactor = _rig.World.AddNode("user").Start().Network.Reactors[0];
-        _rig.Tree.Put(UserPath, User(salt: "a"u8));
-        _rig.Tree.Put(AclPath, Acl("eve"));
-        _rig.Start().CreateTopic(1, [1]);
-    }
-
-    private PartitionLog Log => _rig[1].Gauges.Partitions.Single().Log;
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -70,7 +35,7 @@ public sealed class BlockedNoticeTests
 
         Assert.Equal(ErrorCode.None, Describe(eve));
         Block("metadata", TimeSpan.Zero);
-        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Rig.World.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal(ErrorCode.None, Describe(eve));
     }
 
@@ -80,95 +45,12 @@ public sealed class BlockedNoticeTests
         SimulatedClient eve = LogIn()!;
         Change(AclPath, Acl("other"));
         Block("metadata", Forever);
-        _rig.Tree.Put(ZnodePaths.ClusterId, """{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAQ"}""");
-        _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+        Rig.Tree.Put(ZnodePaths.ClusterId, """{"version":"1","id":"AAAAAAAAAAAAAAAAAAAAAQ"}""");
+        Rig.Tree.ExpireOwnerOf("/brokers/ids/1");
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(60));
+        Rig.World.RunFor(TimeSpan.FromSeconds(60));
         Change(AclPath, Acl("eve"));
 
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void After_a_restore_only_notices_with_new_numbers_count_as_in_Apache_Kafka(bool isBlocked)
-    {
-        SimulatedClient eve = LogIn()!;
-        EnsembleBackup backup = _rig.Tree.Backup();
-        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
-        _rig.Announce(AclPath);
-        Change(AclPath, Acl("other"));
-        Restore(backup);
-
-        Change(AclPath, Acl("eve"));
-        Change(AclPath, Acl("eve"));
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
-
-        Change(AclPath, Acl("eve"));
-        Assert.Equal(ErrorCode.None, Describe(eve));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void After_a_restore_a_password_can_be_set_again(bool isBlocked)
-    {
-        EnsembleBackup backup = _rig.Tree.Backup();
-        Change(AclPath, Acl("eve"));
-        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
-        Restore(backup);
-
-        Change(UserPath, User(salt: "b"u8));
-        Assert.NotNull(LogIn());
-
-        Change(UserPath, """{"version":1,"config":{}}""");
-        Assert.Null(LogIn());
-    }
-
-    /// <summary>The notices of the lost tree had expired before the broker started.</summary>
-    [Fact]
-    public void After_a_restore_a_number_is_new_unless_the_broker_has_seen_it()
-    {
-        EnsembleBackup backup = _rig.Tree.Backup();
-        _rig.Tree.Delete(_rig.Announce(AclPath));
-        _rig.Tree.Delete(_rig.Announce(AclPath));
-        _rig.Close(1);
-        _rig.Start();
-        SimulatedClient eve = LogIn()!;
-        _rig.World.RunFor(TimeSpan.FromSeconds(2));
-
-        _rig.Tree.Restore(backup);
-        Change(AclPath, Acl("other"));
-        _rig.World.RunFor(TimeSpan.FromSeconds(60));
-
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
-    }
-
-    /// <summary>A quorum, or a broker that was restarted, goes on accepting changes.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void After_a_restore_revocations_hold_and_nothing_is_deleted(bool isBlocked)
-    {
-        SimulatedClient eve = LogIn()!;
-        EnsembleBackup backup = _rig.Tree.Backup();
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
-        _rig.World.RunFor(TimeSpan.FromSeconds(2));
-        Block("metadata", isBlocked ? Forever : TimeSpan.Zero);
-        Restore(backup);
-        Assert.Equal((ErrorCode.None, ErrorCode.None), (Describe(eve), _rig.Produce(1)));
-
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
-        Change(AclPath, Acl("other"));
-
-        Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
-        _rig.World.RunFor(TimeSpan.FromSeconds(30));
-        Assert.Equal(0, Log.LogStartOffset.Value);
-
-        // Old values come back without a notice, and another entity is changed.
-        _rig.Tree.Put(AclPath, Acl("eve"));
-        Change("/kafka-acl/Topic/unrelated", Acl("other"));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
     }
 
@@ -210,7 +92,7 @@ public sealed class BlockedNoticeTests
     {
         SimulatedClient eve = LogIn()!;
         Block("reactor", TimeSpan.FromSeconds(seconds));
-        _rig.World.RunFor(TimeSpan.FromSeconds(seconds - 1));
+        Rig.World.RunFor(TimeSpan.FromSeconds(seconds - 1));
         Change(AclPath, Acl("other"));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
@@ -220,9 +102,9 @@ public sealed class BlockedNoticeTests
     public void Clients_are_served_if_ZooKeeper_fails_while_the_reactor_is_blocked()
     {
         Block("reactor", TimeSpan.FromSeconds(5));
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        _rig.Ensemble.Stop(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(4));
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Rig.Ensemble.Stop(0);
+        Rig.World.RunFor(TimeSpan.FromSeconds(4));
 
         Assert.Equal(ErrorCode.None, Describe(LogIn()!));
     }
@@ -231,27 +113,27 @@ public sealed class BlockedNoticeTests
     public void A_broker_is_not_registered_while_its_first_reactor_stays_blocked()
     {
         Block("reactor", Forever);
-        _rig.World.RunFor(TimeSpan.FromSeconds(15));
-        Assert.NotEqual(-1, _rig.EpochOf(1));
+        Rig.World.RunFor(TimeSpan.FromSeconds(15));
+        Assert.NotEqual(-1, Rig.EpochOf(1));
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(7));
-        Assert.False(_rig.World.RunUntil(() => _rig.EpochOf(1) >= 0, TimeSpan.FromMinutes(1)));
-        Assert.Null(_rig.Tree.Get(ZnodePaths.Controller));
+        Rig.World.RunFor(TimeSpan.FromSeconds(7));
+        Assert.False(Rig.World.RunUntil(() => Rig.EpochOf(1) >= 0, TimeSpan.FromMinutes(1)));
+        Assert.Null(Rig.Tree.Get(ZnodePaths.Controller));
 
         Block("reactor", TimeSpan.Zero);
-        _rig.World.RunFor(TimeSpan.FromSeconds(5));
-        Assert.Equal((1, ErrorCode.None), (_rig.Controller, _rig.Produce(1)));
+        Rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal((1, ErrorCode.None), (Rig.Controller, Rig.Produce(1)));
     }
 
     [Fact]
     public void Nor_does_it_run_for_controller()
     {
         Block("reactor", TimeSpan.FromSeconds(10));
-        _rig.Tree.Delete(ZnodePaths.Controller);
-        bool HasController() => _rig.Tree.Get(ZnodePaths.Controller) is not null;
+        Rig.Tree.Delete(ZnodePaths.Controller);
+        bool HasController() => Rig.Tree.Get(ZnodePaths.Controller) is not null;
 
-        Assert.False(_rig.World.RunUntil(HasController, TimeSpan.FromSeconds(9)));
-        _rig.Await(HasController, seconds: 2);
+        Assert.False(Rig.World.RunUntil(HasController, TimeSpan.FromSeconds(9)));
+        Rig.Await(HasController, seconds: 2);
     }
 
     [Theory]
@@ -259,17 +141,17 @@ public sealed class BlockedNoticeTests
     [InlineData("reactor")]
     public void Records_are_not_deleted_by_a_retention_that_was_extended(string threads)
     {
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, Rig.Produce(1));
         Block(threads, TimeSpan.FromSeconds(12));
 
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"30000"}}""");
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"30000"}}""");
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(20));
-        Assert.Equal(0, _rig.Offset(1, -2));
-        _rig.World.RunFor(TimeSpan.FromSeconds(20));
-        Assert.Equal(1, _rig.Offset(1, -2));
+        Rig.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(0, Rig.Offset(1, -2));
+        Rig.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.Equal(1, Rig.Offset(1, -2));
     }
 
     [Theory]
@@ -278,22 +160,22 @@ public sealed class BlockedNoticeTests
     public void The_changes_hold_if_ZooKeeper_is_gone_when_the_disk_recovers(string threads)
     {
         SimulatedClient eve = LogIn()!;
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"8000"}}""");
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, Rig.Produce(1));
         Block(threads, TimeSpan.FromSeconds(6));
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
         Change(AclPath, Acl("other"));
 
-        _rig.Ensemble.Stop(0);
-        _rig.World.RunFor(TimeSpan.FromMinutes(2));
+        Rig.Ensemble.Stop(0);
+        Rig.World.RunFor(TimeSpan.FromMinutes(2));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
         Assert.Equal(-1, Log.Config.RetentionMs);
-        _rig.Ensemble.Start(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(30));
+        Rig.Ensemble.Start(0);
+        Rig.World.RunFor(TimeSpan.FromSeconds(30));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(LogIn()!));
-        Assert.Equal(0, _rig.Offset(1, -2));
+        Assert.Equal(0, Rig.Offset(1, -2));
     }
 
     [Theory]
@@ -303,17 +185,17 @@ public sealed class BlockedNoticeTests
     {
         SimulatedClient eve = LogIn()!;
         Block("metadata", TimeSpan.FromMilliseconds(blockedMs));
-        _rig.Tree.Put(AclPath, Acl("other"));
-        _rig.Announce(AclPath);
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
-        _rig.World.RunFor(TimeSpan.FromMilliseconds(45));
+        Rig.Tree.Put(AclPath, Acl("other"));
+        Rig.Announce(AclPath);
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Rig.World.RunFor(TimeSpan.FromMilliseconds(45));
 
-        _rig.Ensemble.Stop(0);
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Rig.Ensemble.Stop(0);
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
         Block("metadata", TimeSpan.Zero);
-        _rig.Await(() => Log.Config.RetentionMs == -1, seconds: 1);
+        Rig.Await(() => Log.Config.RetentionMs == -1, seconds: 1);
     }
 
     /// <summary>A broker of Apache Kafka has read the changes, and gets no notice of the older values.</summary>
@@ -327,35 +209,35 @@ public sealed class BlockedNoticeTests
     {
         const string Short = """{"version":1,"config":{"retention.ms":"8000"}}""";
         SimulatedClient eve = LogIn()!;
-        _rig.Configure(Short);
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Equal(ErrorCode.None, _rig.Produce(1));
-        (EnsembleBackup backup, byte[]? user) = (_rig.Tree.Backup(), _rig.Tree.Get(UserPath)!.Data);
+        Rig.Configure(Short);
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(ErrorCode.None, Rig.Produce(1));
+        (EnsembleBackup backup, byte[]? user) = (Rig.Tree.Backup(), Rig.Tree.Get(UserPath)!.Data);
         Block(threads, Forever);
         if (source == "export in a new session")
         {
-            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-            _rig.World.RunFor(TimeSpan.FromSeconds(2));
+            Rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            Rig.World.RunFor(TimeSpan.FromSeconds(2));
         }
 
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
         Change(AclPath, Acl("other"));
         Change(UserPath, """{"version":1,"config":{}}""");
 
         if (source == "backup")
         {
-            _rig.Tree.Restore(backup);
+            Rig.Tree.Restore(backup);
         }
         else
         {
-            _rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), Short);
-            _rig.Tree.Put(AclPath, Acl("eve"));
-            _rig.Tree.Put(UserPath, user, ZnodeMode.Persistent);
+            Rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), Short);
+            Rig.Tree.Put(AclPath, Acl("eve"));
+            Rig.Tree.Put(UserPath, user, ZnodeMode.Persistent);
         }
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Rig.World.RunFor(TimeSpan.FromSeconds(3));
         Block(threads, TimeSpan.Zero);
-        _rig.World.RunFor(TimeSpan.FromMinutes(1));
+        Rig.World.RunFor(TimeSpan.FromMinutes(1));
 
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, Describe(eve));
         Assert.Null(LogIn());
@@ -369,13 +251,13 @@ public sealed class BlockedNoticeTests
         for (int steps = 1; steps <= 120; steps++)
         {
             (int left, int retentionMs) = (steps, 100_000 + steps);
-            _rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
-            _rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
+            Rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
+            Rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
             Block("metadata", TimeSpan.FromSeconds(1));
-            _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
+            Rig.World.RunFor(TimeSpan.FromMilliseconds(500));
 
-            _rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), """{"version":1,"config":{"retention.ms":"1"}}""");
-            _rig.World.RunFor(TimeSpan.FromSeconds(1));
+            Rig.Tree.Put(ZnodePaths.TopicConfig(BrokerRig.Topic), """{"version":1,"config":{"retention.ms":"1"}}""");
+            Rig.World.RunFor(TimeSpan.FromSeconds(1));
 
             Assert.Equal(retentionMs, Log.Config.RetentionMs);
         }
@@ -385,16 +267,16 @@ public sealed class BlockedNoticeTests
     public void A_topic_that_is_created_again_does_not_get_the_configuration_that_was_read_early()
     {
         Block("metadata", Forever);
-        _rig.Configure("""{"version":1,"config":{"retention.ms":"1"}}""");
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Rig.Configure("""{"version":1,"config":{"retention.ms":"1"}}""");
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
         Block("notice-watch", Forever);
         Block("metadata", TimeSpan.Zero);
 
-        _rig.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
-        _rig.World.RunFor(TimeSpan.FromSeconds(3));
-        Assert.Equal(ErrorCode.None, _rig.CreateTopic(1, [1]));
+        Rig.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 5);
+        Rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.Equal(ErrorCode.None, Rig.CreateTopic(1, [1]));
         Block("notice-watch", TimeSpan.Zero);
-        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Rig.World.RunFor(TimeSpan.FromSeconds(3));
 
         Assert.Equal(LogConfig.Default.RetentionMs, Log.Config.RetentionMs);
     }
@@ -402,14 +284,14 @@ public sealed class BlockedNoticeTests
     [Fact]
     public void A_long_wait_of_retention_is_reported()
     {
-        bool IsReported() => _rig[1].Problems.Any(static problem => problem.Contains("Retention and compaction wait"));
+        bool IsReported() => Rig[1].Problems.Any(static problem => problem.Contains("Retention and compaction wait"));
         Block("metadata", Forever);
-        _rig.Configure("""{"version":1,"config":{}}""");
-        _rig.Await(IsReported, seconds: 10);
+        Rig.Configure("""{"version":1,"config":{}}""");
+        Rig.Await(IsReported, seconds: 10);
 
         Block("metadata", TimeSpan.Zero);
 
-        _rig.Await(() => !IsReported(), seconds: 1);
+        Rig.Await(() => !IsReported(), seconds: 1);
     }
 
     /// <summary>The thread is blocked at each step of the reads for an earlier notice, which then end first.</summary>
@@ -420,17 +302,17 @@ public sealed class BlockedNoticeTests
         for (int steps = 1; steps <= 120; steps++)
         {
             (int left, int retentionMs) = (steps, 100_000 + steps);
-            _rig.Announce(AclPath);
-            _rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
+            Rig.Announce(AclPath);
+            Rig.World.RunUntil(() => --left == 0, TimeSpan.FromSeconds(1));
             Block("metadata", TimeSpan.FromSeconds(1));
-            _rig.World.RunFor(TimeSpan.FromMilliseconds(100));
-            _rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
-            _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
+            Rig.World.RunFor(TimeSpan.FromMilliseconds(100));
+            Rig.Configure($$"""{"version":1,"config":{"retention.ms":"{{retentionMs}}"} }""");
+            Rig.World.RunFor(TimeSpan.FromMilliseconds(500));
 
-            _rig.Await(() => !log.AwaitsConfig);
+            Rig.Await(() => !log.AwaitsConfig);
 
             Assert.Equal(retentionMs, log.Config.RetentionMs);
-            _rig.World.RunFor(TimeSpan.FromMilliseconds(100));
+            Rig.World.RunFor(TimeSpan.FromMilliseconds(100));
         }
     }
 
@@ -440,11 +322,11 @@ public sealed class BlockedNoticeTests
         PartitionLog log = Log;
         for (int change = 0; change < 20; change++)
         {
-            _rig.Configure("""{"version":1,"config":{}}""");
+            Rig.Configure("""{"version":1,"config":{}}""");
             for (int pause = 0; pause < 4; pause++)
             {
                 Block("spare-reactor", TimeSpan.FromMilliseconds(100));
-                Assert.False(_rig.World.RunUntil(() => log.AwaitsConfig, TimeSpan.FromMilliseconds(100.1)));
+                Assert.False(Rig.World.RunUntil(() => log.AwaitsConfig, TimeSpan.FromMilliseconds(100.1)));
             }
         }
     }
@@ -454,12 +336,12 @@ public sealed class BlockedNoticeTests
     {
         Change(AclPath, Acl("other"));
         Block("metadata", TimeSpan.FromSeconds(5));
-        _rig.Tree.Put(AclPath, Acl("eve"));
-        string notice = _rig.Announce(AclPath);
-        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        Rig.Tree.Put(AclPath, Acl("eve"));
+        string notice = Rig.Announce(AclPath);
+        Rig.World.RunFor(TimeSpan.FromSeconds(1));
 
-        _rig.Tree.Delete(notice);
-        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Rig.Tree.Delete(notice);
+        Rig.World.RunFor(TimeSpan.FromSeconds(10));
 
         Assert.Equal(ErrorCode.None, Describe(LogIn()!));
     }
@@ -476,102 +358,36 @@ public sealed class BlockedNoticeTests
         Change(AclPath, Acl("eve"));
         if (isPaused)
         {
-            _rig.Tree.Put(ZnodePaths.RetentionPaused, "");
+            Rig.Tree.Put(ZnodePaths.RetentionPaused, "");
         }
 
         Block("metadata", Forever);
         Block("notice-watch", TimeSpan.FromSeconds(1));
-        _rig.Tree.Put(AclPath, Acl("other"));
+        Rig.Tree.Put(AclPath, Acl("other"));
         if (fate == "is deleted")
         {
-            _rig.Tree.Delete(_rig.Announce(AclPath));
+            Rig.Tree.Delete(Rig.Announce(AclPath));
         }
         else
         {
-            _rig.Tree.Delete(Folder);
-            _rig.Announce(AclPath);
+            Rig.Tree.Delete(Folder);
+            Rig.Announce(AclPath);
         }
 
-        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        Rig.World.RunFor(TimeSpan.FromSeconds(2));
         Assert.Equal(isPaused ? ErrorCode.None : ErrorCode.TopicAuthorizationFailed, Describe(eve));
 
         Change(AclPath, Acl("eve"));
         Assert.Equal(ErrorCode.None, Describe(eve));
     }
 
-    private static string Acl(string user) => $$"""
-        {"version":1,"acls":[{"principal":"User:{{user}}","permissionType":"Allow","operation":"Read","host":"*"}]}
-        """;
-
-    private static string User(ReadOnlySpan<byte> salt)
-    {
-        byte[] salted = ScramAlgorithm.Sha256.SaltPassword("secret", salt, 4096);
-        string credential = $"salt={Convert.ToBase64String(salt)},"
-            + $"stored_key={Convert.ToBase64String(ScramAlgorithm.Sha256.StoredKey(salted))},"
-            + $"server_key={Convert.ToBase64String(ScramAlgorithm.Sha256.ServerKey(salted))},iterations=4096";
-        return $$"""{"version":1,"config":{"SCRAM-SHA-256":"{{credential}}"} }""";
-    }
-
-    /// <summary>The broker notices it by the zxid, or by its stamp, which follows a change within a second.</summary>
-    private void Restore(EnsembleBackup backup)
-    {
-        _rig.World.RunFor(TimeSpan.FromSeconds(2));
-        _rig.Tree.Restore(backup);
-        _rig.World.RunFor(TimeSpan.FromSeconds(60));
-        Assert.Equal(-1, _rig.EpochOf(1));
-    }
-
-    private void Block(string threads, TimeSpan time) => _rig[1].Node.BlockAll(threads, time);
-
     private void BlockMetadata(bool hasNewSession)
     {
         Block("metadata", Forever);
         if (hasNewSession)
         {
-            _rig.Tree.ExpireOwnerOf("/brokers/ids/1");
-            _rig.World.RunFor(TimeSpan.FromSeconds(5));
+            Rig.Tree.ExpireOwnerOf("/brokers/ids/1");
+            Rig.World.RunFor(TimeSpan.FromSeconds(5));
         }
     }
-
-    private void Change(string path, string data)
-    {
-        _rig.Tree.Put(path, data);
-        _rig.Announce(path);
-        _rig.World.RunFor(TimeSpan.FromMilliseconds(500));
-    }
-
-    private SimulatedClient Connect()
-    {
-        SimulatedClient eve =
-            new(_reactor, new IPEndPoint(_rig[1].Node.Address, UsersPort), "eve", new Findings(_rig.World));
-        _client.TryAsk<SaslHandshakeResponse>(eve, new SaslHandshakeRequest { Mechanism = "SCRAM-SHA-256" }, 1);
-        return eve;
-    }
-
-    private SaslAuthenticateResponse? Authenticate(SimulatedClient user, byte[] message) =>
-        _client.TryAsk<SaslAuthenticateResponse>(user, new SaslAuthenticateRequest { AuthBytes = message }, 2);
-
-    /// <summary>Null if that fails.</summary>
-    private SimulatedClient? LogIn()
-    {
-        SimulatedClient eve = Connect();
-        ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
-        byte[]? message = scram.Begin();
-        while (message is not null)
-        {
-            if (Authenticate(eve, message) is not { ErrorCode: 0 } response)
-            {
-                return null;
-            }
-
-            message = scram.Respond(response.AuthBytes);
-        }
-
-        return eve;
-    }
-
-    /// <summary>Null if the connection is closed.</summary>
-    private ErrorCode? Describe(SimulatedClient user) => (ErrorCode?)_client
-        .TryAsk<MetadataResponse>(user, new MetadataRequest { Topics = [new() { Name = BrokerRig.Topic }] }, 9)
-        ?.Topics[0].ErrorCode;
 }
