@@ -63,7 +63,7 @@ public sealed class DualWriteRestoreTests
         EnsembleBackup backup = _rig.Cluster.Tree.Backup();
         Create("later");
         Restore(backup);
-        string[] threads = ["reactor", "spare-reactor", "heartbeat", "metadata"];
+        string[] threads = ["reactor", "heartbeat", "metadata", "spare-reactor"];
         Array.ForEach(threads, name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.FromHours(1)));
         _rig.Cluster.Await(() => _rig.Partition!.Isr.Length == 1);
         _rig.Cluster.Ask<DeleteTopicsResponse>(1, new DeleteTopicsRequest { TopicNames = [BrokerRig.Topic] }, 4);
@@ -73,7 +73,9 @@ public sealed class DualWriteRestoreTests
         Assert.Equal(ErrorCode.None, _rig.Cluster.Produce(1));
         if (isRestoredAgain)
         {
+            // All but that of the ZooKeeper client.
             Array.ForEach(threads[..^1], name => _rig.Cluster[2].Node.BlockAll(name, TimeSpan.Zero));
+            _rig.Cluster.Await(() => !_rig.Quorum.Image.Brokers[new BrokerId(2)].Fenced);
             _rig.Pause();
             _rig.Quorum.Stop();
             Restore(backup);
