@@ -406,7 +406,11 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     /// <summary>I-87: the brokers get the controller back only if the tree has everything that the log has.</summary>
     private void HandBack(ZnodeTree tree)
     {
-        RollbackObstacles = MetadataComparison.Between(tree, _image, context.Passwords);
+        RollbackObstacles =
+        [
+            .. MetadataComparison.Between(tree, _image, context.Passwords),
+            .. BrokerReadiness.WithoutSession(tree, _image),
+        ];
         if (_writer?.Owns(tree) != true)
         {
             Wait([new Finding(ZnodePaths.ControllerEpoch, "another controller has written it")]);

@@ -3,7 +3,7 @@ using Barnabas.Metadata;
 
 namespace Barnabas.ZooKeeper;
 
-/// <summary>Which brokers the copy waits for, and why.</summary>
+/// <summary>Which brokers hold up the copy or a rollback, and why.</summary>
 public static class BrokerReadiness
 {
     /// <summary>The brokers that have replicas, but no session in ZooKeeper.</summary>
@@ -12,6 +12,14 @@ public static class BrokerReadiness
         .Select(static assigned => new Finding(
             $"broker {assigned.Key}",
             $"it is not running, but has replicas, for example of {assigned.Value}; start it, or reassign them"));
+
+    /// <summary>The active brokers that a controller in ZooKeeper would replace without telling them.</summary>
+    public static IEnumerable<Finding> WithoutSession(ZnodeTree tree, MetadataImage image) => image.Brokers.Values
+        .Where(broker => broker.IsActive && !tree.Contains(ZnodePaths.Broker(broker.Id)))
+        .Select(static broker => new Finding(
+            $"broker {broker.Id}",
+            "the rollback found it active, but not registered in ZooKeeper, so its partitions could get two leaders; "
+            + "restart it, or stop it and wait until it is fenced"));
 
     /// <summary>The brokers that have a session in ZooKeeper, but are not active in the quorum.</summary>
     /// <param name="listener">The listener to which the controller would send its requests.</param>

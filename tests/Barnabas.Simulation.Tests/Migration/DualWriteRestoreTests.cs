@@ -93,6 +93,48 @@ public sealed class DualWriteRestoreTests
         Assert.Equal(2, _rig.AwaitInSync(1));
     }
 
+    [Fact]
+    public void A_rollback_needs_the_restarts()
+    {
+        _rig.WithTopic().Migrate().Pause();
+        EnsembleBackup backup = _rig.Cluster.Tree.Backup();
+        Create("later");
+        Restore(backup);
+
+        foreach (int broker in new[] { 1, 2 })
+        {
+            _rig.Quorum.Ask(MigrationAction.Rollback);
+            _rig.Quorum.WaitFor(MigrationPhases.DualWrite, $"broker {broker}: the rollback found it active, but not");
+            _rig.Stop(broker);
+            _rig.Start(broker);
+            _rig.AwaitInSync(2);
+        }
+
+        _rig.Quorum.Ask(MigrationAction.Rollback);
+        _rig.Quorum.WaitFor(MigrationPhases.RolledBack);
+    }
+
+    /// <summary>As when the operator deletes <c>/controller</c>, the quorum cannot refuse.</summary>
+    [Fact]
+    public void A_broker_that_a_controller_in_ZooKeeper_has_replaced_acknowledges_nothing()
+    {
+        _rig.WithTopic().Migrate().Pause();
+        EnsembleBackup backup = _rig.Cluster.Tree.Backup();
+        Create("later");
+        Restore(backup);
+        _rig.Stop(1);
+        _rig.Start(1);
+        _rig.AwaitInSync(2);
+        Assert.Equal(ErrorCode.None, _client.Produce(_rig.Cluster[2], BrokerRig.Topic, acks: 1).Error);
+
+        _rig.Quorum.Stop();
+        _rig.Cluster.Tree.Delete(ZnodePaths.Controller);
+        _rig.Cluster.Await(() => _rig.Cluster.Leader != 2);
+        _rig.Pause();
+
+        Assert.NotEqual(ErrorCode.None, _client.Produce(_rig.Cluster[2], BrokerRig.Topic, acks: 1).Error);
+    }
+
     private PartitionLog LogOf(int broker, string topic) =>
         _rig.Cluster[broker].Gauges.Partitions.Single(partition => partition.Id.Topic == topic).Log;
 

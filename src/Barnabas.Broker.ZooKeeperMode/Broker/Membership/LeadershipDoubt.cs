@@ -8,6 +8,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Sets <see cref="BrokerStandings.MayBeReplaced"/> when a disk may have cost the broker its session, by a stall or by
 /// blocking the reactor that accepts the controller's connections. That lasts until the broker is confirmed again. A
 /// hang within an outage of ZooKeeper costs nothing, and neither does a short one within an outage of the quorum.
+/// Also sets it after a restore: the broker stays unregistered, so a controller in ZooKeeper takes it for dead.
 /// </summary>
 /// <param name="mailbox">That of <paramref name="unwritable"/>. Owns the state, and never blocks on a disk.</param>
 internal sealed class LeadershipDoubt(
@@ -21,11 +22,14 @@ internal sealed class LeadershipDoubt(
     private MonotonicTime _confirmedUntil;
     private int _missedChecks;
     private int _checksSinceCause;
+    private bool _mayHaveLostSession;
     private bool _wasConfirmed;
     private bool _wasRenewed;
     private volatile bool _isStopped;
 
     public required ZooKeeperClient Client { get; init; }
+
+    public required TreeSession Session { get; init; }
 
     /// <summary>The shortest of the broker's sessions.</summary>
     public required TimeSpan SessionTimeout { get; init; }
@@ -44,6 +48,7 @@ internal sealed class LeadershipDoubt(
                 Begin();
             }
         };
+        Client.Subscribe(mailbox, _ => Publish());
         mailbox.Post(new ActionItem(Fire));
     }
 
@@ -71,22 +76,29 @@ internal sealed class LeadershipDoubt(
         {
             Begin();
         }
-        else if (standings.MayBeReplaced)
+        else if (_mayHaveLostSession)
         {
             // One check later, because a quorum's LeaderAndIsr may follow its confirmation.
-            standings.MayBeReplaced = !_wasRenewed;
+            _mayHaveLostSession = !_wasRenewed;
             _wasRenewed = standings.ConfirmedUntil > _confirmedUntil && standings.ConfirmedUntil > mailbox.Now;
-            if (++_checksSinceCause == ChecksUntilLogged && standings.MayBeReplaced)
+            if (++_checksSinceCause == ChecksUntilLogged && _mayHaveLostSession)
             {
                 Events.ClusterImpaired("This broker may have been replaced while its disk hung. Records with acks=1 "
                     + "wait for the followers until it has registered again");
             }
         }
+
+        Publish();
     }
 
     private void Begin()
     {
-        standings.MayBeReplaced = true;
+        _mayHaveLostSession = true;
         (_confirmedUntil, _wasRenewed, _checksSinceCause) = (standings.ConfirmedUntil, false, 0);
+        Publish();
     }
+
+    /// <summary>The client knows of a restore first, and also while the metadata mailbox is blocked.</summary>
+    private void Publish() =>
+        standings.MayBeReplaced = _mayHaveLostSession || Client.State.HasLostData || Session.HasLostData;
 }
