@@ -141,7 +141,7 @@ internal sealed class MigrationCommand
             throw new CommandFailure(
                 status.MigrationPhase == MigrationPhases.RollingBack
                     ? "The rollback is not complete yet. The controllers continue it; see 'barnabas migration status'."
-                    : "The migration was not rolled back, because that would lose metadata.",
+                    : "The migration was not rolled back, because that would lose metadata or records.",
                 MigrationRequests.DetailsOf(status));
         }
 
