@@ -108,7 +108,7 @@ internal sealed class ZooKeeperBroker
     public IReadOnlyList<string> Problems =>
     [
         .. _source.Problems.All,
-        .. new[] { _source.LocalController.Problem, _source.NoticeProblem }.OfType<string>(),
+        .. _source.OtherProblems,
         .. _replicas.Services.Unwritable.Problems,
     ];
 
@@ -442,6 +442,7 @@ internal sealed class ZooKeeperBroker
         };
         _doubt.Start();
         _source.WatchNotices(_shared.Cluster);
+        _source.WatchForRestore(_replicas.Stamp, mailbox);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)

@@ -25,6 +25,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     private readonly QuorumVoters? _voters;
     private readonly PasswordEncoder _passwords;
     private volatile NoticeWatch? _notices;
+    private volatile RestoreAlarm? _alarm;
 
     public ZooKeeperMetadataSource(
         NodeServices node,
@@ -124,8 +125,9 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueNotices => _notices is { IsOverdue: true } || Session.HasLostData;
 
-    /// <inheritdoc cref="NoticeWatch.Problem"/>
-    public string? NoticeProblem => _notices?.Problem;
+    /// <summary>Those that are found on other mailboxes than that of <see cref="Problems"/>.</summary>
+    public IEnumerable<string> OtherProblems =>
+        new[] { LocalController.Problem, _notices?.Problem, _alarm?.Problem }.OfType<string>();
 
     public short KRaftVersion => 0;
 
@@ -166,6 +168,19 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             Entities = Entities,
         };
         _notices.Start();
+    }
+
+    /// <param name="mailbox">Never blocks on a disk.</param>
+    public void WatchForRestore(TreeStamp stamp, IMailbox mailbox)
+    {
+        KeptSession kept = new(Client.Options, _node.Seams, mailbox);
+        _alarm = new RestoreAlarm(Client, kept, Session.ClusterId!, _node.Self, mailbox)
+        {
+            IsUnderQuorum = () => Brokers.Controller.IsKRaft,
+            HasStamp = () => stamp.IsWritten,
+            Events = _node.Events,
+        };
+        _alarm.Start();
     }
 
     public IBrokerRegistration CreateRegistration(
@@ -210,6 +225,13 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         _notices?.Stop();
         LocalController.Stop();
         Session.Stop();
-        Client.Close(Mailbox, whenStopped);
+        if (_alarm is { } alarm)
+        {
+            alarm.Stop(() => Client.Close(Mailbox, whenStopped));
+        }
+        else
+        {
+            Client.Close(Mailbox, whenStopped);
+        }
     }
 }

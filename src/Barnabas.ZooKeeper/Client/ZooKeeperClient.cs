@@ -51,6 +51,13 @@ public sealed class ZooKeeperClient
     /// <summary>Each later connection checks the znode before any call is sent (I-72).</summary>
     public void SetWitness(ZooKeeperWitness witness) => Run(() => _session.Witness = witness);
 
+    /// <summary>
+    /// If a restored ensemble still has the session, the client goes on in a new one. It closes the old one unless
+    /// <paramref name="takes"/>, which is called on the reactor, returns true.
+    /// </summary>
+    public void OfferRestoredSession(Func<ZooKeeperSessionKey, bool> takes) =>
+        Run(() => _session.TakesRestored = takes);
+
     /// <summary>Closes the session and creates a new one.</summary>
     public void Renew() => Run(_session.Renew);
 

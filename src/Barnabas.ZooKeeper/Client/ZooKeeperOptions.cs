@@ -28,6 +28,9 @@ public sealed record ZooKeeperOptions(ZooKeeperAddress Address)
     /// </summary>
     public ZooKeeperSessionKey? PreviousSession { get; init; }
 
+    /// <summary>A session that another client has left open, and that this one continues.</summary>
+    public ZooKeeperSessionKey? ContinuedSession { get; init; }
+
     public bool CreatesChroot { get; init; } = true;
 
     /// <summary>Finds the addresses of a host name. Blocks; throws if there are none.</summary>

@@ -65,7 +65,8 @@ internal sealed class ControlRequestQueue(
                 return;
             }
 
-            ErrorCode error = _isStopped ? ErrorCode.BrokerNotAvailable
+            // A quorum overwrites a restored tree, whereas a broker that is the controller decides by it.
+            ErrorCode error = _isStopped || (HasLostTree() && !origin.IsKRaft) ? ErrorCode.BrokerNotAvailable
                 : epoch < 0 ? ErrorCode.StaleBrokerEpoch
                 : next.Sequence.IsBefore(_lastAccepted) ? ErrorCode.OutOfOrderSequenceNumber
                 : origin.Check(brokers.Controller, epoch);
@@ -129,14 +130,13 @@ internal sealed class ControlRequestQueue(
         }
 
         _isReading = true;
-        if (!HasLostTree())
+        if (HasLostTree())
+        {
+            entities.ReadRestored(paths, OnRead);
+        }
+        else
         {
             entities.Refresh(paths, OnRead);
-        }
-        else if (request.Origin.IsKRaft)
-        {
-            // A quorum writes the tree before its requests. A broker that is the controller only has the backup.
-            entities.ReadRestored(paths, OnRead);
         }
 
         return true;

@@ -46,6 +46,7 @@ internal sealed class TreeStamp
 
     private readonly SeenControllerEpoch _storedController;
 
+    private volatile bool _isWritten;
     private bool _isHeld;
     private long _sequence;
     private long _epoch = -1;
@@ -86,6 +87,9 @@ internal sealed class TreeStamp
 
     /// <summary>Stored with each stamp.</summary>
     public required Func<SeenControllerEpoch> ControllerEpoch { get; init; }
+
+    /// <summary>True once this process has written its znode. From any thread.</summary>
+    public bool IsWritten => _isWritten;
 
     /// <summary>
     /// True if the tree at the start lacks what the last process, or another broker since, has seen. A tool that loads
@@ -199,6 +203,7 @@ internal sealed class TreeStamp
     private void OnWritten(long zxid, byte[] data)
     {
         _client.SetWitness(new ZooKeeperWitness(ZnodePaths.BrokerStamp(_self), zxid));
+        _isWritten = true;
         SeenControllerEpoch controller = ControllerEpoch();
         string[] lines =
         [

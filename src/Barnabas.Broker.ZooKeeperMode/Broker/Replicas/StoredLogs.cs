@@ -76,5 +76,5 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
         + "topic, it was created anew: stop this broker and move the old folders out of the log directory; a "
         + "partition without another replica then needs an unclean election. Only if a tool has dropped the id, "
         + $"write \"topic_id\":\"{stored}\" to /brokers/topics/{topic} and, unless a quorum is the controller, "
-        + "delete /controller";
+        + "delete /controller. If a running quorum has created it anew, the broker sets the logs aside by itself";
 }

@@ -38,7 +38,7 @@ internal sealed class SessionMachine
         _servers = new ServerRotation(options, seams, reactor);
         _logins = options.Login is null ? null : seams.Scheduler.CreateBlockingMailbox("zookeeper-login", threads: 1);
         _calls = new CallQueue(options.InFlightMax);
-        _abandoned = options.PreviousSession;
+        (_session, _abandoned) = (options.ContinuedSession, options.PreviousSession);
         _retry = new ActionTimer(Connect);
         _connectionDeadline = new ActionTimer(() => _connection?.Fail("it did not answer in time"));
         _callDeadline = new ActionTimer(FailOverdueCalls);
@@ -49,6 +49,9 @@ internal sealed class SessionMachine
     public WatchTable Watches { get; } = new();
 
     public ZooKeeperWitness? Witness { get; set; }
+
+    /// <summary>See <see cref="ZooKeeperClient.OfferRestoredSession"/>.</summary>
+    public Func<ZooKeeperSessionKey, bool>? TakesRestored { get; set; }
 
     /// <summary>
     /// A server turns away a client that has seen more than it has. If all do so for a whole session timeout, the
@@ -202,8 +205,9 @@ internal sealed class SessionMachine
         }
 
         // The session is in the backup, but its watches and ephemeral znodes may not be.
-        _abandoned = _session;
-        Expire("was closed, because the ensemble has lost data");
+        bool isTaken = !Published.State.HasLostData && TakesRestored?.Invoke(_session!) == true;
+        _abandoned = isTaken ? null : _session;
+        Expire($"was {(isTaken ? "left" : "closed")}, because the ensemble has lost data");
         return false;
     }
 

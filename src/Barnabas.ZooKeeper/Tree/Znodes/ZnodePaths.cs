@@ -47,7 +47,10 @@ public static class ZnodePaths
     /// <summary>A quorum's first <see cref="Migration"/> in each epoch. Operators delete the original.</summary>
     public const string MigrationCopy = Extensions + "/migration";
 
-    /// <summary>Written by the first broker that notices a restore of the ensemble.</summary>
+    /// <summary>The parent of each <see cref="BrokerStamp"/>.</summary>
+    public const string BrokerStamps = Extensions + "/stamps";
+
+    /// <summary>Written by the first broker that notices a restore. It has data if that deleted the stamps.</summary>
     public const string Restored = Extensions + "/restored";
 
     /// <summary>Exists while the limits of retention in the tree may be outdated. Its data mean nothing.</summary>
@@ -73,7 +76,7 @@ public static class ZnodePaths
     public static string Broker(BrokerId id) => $"{BrokerIds}/{id}";
 
     /// <summary>The last epoch of a broker, as a bare number.</summary>
-    public static string BrokerStamp(BrokerId id) => $"{Extensions}/stamps/{id}";
+    public static string BrokerStamp(BrokerId id) => $"{BrokerStamps}/{id}";
 
     /// <summary>Where earlier releases keep the last epoch of a broker.</summary>
     public static string FormerBrokerStamp(BrokerId id) => $"/barnabas/brokers/{id}";

@@ -1,0 +1,172 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Spreads the news of a restore among running brokers (I-78). One that has been cut off since the backup finds its
+/// <see cref="TreeStamp"/> intact, and would be elected from an outdated ISR when the others leave the tree. So the
+/// first that notices deletes all stamps, and stays registered until the others have seen that. Apache Kafka's brokers
+/// never do, so beside them it stays until it stops. None of this is needed under a quorum.
+/// </summary>
+/// <param name="mailbox">Owns the state, also that of <paramref name="kept"/>, and never blocks on a disk.</param>
+internal sealed class RestoreAlarm(
+    ZooKeeperClient client, KeptSession kept, string clusterId, BrokerId self, IMailbox mailbox) : TimerItem
+{
+    private const string StaysRegistered = "ZooKeeper was restored, and has brokers of Apache Kafka or of an earlier "
+        + "release. So that none of their outdated replicas is elected, this broker keeps the registration and any "
+        + "controller role that it has in the backup, but obeys no controller. Stop all brokers, and follow 'Restore "
+        + "the ensemble' in the manual";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time that connected brokers get to leave the tree.</summary>
+    private static readonly TimeSpan LeavingTime = TimeSpan.FromSeconds(2);
+
+    private ActionTimer? _leave;
+    private Action<WatchEvent>? _watch;
+    private ZooKeeperState? _session;
+    private IZooKeeper? _tree;
+    private volatile bool _staysRegistered;
+    private volatile bool _isStopped;
+
+    /// <summary>From any thread, like the following.</summary>
+    public required Func<bool> IsUnderQuorum { get; init; }
+
+    /// <summary>True once this process has written its stamp.</summary>
+    public required Func<bool> HasStamp { get; init; }
+
+    public required IBrokerEvents Events { get; init; }
+
+    /// <summary>From any thread.</summary>
+    public string? Problem => _staysRegistered && kept.IsOpen ? StaysRegistered : null;
+
+    /// <summary>From any thread.</summary>
+    public void Start()
+    {
+        _leave = new ActionTimer(() => kept.Close());
+        _watch = _ => Fire();
+        client.OfferRestoredSession(TryKeep);
+        client.Subscribe(mailbox, OnState);
+    }
+
+    /// <summary>From any thread. Calls back on the mailbox.</summary>
+    public void Stop(Action whenStopped)
+    {
+        _isStopped = true;
+        mailbox.Post(new ActionItem(() =>
+        {
+            _tree?.Dispose();
+            mailbox.Disarm(this);
+            mailbox.Disarm(_leave!);
+            kept.Close(whenStopped);
+        }));
+    }
+
+    public override void Fire()
+    {
+        mailbox.Disarm(this);
+        if (!_session!.HasLostData)
+        {
+            kept.Close();
+            _tree!.Exists(ZnodePaths.Restored, OnAnnouncement, _watch);
+        }
+        else if (!IsUnderQuorum())
+        {
+            ZnodeTree tree = new();
+            string[] paths = [ZnodePaths.ClusterId, ZnodePaths.BrokerIds, ZnodePaths.BrokerStamps, ZnodePaths.Restored];
+            TreeReader.ReadSubtrees(_tree!, paths, tree, problem => OnRead(problem is null ? tree : null));
+        }
+    }
+
+    private bool TryKeep(ZooKeeperSessionKey key)
+    {
+        if (_isStopped || IsUnderQuorum())
+        {
+            return false;
+        }
+
+        mailbox.Post(new ActionItem(() =>
+        {
+            if (!_isStopped)
+            {
+                kept.Keep(key);
+            }
+        }));
+        return true;
+    }
+
+    private void OnState(ZooKeeperState state)
+    {
+        if (state.IsConnected && state.SessionId != _session?.SessionId && !_isStopped)
+        {
+            _tree?.Dispose();
+            mailbox.Disarm(_leave!);
+            (_session, _tree) = (state, client.On(mailbox, state.SessionId));
+            Fire();
+        }
+    }
+
+    /// <summary>The client checks the stamp only when it connects.</summary>
+    private void OnAnnouncement(ZooKeeperResult announcement)
+    {
+        if (ZnodeCalls.HasFailed(announcement))
+        {
+            mailbox.Arm(this, RetryInterval);
+        }
+        else if (announcement is { IsOk: true, Stat.DataLength: > 0 } && HasStamp() && !IsUnderQuorum())
+        {
+            _tree!.Exists(ZnodePaths.BrokerStamp(self), stamp =>
+            {
+                if (stamp.Error == ZooKeeperError.NoNode)
+                {
+                    client.Renew();
+                }
+                else if (!stamp.IsOk)
+                {
+                    mailbox.Arm(this, RetryInterval);
+                }
+            });
+        }
+    }
+
+    private void OnRead(ZnodeTree? tree)
+    {
+        if (tree is null || ClusterIdZnode.Decode(tree.Find(ZnodePaths.ClusterId)?.Data).Value?.Id != clusterId)
+        {
+            mailbox.Arm(this, RetryInterval);
+        }
+        else if (!(tree.Find(ZnodePaths.Restored)?.Mzxid > (tree.Find(ZnodePaths.BrokerStamp(self))?.Mzxid ?? 0)))
+        {
+            Announce(tree);
+        }
+        else if (!HasOtherKinds(tree))
+        {
+            mailbox.Arm(_leave!, LeavingTime);
+        }
+        else if (kept.IsOpen && !_staysRegistered)
+        {
+            _staysRegistered = true;
+            Events.ClusterImpaired(StaysRegistered);
+        }
+    }
+
+    /// <summary>Fails if another broker is first, so that the stamps of restarted ones stay.</summary>
+    private void Announce(ZnodeTree tree)
+    {
+        byte[] data = "stamps deleted"u8.ToArray();
+        ZnodeOperation[] operations =
+        [
+            tree.Find(ZnodePaths.Restored) is { } earlier
+                ? ZnodeOperation.SetData(ZnodePaths.Restored, data, earlier.Version)
+                : ZnodeOperation.Create(ZnodePaths.Restored, data),
+            .. tree.ChildPaths(ZnodePaths.BrokerStamps)
+                .Select(static path => ZnodeOperation.Delete(path, ZnodeStat.AnyVersion)),
+        ];
+        _tree!.EnsurePath(ZnodePaths.Extensions, _ => _tree.Multi(
+            operations, written => mailbox.Arm(this, written.IsOk ? TimeSpan.Zero : RetryInterval)));
+    }
+
+    private static bool HasOtherKinds(ZnodeTree tree) => tree.ChildPaths(ZnodePaths.BrokerIds)
+        .Any(path => BrokerZnode.Decode(path, tree.Find(path)!.Data).Value is not { HasOffsetsTakeover: true });
+}

@@ -1,0 +1,100 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>Brokers 1 and 2 run through a restore. Broker 3 is in sync in the backup, but lacks a record.</summary>
+public sealed class RestoreAlarmTests
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    private readonly BrokerRig _rig = new BrokerRig(3, "zookeeper.session.timeout.ms=6000\n").Start();
+
+    public RestoreAlarmTests()
+    {
+        _rig.CreateTopic(1, [1, 3, 2]);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+    }
+
+    /// <param name="othersMs">When the others find the ensemble again.</param>
+    /// <param name="outdatedMs">When broker 3 does.</param>
+    [Theory]
+    [InlineData(0, 20_000)]
+    [InlineData(0, 3000)]
+    [InlineData(0, 0)]
+    [InlineData(3000, 0)]
+    public void A_broker_that_was_cut_off_since_the_backup_does_not_lead(int othersMs, int outdatedMs)
+    {
+        EnsembleBackup backup = Backup();
+        CutOffThird();
+        Array.ForEach([1, 2], id => _rig[id].Node.BlockAll("spare-reactor", TimeSpan.FromMilliseconds(othersMs)));
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(TimeSpan.FromMilliseconds(outdatedMs));
+        _rig.World.Links.HealAll();
+
+        Assert.False(_rig.World.RunUntil(() => _rig.Leader == 3, Minute));
+
+        _rig.AwaitLine(3, "restored from a backup");
+        Assert.All(_rig.Brokers, broker => Assert.Equal(-1, _rig.EpochOf(broker.Id)));
+        foreach (SimulatedBroker broker in _rig.Brokers.Reverse())
+        {
+            _rig.Close(broker.Id);
+            _rig.Start(broker.Id);
+        }
+
+        _rig.Await(() => _rig.State.Isr.Length == 3);
+        Assert.Equal(2, _rig.Offset(_rig.Leader, -1));
+    }
+
+    [Fact]
+    public void Beside_Apache_Kafka_the_brokers_stay_registered_until_they_stop()
+    {
+        _rig.Tree.Put("/brokers/ids/9", """
+            {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
+            "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
+            """);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        (EnsembleBackup backup, long epoch) = (Backup(), _rig.EpochOf(1));
+        CutOffThird();
+
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(Minute);
+
+        Assert.Equal((epoch, ErrorCode.None), (_rig.EpochOf(1), _rig.Produce(1)));
+        Assert.Contains(_rig[1].Problems, problem => problem.Contains("keeps the registration"));
+        _rig.Close(1);
+        Assert.Equal(-1, _rig.EpochOf(1));
+    }
+
+    [Fact]
+    public void A_broker_that_notices_late_does_not_alarm_those_that_were_restarted()
+    {
+        EnsembleBackup backup = Backup();
+        CutOffThird();
+        _rig[3].Stop(SimulatedEnd.Kill);
+        _rig[2].Node.BlockAll("spare-reactor", TimeSpan.FromHours(1));
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        _rig.Close(1);
+        _rig.Start(1);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+
+        _rig[2].Node.BlockAll("spare-reactor", TimeSpan.Zero);
+        _rig.AwaitLine(2, "restored from a backup");
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.NotEqual(-1, _rig.EpochOf(1));
+    }
+
+    /// <summary>A replicated ensemble begins a new epoch, so its zxids are higher than all before.</summary>
+    private EnsembleBackup Backup() => _rig.Tree.Backup() with { Zxid = 1L << 32 };
+
+    private void CutOffThird()
+    {
+        _rig.World.Links.Isolate(_rig[3].Node);
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+    }
+}
