@@ -108,7 +108,7 @@ internal sealed class ZooKeeperBroker
     public IReadOnlyList<string> Problems =>
     [
         .. _source.Problems.All,
-        .. _source.OtherProblems,
+        .. new[] { _source.LocalController.Problem, _source.NoticeProblem }.OfType<string>(),
         .. _replicas.Services.Unwritable.Problems,
     ];
 

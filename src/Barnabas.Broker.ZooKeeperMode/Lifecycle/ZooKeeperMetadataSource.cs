@@ -125,9 +125,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueNotices => _notices is { IsOverdue: true } || Session.HasLostData;
 
-    /// <summary>Those that are found on other mailboxes than that of <see cref="Problems"/>.</summary>
-    public IEnumerable<string> OtherProblems =>
-        new[] { LocalController.Problem, _notices?.Problem, _alarm?.Problem }.OfType<string>();
+    /// <inheritdoc cref="NoticeWatch.Problem"/>
+    public string? NoticeProblem => _notices?.Problem;
 
     public short KRaftVersion => 0;
 
@@ -178,7 +177,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         {
             IsUnderQuorum = () => Brokers.Controller.IsKRaft,
             HasStamp = () => stamp.IsWritten,
-            Events = _node.Events,
+            Images = Images,
         };
         _alarm.Start();
     }

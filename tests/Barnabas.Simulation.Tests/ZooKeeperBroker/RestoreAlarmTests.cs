@@ -48,23 +48,22 @@ public sealed class RestoreAlarmTests
     }
 
     [Fact]
-    public void Beside_Apache_Kafka_the_brokers_stay_registered_until_they_stop()
+    public void Beside_Apache_Kafka_the_brokers_correct_the_states_before_they_leave()
     {
         _rig.Tree.Put("/brokers/ids/9", """
             {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
             "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
             """);
         _rig.World.RunFor(TimeSpan.FromSeconds(3));
-        (EnsembleBackup backup, long epoch) = (Backup(), _rig.EpochOf(1));
+        EnsembleBackup backup = Backup();
         CutOffThird();
+        PartitionStateZnode last = _rig.State;
 
         _rig.Tree.Restore(backup);
-        _rig.World.RunFor(Minute);
+        _rig.Await(() => _rig.EpochOf(1) < 0 || _rig.EpochOf(2) < 0);
 
-        Assert.Equal((epoch, ErrorCode.None), (_rig.EpochOf(1), _rig.Produce(1)));
-        Assert.Contains(_rig[1].Problems, problem => problem.Contains("keeps the registration"));
-        _rig.Close(1);
-        Assert.Equal(-1, _rig.EpochOf(1));
+        Assert.Equal((last.Leader, last.LeaderEpoch), (_rig.State.Leader, _rig.State.LeaderEpoch));
+        Assert.Equal([1, 2], _rig.State.Isr.Select(static id => id.Value));
     }
 
     [Fact]

@@ -10,9 +10,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// <param name="mailbox">Owns the state.</param>
 internal sealed class KeptSession(ZooKeeperOptions options, NodeSeams seams, IMailbox mailbox)
 {
-    private volatile ZooKeeperClient? _client;
+    private ZooKeeperClient? _client;
 
-    /// <summary>From any thread.</summary>
     public bool IsOpen => _client is not null;
 
     public void Keep(ZooKeeperSessionKey key)

@@ -7,17 +7,12 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Spreads the news of a restore among running brokers (I-78). One that has been cut off since the backup finds its
 /// <see cref="TreeStamp"/> intact, and would be elected from an outdated ISR when the others leave the tree. So the
 /// first that notices deletes all stamps, and stays registered until the others have seen that. Apache Kafka's brokers
-/// never do, so beside them it stays until it stops. None of this is needed under a quorum.
+/// never do, so beside them it first writes the <see cref="RestoredStates"/>. None of this is needed under a quorum.
 /// </summary>
 /// <param name="mailbox">Owns the state, also that of <paramref name="kept"/>, and never blocks on a disk.</param>
 internal sealed class RestoreAlarm(
     ZooKeeperClient client, KeptSession kept, string clusterId, BrokerId self, IMailbox mailbox) : TimerItem
 {
-    private const string StaysRegistered = "ZooKeeper was restored, and has brokers of Apache Kafka or of an earlier "
-        + "release. So that none of their outdated replicas is elected, this broker keeps the registration and any "
-        + "controller role that it has in the backup, but obeys no controller. Stop all brokers, and follow 'Restore "
-        + "the ensemble' in the manual";
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The time that connected brokers get to leave the tree.</summary>
@@ -27,7 +22,6 @@ internal sealed class RestoreAlarm(
     private Action<WatchEvent>? _watch;
     private ZooKeeperState? _session;
     private IZooKeeper? _tree;
-    private volatile bool _staysRegistered;
     private volatile bool _isStopped;
 
     /// <summary>From any thread, like the following.</summary>
@@ -36,10 +30,7 @@ internal sealed class RestoreAlarm(
     /// <summary>True once this process has written its stamp.</summary>
     public required Func<bool> HasStamp { get; init; }
 
-    public required IBrokerEvents Events { get; init; }
-
-    /// <summary>From any thread.</summary>
-    public string? Problem => _staysRegistered && kept.IsOpen ? StaysRegistered : null;
+    public required ZooKeeperImages Images { get; init; }
 
     /// <summary>From any thread.</summary>
     public void Start()
@@ -140,14 +131,27 @@ internal sealed class RestoreAlarm(
         {
             Announce(tree);
         }
-        else if (!HasOtherKinds(tree))
+        else if (kept.IsOpen && HasOtherKinds(tree))
+        {
+            // Without the old session, the restore may be long ago, and the tree newer than what this broker knows.
+            TreeReader.Read(_tree!, TreeParts.Topics, CorrectStates);
+        }
+        else
         {
             mailbox.Arm(_leave!, LeavingTime);
         }
-        else if (kept.IsOpen && !_staysRegistered)
+    }
+
+    private void CorrectStates(ZnodeTree tree, ZnodeProblem? problem)
+    {
+        if (problem is null)
         {
-            _staysRegistered = true;
-            Events.ClusterImpaired(StaysRegistered);
+            MultiSequence.Run(_tree!, RestoredStates.Correct(tree, Images.Image.Topics), failure =>
+                mailbox.Arm(failure is null ? _leave! : this, failure is null ? LeavingTime : RetryInterval));
+        }
+        else
+        {
+            mailbox.Arm(this, RetryInterval);
         }
     }
 
