@@ -12,8 +12,6 @@ internal sealed class KeptSession(ZooKeeperOptions options, NodeSeams seams, IMa
 {
     private ZooKeeperClient? _client;
 
-    public bool IsOpen => _client is not null;
-
     public void Keep(ZooKeeperSessionKey key)
     {
         Close();

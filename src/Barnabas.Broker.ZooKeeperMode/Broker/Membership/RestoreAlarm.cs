@@ -131,9 +131,9 @@ internal sealed class RestoreAlarm(
         {
             Announce(tree);
         }
-        else if (kept.IsOpen && HasOtherKinds(tree))
+        else if (tree.Contains(ZnodePaths.Broker(self)) && HasOtherKinds(tree))
         {
-            // Without the old session, the restore may be long ago, and the tree newer than what this broker knows.
+            // Once the backup's registration has expired, the tree may be newer than what this broker knows.
             TreeReader.Read(_tree!, TreeParts.Topics, CorrectStates);
         }
         else
