@@ -442,7 +442,7 @@ internal sealed class ZooKeeperBroker
         };
         _doubt.Start();
         _source.WatchNotices(_shared.Cluster);
-        _source.WatchForRestore(_replicas.Stamp, mailbox);
+        _source.WatchForRestore(_replicas.Stamp, _startedUnderQuorum, mailbox);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)

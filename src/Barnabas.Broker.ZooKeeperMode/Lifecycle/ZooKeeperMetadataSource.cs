@@ -170,13 +170,14 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     }
 
     /// <param name="mailbox">Never blocks on a disk.</param>
-    public void WatchForRestore(TreeStamp stamp, IMailbox mailbox)
+    public void WatchForRestore(TreeStamp stamp, bool startedUnderQuorum, IMailbox mailbox)
     {
         KeptSession kept = new(Client.Options, _node.Seams, mailbox);
         _alarm = new RestoreAlarm(Client, kept, Session.ClusterId!, _node.Self, mailbox)
         {
             IsUnderQuorum = () => Brokers.Controller.IsKRaft,
             HasStamp = () => stamp.IsWritten,
+            BackupStamp = startedUnderQuorum ? null : stamp.ZxidInBackup,
             Images = Images,
         };
         _alarm.Start();

@@ -4,8 +4,8 @@ using Barnabas.Metadata;
 namespace Barnabas.ZooKeeper;
 
 /// <summary>
-/// Brings the partition states of a restored tree up to those that a running broker knows, so that Apache Kafka's
-/// controller elects no replica that has left the ISR since the backup (I-78).
+/// Brings the partition states of a restored tree up to those that a running broker knows, so that no controller
+/// elects a replica that has left the ISR since the backup (I-78).
 /// </summary>
 public static class RestoredStates
 {
@@ -42,11 +42,9 @@ public static class RestoredStates
             return PartitionStateZnode.Of(current, controllerEpoch) with { Leader = leader };
         }
 
-        // Within one epoch it is not known which ISR is the later one.
-        return current.LeaderEpoch == old.LeaderEpoch
-            && current.Leader == old.Leader
-            && !old.Isr.All(current.Isr.Contains)
-                ? PartitionStateZnode.Of(old, controllerEpoch) with { Isr = [.. old.Isr.Intersect(current.Isr)] }
-                : null;
+        // It is not known which ISR is the later one, and a controller may have raised the epoch since the restore.
+        return old.HasLeader && current.Leader == old.Leader && !old.Isr.All(current.Isr.Contains)
+            ? PartitionStateZnode.Of(old, controllerEpoch) with { Isr = [.. old.Isr.Intersect(current.Isr)] }
+            : null;
     }
 }

@@ -47,19 +47,64 @@ public sealed class RestoreAlarmTests
         Assert.Equal(2, _rig.Offset(_rig.Leader, -1));
     }
 
-    [Fact]
-    public void Beside_Apache_Kafka_the_brokers_correct_the_states_before_they_leave()
+    /// <param name="hasStamp">Without one in the backup, the starting broker leaves the alarm to broker 2.</param>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nor_does_it_if_a_starting_broker_notices_first(bool hasStamp)
     {
-        _rig.Tree.Put("/brokers/ids/9", """
-            {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
-            "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
-            """);
-        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        EnsembleBackup backup = Backup();
+        CutOffThird();
+        _rig[1].Stop(SimulatedEnd.Kill);
+        _rig[2].Node.BlockAll("spare-reactor", TimeSpan.FromHours(1));
+        _rig.Tree.Restore(backup);
+        if (!hasStamp)
+        {
+            _rig.Tree.Delete(ZnodePaths.BrokerStamp(new BrokerId(1)));
+        }
+
+        _rig.Start(1);
+        if (!hasStamp)
+        {
+            _rig[2].Node.BlockAll("spare-reactor", TimeSpan.Zero);
+        }
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        _rig.World.Links.HealAll();
+
+        _rig.AwaitLine(3, "restored from a backup");
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(-1, _rig.EpochOf(3));
+        Assert.NotEqual(-1, _rig.EpochOf(1));
+    }
+
+    /// <summary>That is Apache Kafka, or has renewed its stamp since a starting broker's announcement.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void If_a_broker_stays_in_the_tree_the_others_first_correct_the_states(bool isApacheKafka)
+    {
+        if (isApacheKafka)
+        {
+            _rig.Tree.Put("/brokers/ids/9", """
+                {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
+                "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
+                """);
+            _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        }
+
         EnsembleBackup backup = Backup();
         CutOffThird();
         PartitionStateZnode last = _rig.State;
 
         _rig.Tree.Restore(backup);
+        if (!isApacheKafka)
+        {
+            string stamp = ZnodePaths.BrokerStamp(new BrokerId(3));
+            _rig.Tree.Put(ZnodePaths.Restored, "");
+            _rig.Tree.Put(stamp, _rig.Tree.Get(stamp)!.Data, ZnodeMode.Persistent);
+        }
+
         _rig.Await(() => _rig.EpochOf(1) < 0 || _rig.EpochOf(2) < 0);
 
         Assert.Equal((last.Leader, last.LeaderEpoch), (_rig.State.Leader, _rig.State.LeaderEpoch));

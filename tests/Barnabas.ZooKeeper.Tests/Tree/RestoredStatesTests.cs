@@ -17,6 +17,7 @@ public class RestoredStatesTests
     [InlineData(8, 3, "7,8", "8 3 7,8")]
     [InlineData(5, 3, "5", "-1 3 5")]
     [InlineData(7, 2, "7,8", "7 2 7")]
+    [InlineData(7, 1, "7", "7 2 7")]
     [InlineData(7, 2, "7,8,9", null)]
     [InlineData(9, 2, "9", null)]
     [InlineData(9, 1, "9", null)]

@@ -6,8 +6,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// <summary>
 /// Spreads the news of a restore among running brokers (I-78). One that has been cut off since the backup finds its
 /// <see cref="TreeStamp"/> intact, and would be elected from an outdated ISR when the others leave the tree. So the
-/// first that notices deletes all stamps, and stays registered until the others have seen that. Apache Kafka's brokers
-/// never do, so beside them it first writes the <see cref="RestoredStates"/>. None of this is needed under a quorum.
+/// first that notices deletes the <see cref="RestoredStamps"/>. A running one stays registered until the others have
+/// seen that. If some stay, as Apache Kafka's do, it writes the <see cref="RestoredStates"/>. A quorum needs neither.
 /// </summary>
 /// <param name="mailbox">Owns the state, also that of <paramref name="kept"/>, and never blocks on a disk.</param>
 internal sealed class RestoreAlarm(
@@ -22,6 +22,7 @@ internal sealed class RestoreAlarm(
     private Action<WatchEvent>? _watch;
     private ZooKeeperState? _session;
     private IZooKeeper? _tree;
+    private bool _mustAlert;
     private volatile bool _isStopped;
 
     /// <summary>From any thread, like the following.</summary>
@@ -30,6 +31,9 @@ internal sealed class RestoreAlarm(
     /// <summary>True once this process has written its stamp.</summary>
     public required Func<bool> HasStamp { get; init; }
 
+    /// <summary>See <see cref="TreeStamp.ZxidInBackup"/>.</summary>
+    public required long? BackupStamp { get; init; }
+
     public required ZooKeeperImages Images { get; init; }
 
     /// <summary>From any thread.</summary>
@@ -37,6 +41,7 @@ internal sealed class RestoreAlarm(
     {
         _leave = new ActionTimer(() => kept.Close());
         _watch = _ => Fire();
+        _mustAlert = BackupStamp is not null;
         client.OfferRestoredSession(TryKeep);
         client.Subscribe(mailbox, OnState);
     }
@@ -64,9 +69,7 @@ internal sealed class RestoreAlarm(
         }
         else if (!IsUnderQuorum())
         {
-            ZnodeTree tree = new();
-            string[] paths = [ZnodePaths.ClusterId, ZnodePaths.BrokerIds, ZnodePaths.BrokerStamps, ZnodePaths.Restored];
-            TreeReader.ReadSubtrees(_tree!, paths, tree, problem => OnRead(problem is null ? tree : null));
+            Alert(RestoredStamps.DeleteWhileRunning, Leave);
         }
     }
 
@@ -105,6 +108,15 @@ internal sealed class RestoreAlarm(
         {
             mailbox.Arm(this, RetryInterval);
         }
+        else if (_mustAlert && announcement.Stat.Mzxid > BackupStamp)
+        {
+            // The stamp has made the announcement, or has found one.
+            Alert(RestoredStamps.DeleteAtStart, _ =>
+            {
+                _mustAlert = false;
+                Fire();
+            });
+        }
         else if (announcement is { IsOk: true, Stat.DataLength: > 0 } && HasStamp() && !IsUnderQuorum())
         {
             _tree!.Exists(ZnodePaths.BrokerStamp(self), stamp =>
@@ -121,19 +133,38 @@ internal sealed class RestoreAlarm(
         }
     }
 
-    private void OnRead(ZnodeTree? tree)
+    /// <summary>Calls back if the plan is empty. Otherwise it carries that out, and starts again.</summary>
+    private void Alert(Func<ZnodeTree, BrokerId, List<ZnodeOperation>> plan, Action<ZnodeTree> whenAlerted)
     {
-        if (tree is null || ClusterIdZnode.Decode(tree.Find(ZnodePaths.ClusterId)?.Data).Value?.Id != clusterId)
+        ZnodeTree tree = new();
+        string[] paths = [ZnodePaths.ClusterId, ZnodePaths.BrokerIds, ZnodePaths.BrokerStamps, ZnodePaths.Restored];
+        TreeReader.ReadSubtrees(_tree!, paths, tree, problem =>
         {
-            mailbox.Arm(this, RetryInterval);
-        }
-        else if (!(tree.Find(ZnodePaths.Restored)?.Mzxid > (tree.Find(ZnodePaths.BrokerStamp(self))?.Mzxid ?? 0)))
+            if (problem is not null
+                || ClusterIdZnode.Decode(tree.Find(ZnodePaths.ClusterId)?.Data).Value?.Id != clusterId)
+            {
+                mailbox.Arm(this, RetryInterval);
+            }
+            else if (plan(tree, self) is [_, ..] operations)
+            {
+                _tree!.EnsurePath(ZnodePaths.Extensions, _ => _tree.Multi(
+                    operations, written => mailbox.Arm(this, written.IsOk ? TimeSpan.Zero : RetryInterval)));
+            }
+            else
+            {
+                whenAlerted(tree);
+            }
+        });
+    }
+
+    private void Leave(ZnodeTree brokers)
+    {
+        bool hasOtherKinds = brokers.ChildPaths(ZnodePaths.BrokerIds).Any(path =>
+            BrokerZnode.Decode(path, brokers.Find(path)!.Data).Value is not { HasOffsetsTakeover: true });
+
+        // Once the backup's registration has expired, the tree may be newer than what this broker knows.
+        if ((hasOtherKinds || !RestoredStamps.HaveAllLeft(brokers, self)) && brokers.Contains(ZnodePaths.Broker(self)))
         {
-            Announce(tree);
-        }
-        else if (tree.Contains(ZnodePaths.Broker(self)) && HasOtherKinds(tree))
-        {
-            // Once the backup's registration has expired, the tree may be newer than what this broker knows.
             TreeReader.Read(_tree!, TreeParts.Topics, CorrectStates);
         }
         else
@@ -154,23 +185,4 @@ internal sealed class RestoreAlarm(
             mailbox.Arm(this, RetryInterval);
         }
     }
-
-    /// <summary>Fails if another broker is first, so that the stamps of restarted ones stay.</summary>
-    private void Announce(ZnodeTree tree)
-    {
-        byte[] data = "stamps deleted"u8.ToArray();
-        ZnodeOperation[] operations =
-        [
-            tree.Find(ZnodePaths.Restored) is { } earlier
-                ? ZnodeOperation.SetData(ZnodePaths.Restored, data, earlier.Version)
-                : ZnodeOperation.Create(ZnodePaths.Restored, data),
-            .. tree.ChildPaths(ZnodePaths.BrokerStamps)
-                .Select(static path => ZnodeOperation.Delete(path, ZnodeStat.AnyVersion)),
-        ];
-        _tree!.EnsurePath(ZnodePaths.Extensions, _ => _tree.Multi(
-            operations, written => mailbox.Arm(this, written.IsOk ? TimeSpan.Zero : RetryInterval)));
-    }
-
-    private static bool HasOtherKinds(ZnodeTree tree) => tree.ChildPaths(ZnodePaths.BrokerIds)
-        .Any(path => BrokerZnode.Decode(path, tree.Find(path)!.Data).Value is not { HasOffsetsTakeover: true });
 }

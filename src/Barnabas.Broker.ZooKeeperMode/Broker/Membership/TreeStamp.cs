@@ -88,6 +88,12 @@ internal sealed class TreeStamp
     /// <summary>Stored with each stamp.</summary>
     public required Func<SeenControllerEpoch> ControllerEpoch { get; init; }
 
+    /// <summary>
+    /// The zxid of this broker's znode if, at the start, that was older than the stored one. Unlike the other evidence
+    /// of a restore, this cannot come from an export over a running tree, or from an old disk. Otherwise null.
+    /// </summary>
+    public long? ZxidInBackup { get; private set; }
+
     /// <summary>True once this process has written its znode. From any thread.</summary>
     public bool IsWritten => _isWritten;
 
@@ -115,6 +121,7 @@ internal sealed class TreeStamp
     /// <summary>Records a restore for brokers that start later, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)
     {
+        ZxidInBackup = StampIn(tree) is > 0 and var zxid && zxid < _stored ? zxid : null;
         if (AnnouncementIn(tree) <= StampIn(tree))
         {
             _restored.OnChanged();
