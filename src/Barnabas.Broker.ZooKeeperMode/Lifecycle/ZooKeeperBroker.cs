@@ -435,7 +435,7 @@ internal sealed class ZooKeeperBroker
         _doubt = new LeadershipDoubt(_replicas.Services.Brokers, unwritable, member.FirstReactor, mailbox)
         {
             Client = _source.Client,
-            Session = _source.Session,
+            HasLostTree = () => _source.HasLostTree,
             SessionTimeout =
                 new[] { _source.Client.Options.SessionTimeout, _node.Configuration.Quorum.BrokerSessionTimeout }.Min(),
             Events = _node.Events,

@@ -123,7 +123,10 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
 
     public bool HasOverdueUpdates => Backlog.IsOverdue;
 
-    public bool HasOverdueNotices => _notices is { IsOverdue: true } || Session.HasLostData;
+    public bool HasOverdueNotices => _notices is { IsOverdue: true } || HasLostTree;
+
+    /// <summary>Like <see cref="TreeSession.HasLostData"/>, but also while the mailbox is blocked.</summary>
+    public bool HasLostTree => _notices is { HasLostData: true } || Session.HasLostData;
 
     /// <inheritdoc cref="NoticeWatch.Problem"/>
     public string? NoticeProblem => _notices?.Problem;

@@ -131,6 +131,17 @@ public sealed class RestoreAlarmTests
         Assert.NotEqual(-1, _rig.EpochOf(1));
     }
 
+    [Fact]
+    public void An_empty_ensemble_elects_nobody_so_the_leader_needs_no_followers()
+    {
+        _rig.Tree.Restore(new BrokerRig(0).Tree.Backup());
+        _rig.AwaitLine(1, "ZooKeeper has no cluster");
+        _rig[3].Stop(SimulatedEnd.Kill);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal(ErrorCode.None, new ScriptedClient(_rig.World).Produce(_rig[1], BrokerRig.Topic, acks: 1).Error);
+    }
+
     /// <summary>A replicated ensemble begins a new epoch, so its zxids are higher than all before.</summary>
     private EnsembleBackup Backup() => _rig.Tree.Backup() with { Zxid = 1L << 32 };
 

@@ -29,7 +29,8 @@ internal sealed class LeadershipDoubt(
 
     public required ZooKeeperClient Client { get; init; }
 
-    public required TreeSession Session { get; init; }
+    /// <summary>See <see cref="TreeSession.HasLostData"/>.</summary>
+    public required Func<bool> HasLostTree { get; init; }
 
     /// <summary>The shortest of the broker's sessions.</summary>
     public required TimeSpan SessionTimeout { get; init; }
@@ -48,7 +49,6 @@ internal sealed class LeadershipDoubt(
                 Begin();
             }
         };
-        Client.Subscribe(mailbox, _ => Publish());
         mailbox.Post(new ActionItem(Fire));
     }
 
@@ -98,7 +98,5 @@ internal sealed class LeadershipDoubt(
         Publish();
     }
 
-    /// <summary>The client knows of a restore first, and also while the metadata mailbox is blocked.</summary>
-    private void Publish() =>
-        standings.MayBeReplaced = _mayHaveLostSession || Client.State.HasLostData || Session.HasLostData;
+    private void Publish() => standings.MayBeReplaced = _mayHaveLostSession || HasLostTree();
 }

@@ -49,7 +49,10 @@ internal sealed class NoticeWatch(
     /// True while the image may lack a configuration. An early read does not end that, because the mailbox must also
     /// know of a <see cref="RetentionPause"/>. From any thread.
     /// </summary>
-    public bool IsOverdue => _isOverdue || _hasLostData;
+    public bool IsOverdue => _isOverdue;
+
+    /// <summary>From any thread.</summary>
+    public bool HasLostData => _hasLostData;
 
     /// <summary>Null unless a blocked thread has held retention back for a while. From any thread.</summary>
     public string? Problem => _problem;
