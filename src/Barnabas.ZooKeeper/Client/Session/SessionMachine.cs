@@ -54,10 +54,10 @@ internal sealed class SessionMachine
     public Func<ZooKeeperSessionKey, bool>? TakesRestored { get; set; }
 
     /// <summary>
-    /// A server turns away a client that has seen more than it has. If all do so for a whole session timeout, the
-    /// client asks without its zxid, to find out whether the ensemble has lost data (I-72).
+    /// A server turns away a client that has seen more than it has. If all do so for a while, the client asks
+    /// without its zxid whether the ensemble has lost data (I-72), in time before a session in the backup expires.
     /// </summary>
-    private bool SuspectsLostData => _reactor.Now - _turnedAwaySince >= _options.SessionTimeout;
+    private bool SuspectsLostData => _reactor.Now - _turnedAwaySince >= _options.SessionTimeout / 2;
 
     public void Start()
     {
