@@ -97,7 +97,7 @@ internal sealed class ReplicaLogReports(
         };
         if (!partition.IsOnline)
         {
-            return report with { UnreadableSince = unreadable.Since(partition) };
+            return report with { UnreadableSince = unreadable.Since(partition), HasGap = IsEmpty(partition.Id) };
         }
 
         // It has failed while it was open, so this process knows where it ends.
@@ -115,6 +115,12 @@ internal sealed class ReplicaLogReports(
             };
         }
     }
+
+    /// <summary>True if the folder is known to have no records, and no other directory can have them.</summary>
+    private bool IsEmpty(TopicPartition id) =>
+        directories.All.All(static directory => directory.OfflineReason is null)
+        && directories.All.Where(directory => directory.Contains(id)).ToList() is [var home]
+        && home.FindStoredBytes(id) == 0;
 
     private ReplicaLog Describe(Partition partition, LeaderEpoch epoch, LostReplica? lost)
     {

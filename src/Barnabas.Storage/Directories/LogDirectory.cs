@@ -492,17 +492,20 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>The size of a partition's segment files; 0 if they cannot be read. Blocks.</summary>
-    public long StoredBytes(TopicPartition partition)
+    public long StoredBytes(TopicPartition partition) => FindStoredBytes(partition) ?? 0;
+
+    /// <summary>Like <see cref="StoredBytes"/>, but null if the folder is absent or cannot be listed.</summary>
+    public long? FindStoredBytes(TopicPartition partition)
     {
         try
         {
             return OfflineReason is null && Contains(partition)
                 ? TruncatedRecords.SizeOf(_disk, $"{Path}/{PartitionDirectoryName.Of(partition)}")
-                : 0;
+                : null;
         }
         catch (DiskException)
         {
-            return 0;
+            return null;
         }
     }
 

@@ -162,6 +162,22 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
+    public void A_replica_without_its_segments_is_not_awaited_although_it_was_the_last_in_sync()
+    {
+        Begin(replicas: [2, 3]);
+        Stop(3);
+        Stop(2);
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
+        Start(2);
+        Assert.False(Partition.HasLeader);
+
+        Start(3);
+
+        Assert.Equal(2, Partition.Isr.Length);
+        Assert.Equal(3, Produce(3));
+    }
+
+    [Fact]
     public void A_replica_that_returns_after_an_unclean_election_keeps_a_copy_of_what_it_truncates()
     {
         Begin(replicas: [2, 3]);

@@ -131,6 +131,26 @@ public sealed class RestoreAlarmTests
         Assert.NotEqual(-1, _rig.EpochOf(1));
     }
 
+    /// <summary>The disk is from before an earlier restore, after which the zxids began lower.</summary>
+    [Fact]
+    public void An_old_disk_alarms_nobody()
+    {
+        const string File = $"{SimulatedBroker.FirstDirectory}/.barnabas-zookeeper-stamp";
+        _rig.Close(3);
+        _rig.World.Links.Cut(_rig[2].Node, _rig.Ensemble.Machines[0]);
+
+        _rig[3].Start(seams =>
+        {
+            using IDiskFile file = seams.Disk.Open(File, FileOpening.CreateOrKeep);
+            file.SetLength(0);
+            file.Write("4000000000\nsequence 1\n"u8, 0);
+        });
+        _rig.AwaitLine(3, "restored from a backup");
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+
+        Assert.NotNull(_rig.Tree.Get(ZnodePaths.BrokerStamp(new BrokerId(2))));
+    }
+
     [Fact]
     public void An_empty_ensemble_elects_nobody_so_the_leader_needs_no_followers()
     {

@@ -66,6 +66,23 @@ public class ClientFaultTests
         Assert.NotEqual(before.Server, client.State.Server);
     }
 
+    /// <summary>Until the next write, only the leader of a new epoch has its first zxid.</summary>
+    [Fact]
+    public void An_election_without_a_write_loses_nothing()
+    {
+        TestClient client = _rig.Start();
+        client.Create("/a");
+        (long session, EnsembleBackup follower) = (client.State.SessionId, Ensemble.Store.Backup());
+        Ensemble.Store.Restore(follower with { Zxid = 5L << 32 });
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal(["a"], client.Children("/").Children);
+
+        Ensemble.Store.Restore(follower);
+        _rig.World.RunFor(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((session, false), (client.State.SessionId, client.State.HasLostData));
+    }
+
     [Fact]
     public void A_session_that_is_in_a_restored_backup_is_given_up()
     {

@@ -89,8 +89,8 @@ internal sealed class TreeStamp
     public required Func<SeenControllerEpoch> ControllerEpoch { get; init; }
 
     /// <summary>
-    /// The zxid of this broker's znode if, at the start, that was older than the stored one. Unlike the other evidence
-    /// of a restore, this cannot come from an export over a running tree, or from an old disk. Otherwise null.
+    /// The zxid of this broker's znode if, at the start, both that and its sequence were below the stored ones. Other
+    /// evidence of a restore can also come from an export over a running tree, or from an old disk. Otherwise null.
     /// </summary>
     public long? ZxidInBackup { get; private set; }
 
@@ -121,7 +121,13 @@ internal sealed class TreeStamp
     /// <summary>Records a restore for brokers that start later, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)
     {
-        ZxidInBackup = StampIn(tree) is > 0 and var zxid && zxid < _stored ? zxid : null;
+        if (tree.Find(ZnodePaths.BrokerStamp(_self)) is { } stamp
+            && stamp.Mzxid < _stored
+            && StampZnode.Decode(stamp.Data).Sequence < _storedSequence)
+        {
+            ZxidInBackup = stamp.Mzxid;
+        }
+
         if (AnnouncementIn(tree) <= StampIn(tree))
         {
             _restored.OnChanged();

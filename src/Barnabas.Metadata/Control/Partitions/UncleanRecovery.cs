@@ -79,7 +79,8 @@ public static class UncleanRecovery
                 && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
                 && !partition.HasLeader
                 && AppliesTo(step.Image, partition)
-                && partition.Isr.Concat(partition.Elr).All(replica => IsCovered(step, id, partition, replica))
+                && partition.Isr.Concat(partition.Elr).All(replica =>
+                    IsCovered(step, id, partition, replica) || IsEmptyBesideOther(step, id, partition, replica))
                 && FindComplete(step, id, partition) is { } best)
             {
                 // Nothing changes while the best one is fenced.
@@ -153,6 +154,7 @@ public static class UncleanRecovery
         && !IsNotAwaited(step, id, partition, replica)
         && !IsCovered(step, id, partition, replica)
         && !IsCoveredInZooKeeperMode(step, id, partition, replica)
+        && !IsEmptyBesideOther(step, id, partition, replica)
         && !HasFailedBehind(step, id, partition, replica);
 
     private static BrokerId? FindRunning(
@@ -178,6 +180,12 @@ public static class UncleanRecovery
 
     private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
+
+    /// <summary>True if a log is unreadable because it has no segments, and another one is open.</summary>
+    private static bool IsEmptyBesideOther(
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
+        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable, HasGap: true }
+        && partition.Replicas.Any(other => ReportOf(step, id, partition, other)?.State == ReplicaLogState.Online);
 
     /// <summary>True if a log has failed while it was open, and would not win the comparison anyway.</summary>
     private static bool HasFailedBehind(

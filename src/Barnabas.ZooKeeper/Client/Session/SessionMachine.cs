@@ -216,7 +216,7 @@ internal sealed class SessionMachine
         _reactor.Disarm(_connectionDeadline);
         _reactor.Disarm(_callDeadline);
         _servers.OnConnected();
-        _lastZxid = zxid;
+        NoteZxid(zxid);
         _turnedAwaySince = null;
         _heartbeat = new Heartbeat(_reactor, _connection!, timeout, OnHeartbeat);
         Published.ConfirmedUntil = confirmedUntil;
@@ -253,13 +253,25 @@ internal sealed class SessionMachine
 
     private void OnReply(long zxid, ZooKeeperError error)
     {
-        _lastZxid = Math.Max(_lastZxid, zxid);
+        NoteZxid(zxid);
         if (error == ZooKeeperError.SessionExpired && !_isClosing)
         {
             Expire("has expired");
         }
 
         QueueCalls();
+    }
+
+    /// <summary>
+    /// Until the first write after an election, the leader names its epoch with the counter 0. That is no transaction,
+    /// and its followers would seem to have lost it.
+    /// </summary>
+    private void NoteZxid(long zxid)
+    {
+        if ((zxid & uint.MaxValue) != 0)
+        {
+            _lastZxid = Math.Max(_lastZxid, zxid);
+        }
     }
 
     private void OnLost(string reason)
