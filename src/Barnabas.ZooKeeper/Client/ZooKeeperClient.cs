@@ -58,6 +58,9 @@ public sealed class ZooKeeperClient
     public void OfferRestoredSession(Func<ZooKeeperSessionKey, bool> takes) =>
         Run(() => _session.TakesRestored = takes);
 
+    /// <summary>Goes on to the next server, if it is connected.</summary>
+    public void SwitchServer(string reason) => Run(() => _session.SwitchServer(reason));
+
     /// <summary>Closes the session and creates a new one.</summary>
     public void Renew() => Run(_session.Renew);
 

@@ -8,7 +8,8 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// Sets <see cref="BrokerStandings.MayBeReplaced"/> when a disk may have cost the broker its session, by a stall or by
 /// blocking the reactor that accepts the controller's connections. That lasts until the broker is confirmed again. A
 /// hang within an outage of ZooKeeper costs nothing, and neither does a short one within an outage of the quorum.
-/// Also sets it after a restore: the broker stays unregistered, so a controller in ZooKeeper takes it for dead.
+/// Also sets it after a restore: the broker stays unregistered, so a controller in ZooKeeper takes it for dead. The
+/// same happens to the session that it has given up for an empty server.
 /// </summary>
 /// <param name="mailbox">That of <paramref name="unwritable"/>. Owns the state, and never blocks on a disk.</param>
 internal sealed class LeadershipDoubt(
@@ -23,6 +24,7 @@ internal sealed class LeadershipDoubt(
     private int _missedChecks;
     private int _checksSinceCause;
     private bool _mayHaveLostSession;
+    private bool _wasOnOtherTree;
     private bool _wasConfirmed;
     private bool _wasRenewed;
     private volatile bool _isStopped;
@@ -72,7 +74,7 @@ internal sealed class LeadershipDoubt(
         bool isUnconfirmed = _missedChecks > ChecksUntilBlocked && standings.ConfirmedUntil <= mailbox.Now + Interval;
         // The outage may have ended meanwhile. One check early, since the block began before its probe was posted.
         bool mayHaveExpired = Interval * (_missedChecks + 1) >= SessionTimeout && Client.State.IsConnected;
-        if ((isUnconfirmed && (_wasConfirmed || mayHaveExpired)) || HasStalled)
+        if (MayBeDeadInOwnTree() || (isUnconfirmed && (_wasConfirmed || mayHaveExpired)) || HasStalled)
         {
             Begin();
         }
@@ -83,12 +85,20 @@ internal sealed class LeadershipDoubt(
             _wasRenewed = standings.ConfirmedUntil > _confirmedUntil && standings.ConfirmedUntil > mailbox.Now;
             if (++_checksSinceCause == ChecksUntilLogged && _mayHaveLostSession)
             {
-                Events.ClusterImpaired("This broker may have been replaced while its disk hung. Records with acks=1 "
-                    + "wait for the followers until it has registered again");
+                Events.ClusterImpaired("This broker may have been replaced while its disk hung or it was without its "
+                    + "tree. Records with acks=1 wait for the followers until it has registered again");
             }
         }
 
         Publish();
+    }
+
+    /// <summary>While it is on an empty server and others may have the tree, and once when it returns.</summary>
+    private bool MayBeDeadInOwnTree()
+    {
+        bool wasAway = _wasOnOtherTree;
+        _wasOnOtherTree = Client.State is { IsConnected: true } state ? state.HasLostData : wasAway;
+        return _wasOnOtherTree ? Client.Options.Address.Servers.Count > 1 : wasAway;
     }
 
     private void Begin()

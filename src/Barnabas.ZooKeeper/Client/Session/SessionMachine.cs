@@ -54,10 +54,11 @@ internal sealed class SessionMachine
     public Func<ZooKeeperSessionKey, bool>? TakesRestored { get; set; }
 
     /// <summary>
-    /// A server turns away a client that has seen more than it has. If all do so for a while, the client asks
-    /// without its zxid whether the ensemble has lost data (I-72), in time before a session in the backup expires.
+    /// A server turns away a client that has seen more than it has. If all do so for a whole session timeout, the
+    /// client asks without its zxid, to find out whether the ensemble has lost data (I-72). Not sooner, because one
+    /// server that has left the ensemble would then end a session that the others still have.
     /// </summary>
-    private bool SuspectsLostData => _reactor.Now - _turnedAwaySince >= _options.SessionTimeout / 2;
+    private bool SuspectsLostData => _reactor.Now - _turnedAwaySince >= _options.SessionTimeout;
 
     public void Start()
     {
@@ -91,6 +92,14 @@ internal sealed class SessionMachine
         {
             _abandoned = _session;
             Expire("was closed by this node");
+        }
+    }
+
+    public void SwitchServer(string reason)
+    {
+        if (_heartbeat is not null && !_isClosing)
+        {
+            _connection!.Fail(reason);
         }
     }
 
