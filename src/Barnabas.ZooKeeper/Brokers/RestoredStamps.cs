@@ -35,6 +35,8 @@ public static class RestoredStamps
                 ? ZnodeOperation.Create(ZnodePaths.Restored, data)
                 : ZnodeOperation.SetData(ZnodePaths.Restored, data, earlier.Version),
             .. deletions,
+            // Or the next broker would take this one for one that stays.
+            .. Delete(tree.Subtree(ZnodePaths.BrokerStamp(self))),
         ];
     }
 
