@@ -178,8 +178,9 @@ public sealed class BlockedNoticeTests : NoticeTestBase
         Assert.Equal(0, Rig.Offset(1, -2));
     }
 
+    /// <summary>The reads take about 50 ms, and a block is noticed after 100.</summary>
     [Theory]
-    [InlineData(50)]
+    [InlineData(80)]
     [InlineData(60_000)]
     public void Changes_hold_if_ZooKeeper_fails_just_after_them(int blockedMs)
     {
@@ -188,7 +189,7 @@ public sealed class BlockedNoticeTests : NoticeTestBase
         Rig.Tree.Put(AclPath, Acl("other"));
         Rig.Announce(AclPath);
         Rig.Configure("""{"version":1,"config":{"retention.ms":"-1"}}""");
-        Rig.World.RunFor(TimeSpan.FromMilliseconds(45));
+        Rig.World.RunFor(TimeSpan.FromMilliseconds(75));
 
         Rig.Ensemble.Stop(0);
         Rig.World.RunFor(TimeSpan.FromSeconds(1));
