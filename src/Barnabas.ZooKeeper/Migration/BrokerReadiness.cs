@@ -6,6 +6,10 @@ namespace Barnabas.ZooKeeper;
 /// <summary>Which brokers hold up the copy or a rollback, and why.</summary>
 public static class BrokerReadiness
 {
+    /// <summary>The text of the findings of <see cref="WithoutSession"/>.</summary>
+    public const string LacksSession = "the rollback found it active, but not registered in ZooKeeper, so its "
+        + "partitions could get two leaders; restart it, or stop it and wait until it is fenced";
+
     /// <summary>The brokers that have replicas, but no session in ZooKeeper.</summary>
     public static IEnumerable<Finding> NotRunning(TreeContents contents, MigrationPlan plan) => plan.AssignedBrokers
         .Where(assigned => !contents.Brokers.ContainsKey(assigned.Key))
@@ -16,10 +20,7 @@ public static class BrokerReadiness
     /// <summary>The active brokers that a controller in ZooKeeper would replace without telling them.</summary>
     public static IEnumerable<Finding> WithoutSession(ZnodeTree tree, MetadataImage image) => image.Brokers.Values
         .Where(broker => broker.IsActive && !tree.Contains(ZnodePaths.Broker(broker.Id)))
-        .Select(static broker => new Finding(
-            $"broker {broker.Id}",
-            "the rollback found it active, but not registered in ZooKeeper, so its partitions could get two leaders; "
-            + "restart it, or stop it and wait until it is fenced"));
+        .Select(static broker => new Finding($"broker {broker.Id}", LacksSession));
 
     /// <summary>The brokers that have a session in ZooKeeper, but are not active in the quorum.</summary>
     /// <param name="listener">The listener to which the controller would send its requests.</param>

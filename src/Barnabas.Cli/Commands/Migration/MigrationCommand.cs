@@ -138,10 +138,13 @@ internal sealed class MigrationCommand
 
         if (status.MigrationPhase != MigrationPhases.RolledBack)
         {
+            string loss = status.Findings.Any(static found => found.Text == BrokerReadiness.LacksSession)
+                ? "records"
+                : "metadata";
             throw new CommandFailure(
                 status.MigrationPhase == MigrationPhases.RollingBack
                     ? "The rollback is not complete yet. The controllers continue it; see 'barnabas migration status'."
-                    : "The migration was not rolled back, because that would lose metadata or records.",
+                    : $"The migration was not rolled back, because that would lose {loss}.",
                 MigrationRequests.DetailsOf(status));
         }
 
