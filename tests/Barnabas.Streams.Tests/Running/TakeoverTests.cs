@@ -152,6 +152,11 @@ public abstract class TakeoverTests(TestCluster cluster, StreamsGroupProtocol pr
             await UntilRunningAsync(second.Streams);
             await WriteAsync("shared");
             await ExpectAsync("shared", second.Ended);
+
+            // An instance also runs without tasks, so the first one may have processed all of that.
+            await UntilAsync(async () => (await CountsOf(second, "w1", false)).Any());
+            await WriteAsync("shared");
+            await ExpectAsync("shared", second.Ended);
             Assert.NotEmpty(await second.Streams.QueryAsync<IStateStore, string>("counts", static store => store.Name));
         }
 
