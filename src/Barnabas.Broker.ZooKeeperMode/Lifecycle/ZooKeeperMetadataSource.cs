@@ -182,6 +182,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             HasStamp = () => stamp.IsWritten,
             BackupStamp = startedUnderQuorum ? null : stamp.ZxidInBackup,
             Images = Images,
+            Events = _node.Events,
         };
         _alarm.Start();
     }

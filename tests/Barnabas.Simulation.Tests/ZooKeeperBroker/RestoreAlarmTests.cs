@@ -109,6 +109,25 @@ public sealed class RestoreAlarmTests
 
         Assert.Equal((last.Leader, last.LeaderEpoch), (_rig.State.Leader, _rig.State.LeaderEpoch));
         Assert.Equal([1, 2], _rig.State.Isr.Select(static id => id.Value));
+        Assert.True(HasLogged("Updated the partition states"));
+    }
+
+    [Fact]
+    public void Brokers_that_cannot_delete_the_stamps_say_so_and_stay_registered()
+    {
+        string obstacle = $"{ZnodePaths.BrokerStamp(new BrokerId(3))}/child";
+        _rig.Tree.Put(obstacle, "");
+        EnsembleBackup backup = Backup();
+        CutOffThird();
+
+        _rig.Tree.Restore(backup);
+        _rig.World.RunFor(Minute);
+
+        _rig.AwaitLine(1, "cannot be notified that ZooKeeper has lost changes");
+        Assert.NotEqual(-1, _rig.EpochOf(1));
+        _rig.Tree.Delete(obstacle);
+        _rig.Await(() => _rig.EpochOf(1) < 0);
+        Assert.True(HasLogged("Deleted the stamps"));
     }
 
     [Fact]
@@ -164,6 +183,9 @@ public sealed class RestoreAlarmTests
 
     /// <summary>A replicated ensemble begins a new epoch, so its zxids are higher than all before.</summary>
     private EnsembleBackup Backup() => _rig.Tree.Backup() with { Zxid = 1L << 32 };
+
+    private bool HasLogged(string text) =>
+        _rig.Brokers.SelectMany(static broker => broker.Events).Any(line => line.Contains(text));
 
     private void CutOffThird()
     {

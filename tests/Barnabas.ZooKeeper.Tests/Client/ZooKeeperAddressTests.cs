@@ -10,6 +10,15 @@ public class ZooKeeperAddressTests
         Assert.Equal(expected, ZooKeeperAddress.Parse(text).ToString());
 
     [Theory]
+    [InlineData("10.0.0.1:2181/kafka", true)]
+    [InlineData("[::1]", true)]
+    [InlineData("localhost", true)]
+    [InlineData("zookeeper", false)]
+    [InlineData("10.0.0.1,10.0.0.2", false)]
+    public void A_host_name_may_stand_for_several_servers(string text, bool isSingle) =>
+        Assert.Equal(isSingle, ZooKeeperAddress.Parse(text).IsSingleServer);
+
+    [Theory]
     [InlineData("", "names no server")]
     [InlineData("/kafka", "names no server")]
     [InlineData("a:0", "no port")]

@@ -98,7 +98,7 @@ internal sealed class LeadershipDoubt(
     {
         bool wasAway = _wasOnOtherTree;
         _wasOnOtherTree = Client.State is { IsConnected: true } state ? state.HasLostData : wasAway;
-        return _wasOnOtherTree ? Client.Options.Address.Servers.Count > 1 : wasAway;
+        return _wasOnOtherTree ? !Client.Options.Address.IsSingleServer : wasAway;
     }
 
     private void Begin()

@@ -13,6 +13,9 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed class RestoreAlarm(
     ZooKeeperClient client, KeptSession kept, string clusterId, BrokerId self, IMailbox mailbox) : TimerItem
 {
+    /// <summary>Single failures are usual, because several brokers make the same writes.</summary>
+    private const int FailuresUntilLogged = 5;
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The time that connected brokers get to leave the tree.</summary>
@@ -22,6 +25,7 @@ internal sealed class RestoreAlarm(
     private Action<WatchEvent>? _watch;
     private ZooKeeperState? _session;
     private IZooKeeper? _tree;
+    private int _failures;
     private bool _mustAlert;
     private volatile bool _isStopped;
 
@@ -35,6 +39,8 @@ internal sealed class RestoreAlarm(
     public required long? BackupStamp { get; init; }
 
     public required ZooKeeperImages Images { get; init; }
+
+    public required IBrokerEvents Events { get; init; }
 
     /// <summary>From any thread.</summary>
     public void Start()
@@ -96,7 +102,7 @@ internal sealed class RestoreAlarm(
         {
             _tree?.Dispose();
             mailbox.Disarm(_leave!);
-            (_session, _tree) = (state, client.On(mailbox, state.SessionId));
+            (_session, _tree, _failures) = (state, client.On(mailbox, state.SessionId), 0);
             Fire();
         }
     }
@@ -140,21 +146,37 @@ internal sealed class RestoreAlarm(
         string[] paths = [ZnodePaths.ClusterId, ZnodePaths.BrokerIds, ZnodePaths.BrokerStamps, ZnodePaths.Restored];
         TreeReader.ReadSubtrees(_tree!, paths, tree, problem =>
         {
-            if (problem is not null
-                || ClusterIdZnode.Decode(tree.Find(ZnodePaths.ClusterId)?.Data).Value?.Id != clusterId)
+            if (problem is not null)
+            {
+                Retry(problem.ToString());
+            }
+            else if (ClusterIdZnode.Decode(tree.Find(ZnodePaths.ClusterId)?.Data).Value?.Id != clusterId)
             {
                 mailbox.Arm(this, RetryInterval);
             }
             else if (plan(tree, self) is [_, ..] operations)
             {
-                _tree!.EnsurePath(ZnodePaths.Extensions, _ => _tree.Multi(
-                    operations, written => mailbox.Arm(this, written.IsOk ? TimeSpan.Zero : RetryInterval)));
+                _tree!.EnsurePath(ZnodePaths.Extensions, _ => _tree.Multi(operations, OnAlerted));
             }
             else
             {
                 whenAlerted(tree);
             }
         });
+    }
+
+    private void OnAlerted(ZooKeeperResult written)
+    {
+        if (written.IsOk)
+        {
+            Events.ClusterChanged($"Deleted the stamps in {ZnodePaths.BrokerStamps}, so that all brokers notice that "
+                + "ZooKeeper has lost changes");
+            mailbox.Arm(this, TimeSpan.Zero);
+        }
+        else
+        {
+            Retry(written.ToString());
+        }
     }
 
     private void Leave(ZnodeTree brokers)
@@ -175,14 +197,38 @@ internal sealed class RestoreAlarm(
 
     private void CorrectStates(ZnodeTree tree, ZnodeProblem? problem)
     {
-        if (problem is null)
+        if (problem is not null)
         {
-            MultiSequence.Run(_tree!, RestoredStates.Correct(tree, Images.Image.Topics), failure =>
-                mailbox.Arm(failure is null ? _leave! : this, failure is null ? LeavingTime : RetryInterval));
+            Retry(problem.ToString());
+            return;
         }
-        else
+
+        List<List<ZnodeOperation>> multis = RestoredStates.Correct(tree, Images.Image.Topics);
+        MultiSequence.Run(_tree!, multis, failure =>
         {
-            mailbox.Arm(this, RetryInterval);
+            if (failure is not null)
+            {
+                Retry(failure.ToString());
+                return;
+            }
+
+            if (multis.Count > 0)
+            {
+                Events.ClusterChanged("Updated the partition states in ZooKeeper that were older than this broker's");
+            }
+
+            mailbox.Arm(_leave!, LeavingTime);
+        });
+    }
+
+    private void Retry(string cause)
+    {
+        if (++_failures == FailuresUntilLogged)
+        {
+            Events.ClusterImpaired("The other brokers cannot be notified that ZooKeeper has lost changes, so an "
+                + $"outdated replica could be elected. This broker retries. Stop all brokers to be safe. {cause}");
         }
+
+        mailbox.Arm(this, RetryInterval);
     }
 }

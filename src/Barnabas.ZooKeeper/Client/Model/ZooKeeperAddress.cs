@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 
 namespace Barnabas.ZooKeeper;
 
@@ -7,6 +8,9 @@ namespace Barnabas.ZooKeeper;
 public sealed record ZooKeeperAddress(IReadOnlyList<ZooKeeperServer> Servers, string Chroot)
 {
     private const int DefaultPort = 2181;
+
+    /// <summary>False if there are several, or a host name that may stand for several.</summary>
+    public bool IsSingleServer => Servers is [var only] && (only.Host == "localhost" || IPAddress.IsValid(only.Host));
 
     /// <summary>Reads <c>host:port,host:port/chroot</c>. Throws <see cref="FormatException"/>.</summary>
     public static ZooKeeperAddress Parse(string text)
