@@ -68,6 +68,38 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(isElected, Partition.HasLeader);
     }
 
+    /// <summary>An open log without records may have lost its segments, too.</summary>
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(0, false)]
+    public void A_replica_without_segments_is_not_awaited_if_another_has_records(long end, bool isElected)
+    {
+        Crash();
+
+        Report(1, Log(epoch: 0, end));
+        Report(2, Log(epoch: 0, end));
+        Report(3, new ReplicaLog(Partition.LeaderEpoch, ReplicaLogState.Unreadable) { HasGap = true });
+
+        Assert.Equal(isElected, Partition.HasLeader);
+    }
+
+    [Theory]
+    [InlineData(3, true, false)]
+    [InlineData(1, true, true)]
+    [InlineData(1, false, false)]
+    public void The_report_of_a_stopped_broker_counts_only_if_another_led_last(int id, bool withElr, bool isElected)
+    {
+        Crash(withElr);
+        Report(id, Log(epoch: 0, end: 50), wantFence: true);
+        _context.Run(new LostBrokerCommand(
+            new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = _epochs[id] }, isGone: false));
+
+        Report(2, Log(epoch: 0, end: 100));
+        Report(id == 3 ? 1 : 3, Log(epoch: 0, end: 100));
+
+        Assert.Equal(isElected, Partition.HasLeader);
+    }
+
     [Fact]
     public void Only_an_administrator_starts_a_partition_whose_replicas_are_all_lost()
     {

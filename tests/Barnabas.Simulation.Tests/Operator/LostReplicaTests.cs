@@ -162,19 +162,42 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
-    public void A_replica_without_its_segments_is_not_awaited_although_it_was_the_last_in_sync()
+    public void Only_the_operator_gives_up_the_segments_of_the_last_in_sync_replica_after_a_clean_stop()
     {
         Begin(replicas: [2, 3]);
         Stop(3);
         Stop(2);
         _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
         Start(2);
+        Start(3);
         Assert.False(Partition.HasLeader);
 
-        Start(3);
+        ElectUncleanly();
 
         Assert.Equal(2, Partition.Isr.Length);
         Assert.Equal(3, Produce(3));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("3.9")]
+    public void The_last_leader_is_awaited_again_when_it_was_stopped_to_put_its_folder_back(string? release)
+    {
+        Begin(replicas: [2, 3], release);
+        Stop(3);
+        Produce(2);
+        Stop(2);
+        SimulatedSnapshot? folder = _nodes[1].Node.Disk.TakeSnapshot(Folder);
+        Lose(2, isNewDisk: false);
+        Start(2);
+        Assert.True(_nodes[1].Close(TimeSpan.FromSeconds(30)));
+        _nodes[1].Node.Disk.Restore(Folder, folder);
+
+        Start(3);
+        Assert.False(Partition.HasLeader);
+
+        Start(2);
+        Assert.Equal(4, Produce(2));
     }
 
     [Fact]

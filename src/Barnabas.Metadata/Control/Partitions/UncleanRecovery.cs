@@ -79,8 +79,7 @@ public static class UncleanRecovery
                 && topic.TryGetPartition(id.Partition, out PartitionImage? partition)
                 && !partition.HasLeader
                 && AppliesTo(step.Image, partition)
-                && partition.Isr.Concat(partition.Elr).All(replica =>
-                    IsCovered(step, id, partition, replica) || IsEmptyBesideOther(step, id, partition, replica))
+                && partition.Isr.Concat(partition.Elr).All(replica => IsCovered(step, id, partition, replica))
                 && FindComplete(step, id, partition) is { } best)
             {
                 // Nothing changes while the best one is fenced.
@@ -137,13 +136,17 @@ public static class UncleanRecovery
     internal static BrokerId? FindRecovering(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         FindRunning(step, id, partition, static state => state == ReplicaLogState.Recovering);
 
-    /// <summary>What a broker has reported for the current leader epoch; null if nothing.</summary>
+    /// <summary>
+    /// What a broker has reported for the current leader epoch; null if nothing. The report of the last leader ends when
+    /// its broker stops, because the operator may then put its files back.
+    /// </summary>
     internal static ReplicaLog? ReportOf(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
         step.Image.TryGetBroker(replica, out BrokerRegistration? broker)
         && step.Sessions.Find(replica, broker.Epoch)?.ReplicaLogs is { } logs
         && logs.TryGetValue(id, out ReplicaLog log)
         && log.CurrentLeaderEpoch == partition.LeaderEpoch
+        && !(MayHaveLedLast(partition, replica) && HasStopped(step, broker))
             ? log
             : null;
 
@@ -156,6 +159,15 @@ public static class UncleanRecovery
         && !IsCoveredInZooKeeperMode(step, id, partition, replica)
         && !IsEmptyBesideOther(step, id, partition, replica)
         && !HasFailedBehind(step, id, partition, replica);
+
+    /// <summary>Only the ELR feature records the last leader.</summary>
+    private static bool MayHaveLedLast(PartitionImage partition, BrokerId replica) =>
+        partition.LastKnownElr.IsEmpty || partition.LastKnownElr.Contains(replica);
+
+    private static bool HasStopped(ControllerStep step, BrokerRegistration broker) =>
+        broker.Fenced
+        && (step.Sessions.Find(broker.Id, broker.Epoch)!.IsDisconnected
+            || !step.Sessions.IsValid(broker.Id, broker.Epoch, step.Now));
 
     private static BrokerId? FindRunning(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<ReplicaLogState, bool> matches)
@@ -181,11 +193,12 @@ public static class UncleanRecovery
     private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
 
-    /// <summary>True if a log is unreadable because it has no segments, and another one is open.</summary>
+    /// <summary>True if a log is unreadable because it has no segments, and another one has records.</summary>
     private static bool IsEmptyBesideOther(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
         ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable, HasGap: true }
-        && partition.Replicas.Any(other => ReportOf(step, id, partition, other)?.State == ReplicaLogState.Online);
+        && partition.Replicas.Any(other =>
+            ReportOf(step, id, partition, other) is { State: ReplicaLogState.Online, LogEnd.Value: > 0 });
 
     /// <summary>True if a log has failed while it was open, and would not win the comparison anyway.</summary>
     private static bool HasFailedBehind(
