@@ -193,6 +193,11 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private void Survey(ZnodeTree tree)
     {
         var contents = TreeContents.Of(tree, context.Passwords);
+        if (contents.ClusterId != context.ClusterId)
+        {
+            context.ZooKeeper.ReportForeignTree();
+        }
+
         if (_writer?.Owns(tree) == true
             || TreeOwnership.WrittenPosition(contents, _image, context.ClusterId) is not { } written)
         {

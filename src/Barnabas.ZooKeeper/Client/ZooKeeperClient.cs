@@ -58,8 +58,11 @@ public sealed class ZooKeeperClient
     public void OfferRestoredSession(Func<ZooKeeperSessionKey, bool> takes) =>
         Run(() => _session.TakesRestored = takes);
 
-    /// <summary>Goes on to the next server, if it is connected.</summary>
-    public void SwitchServer(string reason) => Run(() => _session.SwitchServer(reason));
+    /// <summary>
+    /// The tree lacks the caller's cluster. After a few such reports the client goes on to the next server, because
+    /// this one may have come back empty, outside the ensemble.
+    /// </summary>
+    public void ReportForeignTree() => Run(_session.ReportForeignTree);
 
     /// <summary>Closes the session and creates a new one.</summary>
     public void Renew() => Run(_session.Renew);

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -25,6 +26,33 @@ public sealed class EmptyServerTests
         Assert.Empty(rig[1].Problems);
     }
 
+    /// <summary>It has had more elections than the ensemble, so it accepts the broker at once.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Its_higher_zxid_does_not_make_the_ensemble_look_restored(bool isStoppedEarly)
+    {
+        BrokerRig rig = new(1);
+        SimulatedEnsemble empty = AddStoppedServer(rig);
+        empty.Store.Restore(empty.Store.Backup() with { Zxid = 3L << 32 });
+        Assert.Equal(ErrorCode.None, rig.Start().CreateTopic(1, [1]));
+        rig.World.RunFor(TimeSpan.FromSeconds(3));
+        empty.Start(0);
+
+        rig.Ensemble.Stop(0);
+        rig.AwaitLine(1, "ZooKeeper has no cluster");
+        rig.Ensemble.Start(0);
+        if (isStoppedEarly)
+        {
+            empty.Stop(0);
+        }
+
+        rig.World.RunFor(TimeSpan.FromMinutes(1));
+
+        Assert.Equal(1, rig.Controller);
+        Assert.Empty(rig[1].Problems);
+    }
+
     [Fact]
     public void A_leader_that_only_reaches_that_server_acknowledges_nothing_alone()
     {
@@ -40,9 +68,32 @@ public sealed class EmptyServerTests
         Assert.NotEqual(ErrorCode.None, new ScriptedClient(rig.World).Produce(rig[1], BrokerRig.Topic, acks: 1).Error);
     }
 
+    [Fact]
+    public void A_migrating_controller_returns_to_the_servers_that_have_the_tree()
+    {
+        MigrationRig rig = new();
+        SimulatedEnsemble empty = CreateStoppedServer(rig.World);
+        rig.Controllers[0].Quorum += $",{empty.Connect}";
+        rig.InDualWrite();
+        empty.Start(0);
+
+        rig.Ensemble.Stop(0);
+        rig.WaitFor(MigrationPhases.Blocked, "there is no Kafka cluster in this tree");
+        rig.Ensemble.Start(0);
+
+        rig.WaitFor(MigrationPhases.DualWrite);
+    }
+
     private static SimulatedEnsemble AddStoppedServer(BrokerRig rig)
     {
-        SimulatedEnsemble empty = new(rig.World, servers: 1);
+        SimulatedEnsemble empty = CreateStoppedServer(rig.World);
+        rig[1].Quorum += $",{empty.Connect}";
+        return empty;
+    }
+
+    private static SimulatedEnsemble CreateStoppedServer(SimulatedWorld world)
+    {
+        SimulatedEnsemble empty = new(world, servers: 1);
         empty.Stop(0);
         // Simulated ensembles would give out the same session ids.
         for (int session = 0; session < 10; session++)
@@ -50,7 +101,6 @@ public sealed class EmptyServerTests
             empty.Store.Expire(empty.Store.Open(0, [], TimeSpan.FromSeconds(1), new object()));
         }
 
-        rig[1].Quorum += $",{empty.Connect}";
         return empty;
     }
 }

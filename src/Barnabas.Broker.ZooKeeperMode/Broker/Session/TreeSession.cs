@@ -19,14 +19,10 @@ internal sealed class TreeSession(
     private const string Connection = ZooKeeperProblems.Connection;
     private const string Tree = "tree";
 
-    /// <summary>A server may have come back empty, outside the ensemble that has the tree.</summary>
-    private const int ChecksPerServer = 5;
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private IZooKeeper? _unchecked;
     private ActionTimer? _retry;
-    private int _foreignChecks;
     private bool _isBehind;
     private bool _hasOwnClusterId;
     private volatile bool _hasLostData;
@@ -156,9 +152,9 @@ internal sealed class TreeSession(
                 _unchecked!.EnsurePath(ZnodePaths.RetentionPaused, written => _hasPausedRetention = written.IsOk);
             }
 
-            if (!_hasOwnClusterId && ++_foreignChecks % ChecksPerServer == 0)
+            if (!_hasOwnClusterId)
             {
-                client.SwitchServer("it does not have this cluster, so the broker tries the next one");
+                client.ReportForeignTree();
             }
 
             Refused?.Invoke(objection);

@@ -137,8 +137,8 @@ public static class UncleanRecovery
         FindRunning(step, id, partition, static state => state == ReplicaLogState.Recovering);
 
     /// <summary>
-    /// What a broker has reported for the current leader epoch; null if nothing. The report of the last leader ends when
-    /// its broker stops, because the operator may then put its files back.
+    /// What a broker has reported for the current leader epoch; null if nothing. The report of the last leader ends
+    /// when its broker stops, because the operator may then put its files back.
     /// </summary>
     internal static ReplicaLog? ReportOf(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>

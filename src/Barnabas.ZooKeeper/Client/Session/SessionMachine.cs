@@ -10,6 +10,8 @@ namespace Barnabas.ZooKeeper;
 /// </remarks>
 internal sealed class SessionMachine
 {
+    private const int ForeignReportsPerServer = 5;
+
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ZooKeeperOptions _options;
@@ -26,7 +28,11 @@ internal sealed class SessionMachine
     private ZooKeeperSessionKey? _abandoned;
     private long _lastZxid;
     private MonotonicTime? _turnedAwaySince;
-    private long _lostZxid;
+    private long _zxidBeforeSession;
+
+    /// <summary>The highest of the sessions without lost data. Those with it may be in another ensemble.</summary>
+    private long _intactZxid;
+    private int _foreignReports;
     private bool _lacksWitness;
     private bool _isClosing;
     private Action? _whenClosed;
@@ -95,11 +101,13 @@ internal sealed class SessionMachine
         }
     }
 
-    public void SwitchServer(string reason)
+    public void ReportForeignTree()
     {
-        if (_heartbeat is not null && !_isClosing)
+        if (_heartbeat is not null && !_isClosing && ++_foreignReports % ForeignReportsPerServer == 0)
         {
-            _connection!.Fail(reason);
+            // Or the right servers would seem to be behind.
+            _lastZxid = _zxidBeforeSession;
+            _connection!.Fail("it does not have this cluster, so the next one is tried");
         }
     }
 
@@ -207,7 +215,7 @@ internal sealed class SessionMachine
             return false;
         }
 
-        (_lostZxid, _lastZxid) = (Math.Max(_lostZxid, _lastZxid), 0);
+        _lastZxid = 0;
         if (Published.State.Session is null)
         {
             return true;
@@ -225,13 +233,17 @@ internal sealed class SessionMachine
         _reactor.Disarm(_connectionDeadline);
         _reactor.Disarm(_callDeadline);
         _servers.OnConnected();
-        NoteZxid(zxid);
         _turnedAwaySince = null;
         _heartbeat = new Heartbeat(_reactor, _connection!, timeout, OnHeartbeat);
         Published.ConfirmedUntil = confirmedUntil;
-        bool hasLostData =
-            Published.State.Session is null ? zxid < _lostZxid || _lacksWitness : Published.State.HasLostData;
+        bool hasLostData = Published.State.HasLostData;
+        if (Published.State.Session is null)
+        {
+            (hasLostData, _zxidBeforeSession) = (zxid < _intactZxid || _lacksWitness, _lastZxid);
+        }
+
         Published.Set(new(ZooKeeperStatus.Connected, _session, _connection!.Server.ToString(), null, hasLostData));
+        NoteZxid(zxid);
         QueueCalls();
     }
 
@@ -280,6 +292,7 @@ internal sealed class SessionMachine
         if ((zxid & uint.MaxValue) != 0)
         {
             _lastZxid = Math.Max(_lastZxid, zxid);
+            _intactZxid = Published.State.HasLostData ? _intactZxid : Math.Max(_intactZxid, zxid);
         }
     }
 
