@@ -84,13 +84,17 @@ public sealed class UncleanRecoveryTests
     }
 
     [Theory]
-    [InlineData(3, true, false)]
-    [InlineData(1, true, true)]
-    [InlineData(1, false, false)]
-    public void The_report_of_a_stopped_broker_counts_only_if_another_led_last(int id, bool withElr, bool isElected)
+    [InlineData(1, true, ReplicaLogState.Online, true)]
+    [InlineData(3, true, ReplicaLogState.Online, false)]
+    [InlineData(1, false, ReplicaLogState.Online, false)]
+    [InlineData(1, true, ReplicaLogState.Lost, false)]
+    [InlineData(1, true, ReplicaLogState.Unreadable, false)]
+    public void The_report_of_a_stopped_broker_counts_only_if_its_log_is_whole_and_another_led_last(
+        int id, bool withElr, ReplicaLogState state, bool isElected)
     {
         Crash(withElr);
-        Report(id, Log(epoch: 0, end: 50), wantFence: true);
+        ReplicaLog log = Log(epoch: 0, end: 50) with { State = state, HasGap = state == ReplicaLogState.Unreadable };
+        Report(id, log, wantFence: true);
         _context.Run(new LostBrokerCommand(
             new BrokerHeartbeatRequest { BrokerId = id, BrokerEpoch = _epochs[id] }, isGone: false));
 

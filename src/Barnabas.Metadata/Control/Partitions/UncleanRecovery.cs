@@ -137,8 +137,8 @@ public static class UncleanRecovery
         FindRunning(step, id, partition, static state => state == ReplicaLogState.Recovering);
 
     /// <summary>
-    /// What a broker has reported for the current leader epoch; null if nothing. The report of the last leader ends
-    /// when its broker stops, because the operator may then put its files back.
+    /// What a broker has reported for the current leader epoch; null if nothing. A report of lost files, and any of the
+    /// last leader, ends when the broker stops, because the operator may then put files back.
     /// </summary>
     internal static ReplicaLog? ReportOf(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
@@ -146,7 +146,8 @@ public static class UncleanRecovery
         && step.Sessions.Find(replica, broker.Epoch)?.ReplicaLogs is { } logs
         && logs.TryGetValue(id, out ReplicaLog log)
         && log.CurrentLeaderEpoch == partition.LeaderEpoch
-        && !(MayHaveLedLast(partition, replica) && HasStopped(step, broker))
+        && (!HasStopped(step, broker)
+            || (log is { State: not ReplicaLogState.Lost, HasGap: false } && !MayHaveLedLast(partition, replica)))
             ? log
             : null;
 
