@@ -436,6 +436,7 @@ internal sealed class ZooKeeperBroker
         {
             Client = _source.Client,
             HasLostTree = () => _source.HasLostTree,
+            IsTreeForeign = () => _source.Session.IsForeign,
             SessionTimeout =
                 new[] { _source.Client.Options.SessionTimeout, _node.Configuration.Quorum.BrokerSessionTimeout }.Min(),
             Events = _node.Events,

@@ -195,7 +195,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         var contents = TreeContents.Of(tree, context.Passwords);
         if (contents.ClusterId != context.ClusterId)
         {
-            context.ZooKeeper.ReportForeignTree();
+            context.ZooKeeper.ReportForeignTree(context.ZooKeeper.State.SessionId);
         }
 
         if (_writer?.Owns(tree) == true

@@ -62,7 +62,8 @@ public sealed class ZooKeeperClient
     /// The tree lacks the caller's cluster. After a few such reports the client goes on to the next server, because
     /// this one may have come back empty, outside the ensemble.
     /// </summary>
-    public void ReportForeignTree() => Run(_session.ReportForeignTree);
+    /// <param name="sessionId">The session in which that was found. The report is ignored in any other.</param>
+    public void ReportForeignTree(long sessionId) => Run(() => _session.ReportForeignTree(sessionId));
 
     /// <summary>Closes the session and creates a new one.</summary>
     public void Renew() => Run(_session.Renew);

@@ -28,19 +28,27 @@ public sealed class EmptyServerTests
 
     /// <summary>It has had more elections than the ensemble, so it accepts the broker at once.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Its_higher_zxid_does_not_make_the_ensemble_look_restored(bool isStoppedEarly)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void Its_higher_zxid_does_not_make_the_ensemble_look_restored(bool isStoppedEarly, bool hasOtherCluster)
     {
         BrokerRig rig = new(1);
         SimulatedEnsemble empty = AddStoppedServer(rig);
         empty.Store.Restore(empty.Store.Backup() with { Zxid = 3L << 32 });
+        if (hasOtherCluster)
+        {
+            empty.Store.Put(ZnodePaths.ClusterId, """{"version":"1","id":"b3RoZXItY2x1c3Rlci1pZA"}""");
+            empty.Store.Put(ZnodePaths.BrokerStamp(new BrokerId(1)), "");
+        }
+
         Assert.Equal(ErrorCode.None, rig.Start().CreateTopic(1, [1]));
         rig.World.RunFor(TimeSpan.FromSeconds(3));
         empty.Start(0);
 
         rig.Ensemble.Stop(0);
-        rig.AwaitLine(1, "ZooKeeper has no cluster");
+        rig.AwaitLine(1, "but ZooKeeper has");
         rig.Ensemble.Start(0);
         if (isStoppedEarly)
         {

@@ -34,6 +34,9 @@ internal sealed class LeadershipDoubt(
     /// <summary>See <see cref="TreeSession.HasLostData"/>.</summary>
     public required Func<bool> HasLostTree { get; init; }
 
+    /// <summary>See <see cref="TreeSession.IsForeign"/>.</summary>
+    public required Func<bool> IsTreeForeign { get; init; }
+
     /// <summary>The shortest of the broker's sessions.</summary>
     public required TimeSpan SessionTimeout { get; init; }
 
@@ -93,11 +96,11 @@ internal sealed class LeadershipDoubt(
         Publish();
     }
 
-    /// <summary>While it is on an empty server and others may have the tree, and once when it returns.</summary>
+    /// <summary>While it is on a foreign server and others may have the tree, and once when it returns.</summary>
     private bool MayBeDeadInOwnTree()
     {
         bool wasAway = _wasOnOtherTree;
-        _wasOnOtherTree = Client.State is { IsConnected: true } state ? state.HasLostData : wasAway;
+        _wasOnOtherTree = Client.State is { IsConnected: true } state ? state.HasLostData || IsTreeForeign() : wasAway;
         return _wasOnOtherTree ? !Client.Options.Address.IsSingleServer : wasAway;
     }
 

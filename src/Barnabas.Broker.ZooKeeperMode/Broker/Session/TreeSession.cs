@@ -26,6 +26,7 @@ internal sealed class TreeSession(
     private bool _isBehind;
     private bool _hasOwnClusterId;
     private volatile bool _hasLostData;
+    private volatile bool _isForeign;
     private bool _hasPausedRetention;
     private bool _isStopped;
 
@@ -49,6 +50,9 @@ internal sealed class TreeSession(
     /// The tree is older than what this process has seen, so there is no <see cref="Current"/> again. From any thread.
     /// </summary>
     public bool HasLostData => _hasLostData;
+
+    /// <summary>The last tree that was checked has no cluster, or another. From any thread.</summary>
+    public bool IsForeign => _isForeign;
 
     /// <summary>For reads, if <see cref="HasLostData"/> and the client is connected to this cluster's tree.</summary>
     public IZooKeeper? Restored => _hasLostData && _hasOwnClusterId && client.State.IsConnected ? _unchecked : null;
@@ -134,6 +138,7 @@ internal sealed class TreeSession(
     {
         Decoded<ClusterIdZnode> stored = ClusterIdZnode.Decode(found.Data);
         _hasOwnClusterId = found.IsOk && stored.Value?.Id == clusterId;
+        _isForeign &= !_hasOwnClusterId;
         if (found.Error == ZooKeeperError.NoNode && clusterId is null)
         {
             byte[] created = new ClusterIdZnode(Uuid.Random(entropy).ToString()).Encode();
@@ -154,7 +159,8 @@ internal sealed class TreeSession(
 
             if (!_hasOwnClusterId)
             {
-                client.ReportForeignTree();
+                _isForeign = true;
+                client.ReportForeignTree(Key!.Id);
             }
 
             Refused?.Invoke(objection);

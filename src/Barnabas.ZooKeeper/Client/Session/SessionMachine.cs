@@ -28,10 +28,11 @@ internal sealed class SessionMachine
     private ZooKeeperSessionKey? _abandoned;
     private long _lastZxid;
     private MonotonicTime? _turnedAwaySince;
-    private long _zxidBeforeSession;
 
-    /// <summary>The highest of the sessions without lost data. Those with it may be in another ensemble.</summary>
+    /// <summary>The highest of the sessions in a tree that was not foreign, and had lost no data.</summary>
     private long _intactZxid;
+    private (long Last, long Intact) _zxidsBeforeSession;
+    private long _foreignSession;
     private int _foreignReports;
     private bool _lacksWitness;
     private bool _isClosing;
@@ -101,12 +102,18 @@ internal sealed class SessionMachine
         }
     }
 
-    public void ReportForeignTree()
+    public void ReportForeignTree(long sessionId)
     {
-        if (_heartbeat is not null && !_isClosing && ++_foreignReports % ForeignReportsPerServer == 0)
+        if (_heartbeat is null || _isClosing || _session!.Id != sessionId)
         {
-            // Or the right servers would seem to be behind.
-            _lastZxid = _zxidBeforeSession;
+            return;
+        }
+
+        // Compared with this server's zxids, the right ones could seem to be behind.
+        (_foreignSession, _intactZxid) = (sessionId, _zxidsBeforeSession.Intact);
+        if (++_foreignReports % ForeignReportsPerServer == 0)
+        {
+            _lastZxid = _zxidsBeforeSession.Last;
             _connection!.Fail("it does not have this cluster, so the next one is tried");
         }
     }
@@ -239,7 +246,8 @@ internal sealed class SessionMachine
         bool hasLostData = Published.State.HasLostData;
         if (Published.State.Session is null)
         {
-            (hasLostData, _zxidBeforeSession) = (zxid < _intactZxid || _lacksWitness, _lastZxid);
+            hasLostData = zxid < _intactZxid || _lacksWitness;
+            _zxidsBeforeSession = (_lastZxid, _intactZxid);
         }
 
         Published.Set(new(ZooKeeperStatus.Connected, _session, _connection!.Server.ToString(), null, hasLostData));
@@ -292,7 +300,10 @@ internal sealed class SessionMachine
         if ((zxid & uint.MaxValue) != 0)
         {
             _lastZxid = Math.Max(_lastZxid, zxid);
-            _intactZxid = Published.State.HasLostData ? _intactZxid : Math.Max(_intactZxid, zxid);
+            if (!Published.State.HasLostData && _session?.Id != _foreignSession)
+            {
+                _intactZxid = Math.Max(_intactZxid, zxid);
+            }
         }
     }
 
