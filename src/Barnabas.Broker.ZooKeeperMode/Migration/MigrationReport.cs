@@ -38,7 +38,9 @@ internal sealed class MigrationReport(UpdateFeaturesResponse response)
         };
         IEnumerable<Finding> absent =
             response.MigrationPhase == MigrationPhases.DualWrite ? WithoutSession(image, live) : [];
-        SetFindings(term is null ? [] : [.. term.Progress.Findings, .. term.RollbackObstacles, .. absent]);
+        IEnumerable<Finding> past = (term?.RollbackObstacles ?? []).Select(
+            static found => new Finding(found.Subject, $"{found.Text} (as of the last attempt to roll back)"));
+        SetFindings(term is null ? [] : [.. term.Progress.Findings, .. past, .. absent]);
         HashSet<BrokerId> behind = [.. term?.Behind ?? []];
         response.MigrationBrokers =
         [

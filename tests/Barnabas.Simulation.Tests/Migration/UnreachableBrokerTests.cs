@@ -31,6 +31,7 @@ public sealed class UnreachableBrokerTests
         _rig.Quorum.Ask(MigrationAction.Rollback);
 
         _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "broker 2: it has not confirmed the deletion");
+        _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "(as of the last attempt to roll back)");
     }
 
     [Theory]

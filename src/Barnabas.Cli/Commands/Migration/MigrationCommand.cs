@@ -138,9 +138,9 @@ internal sealed class MigrationCommand
 
         if (status.MigrationPhase != MigrationPhases.RolledBack)
         {
-            string loss = status.Findings.Any(static found => found.Text == BrokerReadiness.LacksSession)
-                ? "records"
-                : "metadata";
+            bool risksRecords = status.Findings.Any(
+                static found => found.Text.StartsWith(BrokerReadiness.LacksSession, StringComparison.Ordinal));
+            string loss = risksRecords ? "records" : "metadata";
             throw new CommandFailure(
                 status.MigrationPhase == MigrationPhases.RollingBack
                     ? "The rollback is not complete yet. The controllers continue it; see 'barnabas migration status'."
