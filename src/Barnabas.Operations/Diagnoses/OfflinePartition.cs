@@ -21,7 +21,12 @@ internal static class OfflinePartition
             ? Reported(partition, cluster, pending)
             : Inferred(partition, unavailable, eligible);
         ReplicaTrouble[] troubles = [.. awaited.UnionBy(unavailable, static trouble => trouble.Broker)];
-        List<Remedy> steps = [.. troubles.SelectMany(static trouble => trouble.Remedies)];
+        // Starting another broker can end the election without the lost files, so those come first.
+        List<Remedy> steps =
+        [
+            .. troubles.SelectMany(static trouble => trouble.Remedies)
+                .OrderBy(static remedy => remedy.Kind != RemedyKind.RestoreFiles),
+        ];
         if (cluster.ControllerProblem is not null)
         {
             // Nothing is elected without a controller, and the replicas shown may be outdated.
