@@ -106,7 +106,7 @@ internal sealed class TreeRounds
 
     private void Decide(Round round)
     {
-        Action<RoundResult> done = round.Done;
+        Action<RoundResult> done = result => Finish(round, result);
         _tree.Begin(round.Changes, round.Removable, _mailbox.Now);
         if (_tree.UnusableTopics.Count > 0 && _nextReread == MonotonicTime.Never)
         {
@@ -143,6 +143,16 @@ internal sealed class TreeRounds
             _tree.ReportExport();
             Write(multis, 0, state, done);
         });
+    }
+
+    private void Finish(Round round, RoundResult result)
+    {
+        if (result.State is not null)
+        {
+            _tree.OnWritten();
+        }
+
+        round.Done(result);
     }
 
     /// <summary>Sends one multi at a time: if pipelined, a later one would run even after a failure.</summary>

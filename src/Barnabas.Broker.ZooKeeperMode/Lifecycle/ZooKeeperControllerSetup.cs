@@ -39,6 +39,7 @@ internal static class ZooKeeperControllerSetup
             UnixMilliseconds = () => node.Seams.Time.UnixMilliseconds,
             Inform = node.Events.ClusterChanged,
             Warn = node.Events.ClusterImpaired,
+            CountUncleanElections = count => node.Traffic.Replication.UncleanElections.Add(count),
             CommandFaulted = (command, fault) => node.Events.CommandFaulted(command.GetType().Name, fault),
         };
         IMailbox mailbox = node.Seams.Scheduler.CreateMailbox("controller");

@@ -38,5 +38,7 @@ public sealed class DeletedSegmentsTests
         rig.Start(2);
 
         Assert.Equal(isEmpty ? (2, 2) : (-1, 0), (rig.Leader, rig.State.Isr.Length));
+        Assert.Equal(isEmpty, rig[rig.Controller].Events.Exists(static line => line.Contains("Unclean election")));
+        Assert.Equal(isEmpty ? 1 : 0, rig[rig.Controller].Traffic.Replication.UncleanElections.Value);
     }
 }

@@ -25,6 +25,7 @@ public sealed partial class ControlledTree
     private readonly OutdatedStates _outdated;
     private readonly OverwrittenStates _overwritten;
     private readonly AdminRequests _requests;
+    private readonly UncleanElections _unclean;
 
     // The controller writes no passwords.
     private readonly PasswordEncoder _passwords;
@@ -57,6 +58,7 @@ public sealed partial class ControlledTree
         _deletions = new TopicDeletions(memory, () => OffsetsTakeover.Coordinators(Image));
         _outdated = new OutdatedStates(memory);
         _requests = new AdminRequests(tree, memory, Execute);
+        _unclean = new UncleanElections(options);
         _passwords = new PasswordEncoder(new PasswordEncoderOptions(), options.Entropy);
         _writes = new TreeWrites(tree, _passwords);
     }
@@ -193,6 +195,9 @@ public sealed partial class ControlledTree
         };
         return (_writes.ToMultis(fence), state);
     }
+
+    /// <summary>To be called when the writes of the round have succeeded.</summary>
+    public void OnWritten() => _unclean.Report();
 
     /// <summary>Takes a broker's response to a control request. True if it calls for a round.</summary>
     public bool OnResponse(BrokerRegistration broker, IApiMessage request, IApiMessage response)
@@ -396,6 +401,7 @@ public sealed partial class ControlledTree
         if (records.Count > 0)
         {
             _writes.AddRecords(before, records, _memory.ControllerEpoch);
+            _unclean.Add(before, records);
         }
 
         // An unclean election can bring an offline replica online.

@@ -35,6 +35,9 @@ public sealed record ControlledTreeOptions(ControllerOptions Controller, IConfig
     /// <summary>Takes a sentence for the log, about something that needs the operator's attention.</summary>
     public required Action<string> Warn { get; init; }
 
+    /// <summary>Takes the number of unclean elections that a round has written.</summary>
+    public Action<int>? CountUncleanElections { get; init; }
+
     /// <summary>A command has failed because of a bug.</summary>
     public Action<ControllerCommand, Exception>? CommandFaulted { get; init; }
 }

@@ -1,0 +1,44 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Protocol;
+
+namespace Barnabas.ZooKeeper;
+
+/// <summary>
+/// The unclean elections of a round. The controller reports them, as Apache Kafka's does, because UpdateMetadata does
+/// not tell brokers how a leader was elected.
+/// </summary>
+internal sealed class UncleanElections(ControlledTreeOptions options)
+{
+    private const int NamesMax = 10;
+
+    private readonly List<string> _elected = [];
+
+    public void Add(MetadataImage before, IEnumerable<IRecordMessage> records)
+    {
+        foreach (PartitionChangeRecord change in records.OfType<PartitionChangeRecord>())
+        {
+            if (change.Leader >= 0
+                && before.Topics.TryGet(change.TopicId, out TopicImage? topic)
+                && topic.TryGetPartition(change.PartitionId, out PartitionImage? old)
+                && !old.Isr.Contains(new BrokerId(change.Leader))
+                && (change.LeaderRecoveryState == (sbyte)LeaderRecoveryState.Recovering
+                    || old.LeaderRecoveryState == LeaderRecoveryState.Recovering))
+            {
+                _elected.Add($"broker {change.Leader} leads {topic.Name}-{change.PartitionId}");
+            }
+        }
+    }
+
+    public void Report()
+    {
+        if (_elected.Count > 0)
+        {
+            string more = _elected.Count > NamesMax ? $", and {_elected.Count - NamesMax} more" : "";
+            options.Warn("Unclean election of a replica that was not known to be complete, which may have lost "
+                + $"records: {string.Join(", ", _elected.Take(NamesMax))}{more}");
+            options.CountUncleanElections?.Invoke(_elected.Count);
+            _elected.Clear();
+        }
+    }
+}
