@@ -68,17 +68,20 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(isElected, Partition.HasLeader);
     }
 
-    /// <summary>An open log without records may have lost its segments, too.</summary>
     [Theory]
-    [InlineData(100, true)]
-    [InlineData(0, false)]
-    public void A_replica_without_segments_is_not_awaited_if_another_has_records(long end, bool isElected)
+    [InlineData(1, 100, true)]
+    [InlineData(2, 150, true)]
+    [InlineData(1, 99, false)]
+    [InlineData(1, 0, false)]
+    [InlineData(0, 150, false)]
+    [InlineData(2, 99, false)]
+    public void A_replica_without_segments_is_awaited_unless_another_reaches_as_far(int epoch, long end, bool isElected)
     {
         Crash();
 
-        Report(1, Log(epoch: 0, end));
-        Report(2, Log(epoch: 0, end));
-        Report(3, new ReplicaLog(Partition.LeaderEpoch, ReplicaLogState.Unreadable) { HasGap = true });
+        Report(1, Log(epoch, end));
+        Report(2, Log(epoch, end));
+        Report(3, Log(epoch: 1, end: 100) with { State = ReplicaLogState.Unreadable, HasGap = true });
 
         Assert.Equal(isElected, Partition.HasLeader);
     }

@@ -97,7 +97,14 @@ internal sealed class ReplicaLogReports(
         };
         if (!partition.IsOnline)
         {
-            return report with { UnreadableSince = unreadable.Since(partition), HasGap = IsEmpty(partition.Id) };
+            report = report with { UnreadableSince = unreadable.Since(partition) };
+            return FindEmptied(partition.Id) is not { } emptied ? report : report with
+            {
+                HasGap = true,
+                LastEpoch = emptied.LastEpoch.Epoch,
+                LastEpochStart = emptied.LastEpoch.StartOffset,
+                LogEnd = emptied.LogEnd,
+            };
         }
 
         // It has failed while it was open, so this process knows where it ends.
@@ -116,11 +123,12 @@ internal sealed class ReplicaLogReports(
         }
     }
 
-    /// <summary>True if the folder is known to have no records, and no other directory can have them.</summary>
-    private bool IsEmpty(TopicPartition id) =>
+    /// <summary>Null also if another directory can have the records.</summary>
+    private EmptiedLog? FindEmptied(TopicPartition id) =>
         directories.All.All(static directory => directory.OfflineReason is null)
         && directories.All.Where(directory => directory.Contains(id)).ToList() is [var home]
-        && home.FindStoredBytes(id) == 0;
+            ? home.FindEmptied(id)
+            : null;
 
     private ReplicaLog Describe(Partition partition, LeaderEpoch epoch, LostReplica? lost)
     {

@@ -78,6 +78,22 @@ internal sealed class DirectoryCheckpoints(
         }
     }
 
+    /// <summary>The highest offset that the checkpoints have for a log that has not been opened.</summary>
+    public Offset KnownEnd(TopicPartition partition)
+    {
+        Offset end;
+        lock (_positions)
+        {
+            end = found.Validated.Logs.GetValueOrDefault(partition)?.EndOffset ?? Offset.Zero;
+        }
+
+        lock (_offsets)
+        {
+            end = Offset.Max(end, found.RecoveryPoints.GetValueOrDefault(partition, Offset.Zero));
+            return Offset.Max(end, found.HighWatermarks.GetValueOrDefault(partition, Offset.Zero));
+        }
+    }
+
     /// <summary>See <see cref="LogDirectory.RememberLost"/>.</summary>
     public int Remember(IEnumerable<TopicPartition> partitions)
     {

@@ -492,22 +492,23 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>The size of a partition's segment files; 0 if they cannot be read. Blocks.</summary>
-    public long StoredBytes(TopicPartition partition) => FindStoredBytes(partition) ?? 0;
-
-    /// <summary>Like <see cref="StoredBytes"/>, but null if the folder is absent or cannot be listed.</summary>
-    public long? FindStoredBytes(TopicPartition partition)
+    public long StoredBytes(TopicPartition partition)
     {
         try
         {
             return OfflineReason is null && Contains(partition)
                 ? TruncatedRecords.SizeOf(_disk, $"{Path}/{PartitionDirectoryName.Of(partition)}")
-                : null;
+                : 0;
         }
         catch (DiskException)
         {
-            return null;
+            return 0;
         }
     }
+
+    /// <inheritdoc cref="EmptiedLog.Find"/>
+    public EmptiedLog? FindEmptied(TopicPartition partition) =>
+        EmptiedLog.Find(_disk, $"{Path}/{PartitionDirectoryName.Of(partition)}", _checkpoints.KnownEnd(partition));
 
     /// <summary>The topic id in the folder of a partition; zero if there is none that can be read. Blocks.</summary>
     public Uuid StoredTopicId(TopicPartition partition)

@@ -161,6 +161,30 @@ public sealed class LostReplicaTests
         Assert.Equal(3, Produce(2));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_crash_deleted_segments_are_awaited_if_they_had_more_records(bool hadMore)
+    {
+        Begin(replicas: [2, 3]);
+        Stop(3);
+        if (hadMore)
+        {
+            Produce(2);
+        }
+
+        Stop(2);
+        _nodes[1].Node.Disk.DeleteFile(SegmentPath(0));
+        Start(2);
+        _nodes[1].Stop(SimulatedEnd.Kill);
+        Wait();
+        Start(2);
+
+        Start(3);
+
+        Assert.Equal(!hadMore, Partition.HasLeader);
+    }
+
     [Fact]
     public void Only_the_operator_gives_up_the_segments_of_the_last_in_sync_replica_after_a_clean_stop()
     {

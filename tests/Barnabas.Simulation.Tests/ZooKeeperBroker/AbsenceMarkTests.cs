@@ -43,6 +43,23 @@ public sealed class AbsenceMarkTests
         _rig.Await(() => _rig.Leader == 1);
     }
 
+    /// <summary>Nothing shows that it took no records in between, and the disk may only be unmounted.</summary>
+    [Fact]
+    public void Its_new_disk_needs_an_unclean_election_after_a_further_start()
+    {
+        _rig[1].Stop(SimulatedEnd.Kill);
+        _rig.Start(2);
+        _rig.Close(2);
+        _rig[2].Node.Disk.Restore(Data, null);
+        _rig.Start(2);
+        _rig.Start(1);
+        Assert.Equal(-1, _rig.Leader);
+
+        _rig.ElectUncleanly();
+
+        Assert.Equal((1, 2L), (_rig.Leader, _rig.Offset(1, -1)));
+    }
+
     [Fact]
     public void It_is_awaited_if_the_log_does_not_reach_its_mark()
     {

@@ -2,11 +2,60 @@ using Barnabas.Kernel;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>Broker 2 has crashed as the last in-sync replica, and the log of broker 1 cannot be opened.</summary>
 public sealed class DeletedSegmentsTests
 {
-    private const string Segment = $"{SimulatedBroker.FirstDirectory}/t-0/00000000000000000000.log";
+    private const string Folder = $"{SimulatedBroker.FirstDirectory}/t-0";
+    private const string Segment = $"{Folder}/00000000000000000000.log";
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_last_in_sync_replica_is_awaited_also_after_a_crash_if_it_had_more(bool hadMore)
+    {
+        BrokerRig rig = new BrokerRig(3).Start();
+        Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [1, 2]));
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Close(2);
+        if (hadMore)
+        {
+            Assert.Equal(ErrorCode.None, rig.Produce(1));
+        }
+
+        rig.Close(1);
+        SimulatedSnapshot? files = rig[1].Node.Disk.TakeSnapshot(Folder);
+        rig[1].Node.Disk.DeleteFile(Segment);
+        rig.Start(2);
+        rig.Start(1);
+        rig[1].Stop(SimulatedEnd.Kill);
+        rig.Start(1);
+        Assert.Equal(hadMore ? -1 : 2, rig.Leader);
+
+        rig.Close(1);
+        rig[1].Node.Disk.Restore(Folder, files);
+        rig.Start(1);
+
+        rig.Await(() => rig.State.Isr.Length == 2);
+        Assert.Equal(hadMore ? 2 : 1, rig.Offset(rig.Leader, -1));
+    }
+
+    [Fact]
+    public void Starting_the_only_replica_empty_counts_as_an_unclean_election()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [[2]]));
+        Assert.Equal(ErrorCode.None, rig.Produce(2));
+        rig.Close(2);
+        rig[2].Node.Disk.DeleteFile(Segment);
+        rig.Start(2);
+        Assert.Equal(0, rig[rig.Controller].Traffic.Replication.UncleanElections.Value);
+
+        rig.ElectUncleanly();
+
+        Assert.Equal(2, rig.Leader);
+        Assert.Equal(1, rig[rig.Controller].Traffic.Replication.UncleanElections.Value);
+    }
+
+    /// <summary>Broker 2 has crashed as the last in-sync replica, and the log of broker 1 cannot be opened.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

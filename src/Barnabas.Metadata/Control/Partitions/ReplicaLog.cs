@@ -22,7 +22,10 @@ public readonly record struct ReplicaLog(LeaderEpoch CurrentLeaderEpoch, Replica
     /// </summary>
     public bool HasDeletedRecords { get; init; }
 
-    /// <summary>Older segments were deleted from outside (I-56). Of an unreadable log, all were.</summary>
+    /// <summary>
+    /// Older segments were deleted from outside (I-56). Of an unreadable log all were, and its end and last epoch are
+    /// those of its checkpoints.
+    /// </summary>
     public bool HasGap { get; init; }
 
     /// <summary>After a crash it is that of the last checkpoint, so it may be too low.</summary>

@@ -158,7 +158,7 @@ public static class UncleanRecovery
         && !IsNotAwaited(step, id, partition, replica)
         && !IsCovered(step, id, partition, replica)
         && !IsCoveredInZooKeeperMode(step, id, partition, replica)
-        && !IsEmptyBesideOther(step, id, partition, replica)
+        && !WasEmptiedBehind(step, id, partition, replica)
         && !HasFailedBehind(step, id, partition, replica);
 
     /// <summary>Only the ELR feature records the last leader.</summary>
@@ -194,17 +194,22 @@ public static class UncleanRecovery
     private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
         !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
 
-    /// <summary>True if a log is unreadable because it has no segments, and another one has records.</summary>
-    private static bool IsEmptyBesideOther(
+    /// <summary>
+    /// True if a log has no segments, and another one reaches as far as it did. Otherwise the segments are needed, and
+    /// may only have been moved. After a crash its epoch may be too low, so a later one alone proves nothing.
+    /// </summary>
+    private static bool WasEmptiedBehind(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable, HasGap: true }
+        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable, HasGap: true } emptied
         && partition.Replicas.Any(other =>
-            ReportOf(step, id, partition, other) is { State: ReplicaLogState.Online, LogEnd.Value: > 0 });
+            ReportOf(step, id, partition, other) is { State: ReplicaLogState.Online, HasGap: false } log
+            && log.LastEpoch >= emptied.LastEpoch
+            && log.LogEnd >= emptied.LogEnd);
 
     /// <summary>True if a log has failed while it was open, and would not win the comparison anyway.</summary>
     private static bool HasFailedBehind(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable } failed
+        ReportOf(step, id, partition, replica) is { State: ReplicaLogState.Unreadable, HasGap: false } failed
         && failed.LastEpoch != LeaderEpoch.None
         && partition.Replicas.Any(other =>
             ReportOf(step, id, partition, other) is { State: ReplicaLogState.Online } log && !failed.IsAheadOf(log));

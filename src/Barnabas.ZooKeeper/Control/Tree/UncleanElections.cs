@@ -21,9 +21,7 @@ internal sealed class UncleanElections(ControlledTreeOptions options)
             if (change.Leader >= 0
                 && before.Topics.TryGet(change.TopicId, out TopicImage? topic)
                 && topic.TryGetPartition(change.PartitionId, out PartitionImage? old)
-                && !old.Isr.Contains(new BrokerId(change.Leader))
-                && (change.LeaderRecoveryState == (sbyte)LeaderRecoveryState.Recovering
-                    || old.LeaderRecoveryState == LeaderRecoveryState.Recovering))
+                && IsUnclean(change, old))
             {
                 _elected.Add($"broker {change.Leader} leads {topic.Name}-{change.PartitionId}");
             }
@@ -41,4 +39,10 @@ internal sealed class UncleanElections(ControlledTreeOptions options)
             _elected.Clear();
         }
     }
+
+    /// <summary>The ISR alone does not show it: its last member stays there even if it has lost its log.</summary>
+    private static bool IsUnclean(PartitionChangeRecord change, PartitionImage old) =>
+        old.LeaderRecoveryState == LeaderRecoveryState.Recovering
+            ? !old.Isr.Contains(new BrokerId(change.Leader))
+            : change.LeaderRecoveryState == (sbyte)LeaderRecoveryState.Recovering;
 }
