@@ -30,6 +30,7 @@ internal sealed class MigrationSetup(NodeServices node, KRaftMetadataSource sour
             configuration.InterBrokerListenerName,
             source.Quorum,
             _commands.Lineage,
+            _commands.Access,
             new ZooKeeperClient(options, node.Seams),
             new PasswordEncoder(PasswordEncoderOptions.From(configuration.Values), node.Seams.Entropy),
             node.Peers,

@@ -128,6 +128,11 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     /// <summary>Like <see cref="TreeSession.HasLostData"/>, but also while the mailbox is blocked.</summary>
     public bool HasLostTree => _notices is { HasLostData: true } || Session.HasLostData;
 
+    /// <summary>From any thread.</summary>
+    public TreeAccess Access => HasLostTree ? TreeAccess.Refused
+        : Client.State is { IsConnected: true, HasLostData: false } && !Session.IsForeign ? TreeAccess.Connected
+        : TreeAccess.Disconnected;
+
     /// <inheritdoc cref="NoticeWatch.Problem"/>
     public string? NoticeProblem => _notices?.Problem;
 
@@ -217,6 +222,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
             settings.BrokerHeartbeatInterval,
             unwritable,
             seen,
+            () => Access,
             Problems);
     }
 

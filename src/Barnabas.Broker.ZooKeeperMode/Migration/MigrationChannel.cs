@@ -26,6 +26,8 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
 
     public QuorumLineage Lineage { get; } = new(quorum);
 
+    public TreeAccessReports Access { get; } = new(quorum);
+
     public BrokerId Leader => quorum.Leader;
 
     public string? UnavailableReason => quorum.UnavailableReason;
@@ -52,6 +54,7 @@ internal sealed class MigrationChannel(MetadataQuorum quorum, bool migrates) : I
         }
         else if (command is BrokerHeartbeatCommand { Message: BrokerHeartbeatRequest heartbeat } && migrates)
         {
+            Access.Take(heartbeat);
             Lineage.Check(heartbeat, mailbox, SubmitUnless);
         }
         else if (command is AllocateProducerIdsCommand { Message: AllocateProducerIdsRequest ids }

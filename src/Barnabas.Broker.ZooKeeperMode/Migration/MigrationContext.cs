@@ -14,6 +14,7 @@ internal sealed record MigrationContext(
     string ListenerName,
     MetadataQuorum Quorum,
     QuorumLineage Lineage,
+    TreeAccessReports Access,
     ZooKeeperClient ZooKeeper,
     PasswordEncoder Passwords,
     PeerNetwork Peers,

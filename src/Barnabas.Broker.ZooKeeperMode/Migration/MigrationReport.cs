@@ -37,7 +37,7 @@ internal sealed class MigrationReport(UpdateFeaturesResponse response)
             _ => term?.Progress.Phase ?? MigrationPhases.Blocked,
         };
         IEnumerable<Finding> absent =
-            response.MigrationPhase == MigrationPhases.DualWrite ? WithoutSession(image, live) : [];
+            response.MigrationPhase == MigrationPhases.DualWrite ? WithoutSession(image, live, term!) : [];
         IEnumerable<Finding> past = (term?.RollbackObstacles ?? []).Select(
             static found => new Finding(found.Subject, $"{found.Text} (as of the last attempt to roll back)"));
         SetFindings(term is null ? [] : [.. term.Progress.Findings, .. past, .. absent]);
@@ -77,9 +77,11 @@ internal sealed class MigrationReport(UpdateFeaturesResponse response)
         }
     }
 
-    private static IEnumerable<Finding> WithoutSession(MetadataImage image, IReadOnlyCollection<BrokerId> live) =>
+    private static IEnumerable<Finding> WithoutSession(
+        MetadataImage image, IReadOnlyCollection<BrokerId> live, MigrationTerm term) =>
         image.Brokers.Values
-            .Where(broker => broker is { IsMigratingZkBroker: true, IsActive: true } && !live.Contains(broker.Id))
+            .Where(broker => broker is { IsMigratingZkBroker: true, IsActive: true }
+                && (!live.Contains(broker.Id) || term.RefusesTree(broker)))
             .Select(static broker => new Finding(
                 $"broker {broker.Id}",
                 "it is not registered in ZooKeeper, so it may miss changes of configurations, ACLs and "

@@ -36,6 +36,9 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     /// <summary>How long a new leader postpones a rollback for the brokers' first heartbeats.</summary>
     private static readonly TimeSpan HeartbeatWait = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a rollback waits for brokers to reconnect, once the controller has ZooKeeper.</summary>
+    private static readonly TimeSpan ReconnectionWait = TimeSpan.FromSeconds(5);
+
     private static readonly Finding Outdated = new("the quorum", MigrationRules.OutdatedReason);
 
     private readonly IZooKeeper _zooKeeper = context.ZooKeeper.On(context.Mailbox);
@@ -45,6 +48,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private MetadataImage _atClaim = MetadataImage.Empty;
     private DualWriter? _writer;
     private MonotonicTime _due;
+    private MonotonicTime _reconnectionDeadline;
     private TimeSpan _readTime;
     private MigrationImage _seen;
 
@@ -79,11 +83,22 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
     private bool AwaitsHeartbeats =>
         context.Mailbox.Now - _began < HeartbeatWait && context.Lineage.CountBrokers(_image).Awaited > 0;
 
+    private bool AwaitsReconnections => context.Mailbox.Now < _reconnectionDeadline
+        && _image.Brokers.Values.Any(broker => broker.IsActive && context.Access.Of(broker) == TreeAccess.Disconnected);
+
+    /// <summary>True if the broker says so, whatever the tree has.</summary>
+    public bool RefusesTree(BrokerRegistration broker) => context.Access.Of(broker) == TreeAccess.Refused;
+
     /// <summary>Takes the next step, if there is one. The image must be the latest that is committed.</summary>
     public void Advance(MetadataImage image)
     {
         _image = image;
         Names.Advance(image, _writer);
+        if (!image.Migration.IsFrozen || !context.ZooKeeper.State.IsConnected)
+        {
+            _reconnectionDeadline = context.Mailbox.Now + ReconnectionWait;
+        }
+
         if (!context.ZooKeeper.State.IsConnected && context.Mailbox.Now - _began >= ConnectionWait)
         {
             // Brokers report what they have seen of the tree, and need producer ids without it.
@@ -156,7 +171,7 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         }
         else if (image.Migration.IsFrozen)
         {
-            if (!AwaitsHeartbeats)
+            if (!AwaitsHeartbeats && !AwaitsReconnections)
             {
                 Read(HandBack);
             }
@@ -414,7 +429,8 @@ internal sealed class MigrationTerm(MigrationContext context, int epoch, Action 
         RollbackObstacles =
         [
             .. MetadataComparison.Between(tree, _image, context.Passwords),
-            .. BrokerReadiness.WithoutSession(tree, _image),
+            .. BrokerReadiness.WithoutSession(
+                tree, _image, broker => context.Access.Of(broker) == TreeAccess.Connected),
         ];
         if (_writer?.Owns(tree) != true)
         {

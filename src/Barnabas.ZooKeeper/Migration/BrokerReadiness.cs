@@ -7,8 +7,9 @@ namespace Barnabas.ZooKeeper;
 public static class BrokerReadiness
 {
     /// <summary>The text of the findings of <see cref="WithoutSession"/>.</summary>
-    public const string LacksSession = "the rollback found it active, but not registered in ZooKeeper, so its "
-        + "partitions could get two leaders; restart it, or stop it and wait until it is fenced";
+    public const string LacksSession = "the rollback found it active, but not registered in ZooKeeper or not "
+        + "connected to it, so its partitions could get two leaders; restart it, or stop it and wait until it is "
+        + "fenced";
 
     /// <summary>The brokers that have replicas, but no session in ZooKeeper.</summary>
     public static IEnumerable<Finding> NotRunning(TreeContents contents, MigrationPlan plan) => plan.AssignedBrokers
@@ -18,8 +19,10 @@ public static class BrokerReadiness
             $"it is not running, but has replicas, for example of {assigned.Value}; start it, or reassign them"));
 
     /// <summary>The active brokers that a controller in ZooKeeper would replace without telling them.</summary>
-    public static IEnumerable<Finding> WithoutSession(ZnodeTree tree, MetadataImage image) => image.Brokers.Values
-        .Where(broker => broker.IsActive && !tree.Contains(ZnodePaths.Broker(broker.Id)))
+    /// <param name="usesTree">False if a broker says that it does not; its znode may be from a backup.</param>
+    public static IEnumerable<Finding> WithoutSession(
+        ZnodeTree tree, MetadataImage image, Func<BrokerRegistration, bool> usesTree) => image.Brokers.Values
+        .Where(broker => broker.IsActive && !(tree.Contains(ZnodePaths.Broker(broker.Id)) && usesTree(broker)))
         .Select(static broker => new Finding($"broker {broker.Id}", LacksSession));
 
     /// <summary>The brokers that have a session in ZooKeeper, but are not active in the quorum.</summary>

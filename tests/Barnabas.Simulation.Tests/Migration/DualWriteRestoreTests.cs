@@ -94,6 +94,55 @@ public sealed class DualWriteRestoreTests
     }
 
     [Fact]
+    public void The_registrations_of_earlier_processes_in_a_backup_do_not_allow_a_rollback()
+    {
+        _rig.WithTopic().Migrate().Pause();
+        EnsembleBackup backup = _rig.Cluster.Tree.Backup();
+        foreach (int broker in new[] { 1, 2 })
+        {
+            _rig.Stop(broker);
+            _rig.Start(broker);
+            _rig.AwaitInSync(2);
+        }
+
+        Restore(backup);
+        _rig.Quorum.Ask(MigrationAction.Rollback);
+
+        _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "broker 2: the rollback found it active, but not");
+        _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "broker 2: it is not registered in ZooKeeper");
+        Assert.All(_rig.Cluster.Brokers, broker => Assert.NotEqual(-1, _rig.Cluster.EpochOf(broker.Id)));
+    }
+
+    /// <summary>It may be about to notice a restore.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_rollback_waits_briefly_for_a_broker_that_is_not_connected(bool reconnects)
+    {
+        _rig.WithTopic().Migrate().Pause();
+        _rig.Cluster.Ensemble.Stop(0);
+        _rig.Pause();
+        _rig.Cluster[2].Node.BlockAll("spare-reactor", TimeSpan.FromHours(1));
+        _rig.Cluster.Ensemble.Start(0);
+        _rig.Pause();
+        _rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+
+        _rig.Quorum.Ask(MigrationAction.Rollback);
+
+        if (reconnects)
+        {
+            _rig.Cluster[2].Node.BlockAll("spare-reactor", TimeSpan.Zero);
+            _rig.Quorum.WaitFor(MigrationPhases.RolledBack);
+        }
+        else
+        {
+            _rig.Quorum.WaitFor(MigrationPhases.DualWrite, "broker 2: the rollback found it active, but not");
+        }
+
+        Assert.NotEqual(-1, _rig.Cluster.EpochOf(2));
+    }
+
+    [Fact]
     public void A_rollback_needs_the_restarts()
     {
         _rig.WithTopic().Migrate().Pause();

@@ -21,6 +21,7 @@ internal sealed class QuorumMembership
     /// <param name="controller">A channel to the quorum, whose commands wait on <paramref name="heartbeats"/>.</param>
     /// <param name="request">The registration as a KRaft broker would send it; it is changed.</param>
     /// <param name="version"><c>inter.broker.protocol.version</c>, which the quorum must have as its version.</param>
+    /// <param name="access">Called on <paramref name="heartbeats"/>.</param>
     public QuorumMembership(
         IControllerChannel controller,
         IMailbox heartbeats,
@@ -30,6 +31,7 @@ internal sealed class QuorumMembership
         TimeSpan interval,
         UnwritableDirectories unwritable,
         SeenMigration seen,
+        Func<TreeAccess> access,
         ZooKeeperProblems problems)
     {
         _version = version;
@@ -55,7 +57,11 @@ internal sealed class QuorumMembership
             // The quorum does not know in which directory a replica is.
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
             IsStalled = () => unwritable.YieldsToStall,
-            AddSeen = seen.AddTo,
+            AddSeen = heartbeat =>
+            {
+                seen.AddTo(heartbeat);
+                heartbeat.TreeAccess = (sbyte)access();
+            },
         };
         unwritable.Changed += _lease.ReportNow;
         _lease.Changed = () =>
