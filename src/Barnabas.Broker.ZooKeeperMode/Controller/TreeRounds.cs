@@ -172,6 +172,11 @@ internal sealed class TreeRounds
             }
             else
             {
+                if (next > 0 || result.Error == ZooKeeperError.OutcomeUnknown)
+                {
+                    _tree.OnPerhapsWritten();
+                }
+
                 _protected.OnFailure(result.Path);
                 done(new RoundResult { Problem = result.ToString(), IsFenced = result.FailedIndex == 0 });
             }

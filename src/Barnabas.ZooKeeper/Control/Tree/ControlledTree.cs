@@ -197,7 +197,10 @@ public sealed partial class ControlledTree
     }
 
     /// <summary>To be called when the writes of the round have succeeded.</summary>
-    public void OnWritten() => _unclean.Report();
+    public void OnWritten() => _unclean.Report(isConfirmed: true);
+
+    /// <summary>To be called instead if the round has failed, but some of its writes may have succeeded.</summary>
+    public void OnPerhapsWritten() => _unclean.Report(isConfirmed: false);
 
     /// <summary>Takes a broker's response to a control request. True if it calls for a round.</summary>
     public bool OnResponse(BrokerRegistration broker, IApiMessage request, IApiMessage response)

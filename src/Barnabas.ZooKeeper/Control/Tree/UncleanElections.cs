@@ -28,14 +28,16 @@ internal sealed class UncleanElections(ControlledTreeOptions options)
         }
     }
 
-    public void Report()
+    /// <param name="isConfirmed">False if it is unknown whether they were written. Those are not counted.</param>
+    public void Report(bool isConfirmed)
     {
         if (_elected.Count > 0)
         {
             string more = _elected.Count > NamesMax ? $", and {_elected.Count - NamesMax} more" : "";
+            string doubt = isConfirmed ? "" : ". ZooKeeper has not confirmed this, so it may not have happened";
             options.Warn("Unclean election of a replica that was not known to be complete, which may have lost "
-                + $"records: {string.Join(", ", _elected.Take(NamesMax))}{more}");
-            options.CountUncleanElections?.Invoke(_elected.Count);
+                + $"records: {string.Join(", ", _elected.Take(NamesMax))}{more}{doubt}");
+            options.CountUncleanElections?.Invoke(isConfirmed ? _elected.Count : 0);
             _elected.Clear();
         }
     }
