@@ -63,8 +63,10 @@ internal sealed class ReplicaLogs(
         }
         else if (OpenLog(id, topicId, wanted, inForce.Config) is not var (directory, result))
         {
-            opened = Partition.Offline(
-                id, topicId, brokers, $"It may lie in the log directory {assigned}, which is offline.");
+            string place = assigned == DirectoryId.Migrating || assigned == DirectoryId.Lost
+                ? "a log directory that"
+                : $"the log directory {assigned}, which";
+            opened = Partition.Offline(id, topicId, brokers, $"It may lie in {place} is offline.");
             events.PartitionOffline(id, opened.OfflineReason!);
         }
         else
@@ -355,10 +357,19 @@ internal sealed class ReplicaLogs(
         TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
     {
         Uuid? known = KnownDirectory(state.DirectoryOf(metadata.Self));
+        bool isElected = known is null && state.Leader == metadata.Self && metadata.MayLead;
+        if (IsLost(new TopicIdPartition(topicId, id.Partition))
+            && directories.Unusable.Count == 0
+            && directories.DirectoryFor(id, known) is null)
+        {
+            // The start has listed all directories, so it is not in one that has failed since.
+            known = null;
+        }
+
         LogDirectory? preferred = moves.TakePreference(id);
         if (directories.DirectoryFor(id, known, preferred)?.Contains(id) == false)
         {
-            SalvageCopies(id, topicId, isElected: known is null && state.Leader == metadata.Self && metadata.MayLead);
+            SalvageCopies(id, topicId, isElected);
         }
 
         while (directories.DirectoryFor(id, known, preferred) is { } directory)

@@ -186,6 +186,27 @@ public sealed class LostReplicaTests
     }
 
     [Fact]
+    public void A_lost_replica_is_copied_although_a_directory_has_failed_while_it_waited()
+    {
+        Begin(replicas: [2, 3], disks: 2);
+        Stop(3);
+        Stop(2);
+        SimulatedBroker node = _nodes[2];
+        node.Directories.ToList().ForEach(directory => node.Node.Disk.Restore($"{directory}/t-0", null));
+        Start(3);
+        node.Node.Disk.FailNext(SimulatedDiskCall.Write, below: $"{node.Directories[1]}/u-0");
+        _client!.CreateTopic(_nodes[0], "u", [3]);
+        Wait();
+        Assert.True(node.HasLostDirectory);
+
+        Start(2);
+
+        Assert.Equal(2, Partition.Isr.Length);
+        Stop(2);
+        Assert.Equal(3, Produce(3));
+    }
+
+    [Fact]
     public void Only_the_operator_gives_up_the_segments_of_the_last_in_sync_replica_after_a_clean_stop()
     {
         Begin(replicas: [2, 3]);
@@ -393,13 +414,14 @@ public sealed class LostReplicaTests
         .Count(static segment => !segment.Content.IsEmpty);
 
     /// <summary>Starts the cluster, and writes three records.</summary>
-    private void Begin(List<int> replicas, string? release = null, int? segmentBytes = null, int? minInSync = null)
+    private void Begin(
+        List<int> replicas, string? release = null, int? segmentBytes = null, int? minInSync = null, int disks = 1)
     {
         for (int id = 1; id <= 3; id++)
         {
             ClusterPlace place = ClusterPlace.Alone with { Id = id, Release = release };
             place = id == 1 ? place : place with { Roles = ProcessRoles.Broker };
-            _nodes.Add(new SimulatedBroker(_world, place: place));
+            _nodes.Add(new SimulatedBroker(_world, "", disks, place));
         }
 
         _client = new ScriptedClient(_world);

@@ -162,6 +162,48 @@ public sealed class OfflineReplicaTests
         Assert.True(isAhead || rig.Offset(2, -1) == end);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_lost_replica_is_copied_although_a_directory_has_failed_while_it_waited(int failed)
+    {
+        BrokerRig rig = new BrokerRig(3, directories: 2).Start();
+        rig.CreateTopic(1, [1, 2]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Close(2, 1);
+        rig.Await(() => rig.Leader == -1);
+        rig[2].Node.Disk.Restore(Data, null);
+        rig.Start(2);
+        rig[2].Node.Disk.FailNext(SimulatedDiskCall.Write, below: rig[2].Directories[failed]);
+        CreateTopicsRequest other = new() { Topics = [new() { Name = "u", NumPartitions = 4, ReplicationFactor = 1 }] };
+        rig.Ask<CreateTopicsResponse>(3, other, 7);
+        rig.Await(() => rig[2].HasLostDirectory);
+
+        rig.Start(1);
+
+        rig.Await(() => rig.State.Isr.Length == 2);
+        rig.Close(1);
+        Assert.Equal((2, 1L), (rig.Leader, rig.Offset(2, -1)));
+    }
+
+    [Fact]
+    public void An_unclean_election_is_logged_although_the_response_of_ZooKeeper_is_lost()
+    {
+        BrokerRig rig = WithLastReplica(2);
+        rig.Close(1);
+        rig.Start(2);
+        rig.Tree.LoseReply = _ =>
+        {
+            rig.Tree.LoseReply = rig.Leader == 2 ? null : rig.Tree.LoseReply;
+            return rig.Leader == 2;
+        };
+
+        rig.Ask<ElectLeadersResponse>(2, new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }, 2);
+
+        rig.AwaitLine(2, "broker 2 leads t-0. ZooKeeper has not confirmed this");
+        Assert.Equal(2, rig.Leader);
+    }
+
     [Fact]
     public void A_directory_that_fails_while_the_partition_has_no_leader_needs_one_unclean_election()
     {
