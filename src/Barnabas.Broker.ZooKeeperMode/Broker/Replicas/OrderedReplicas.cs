@@ -96,7 +96,7 @@ internal sealed class OrderedReplicas(
         {
             // The skip hides whether a log is from a later epoch than the tree had.
             replicas.ConvertAll(static replica => replica.Id)
-                .FindAll(id => AbandonedStates.HasSkipped(orders.Before[id].LeaderEpoch, logs.LastEpochOf(id)))
+                .FindAll(id => AbandonedStates.HasSkipped(orders.Before[id].LeaderEpoch, KnownEpochOf(id)))
                 .ForEach(outdated.Add);
             outdated.Save();
         }
@@ -143,7 +143,7 @@ internal sealed class OrderedReplicas(
                         PartitionIndex = id.Partition,
                         CurrentLeaderEpoch = LeaderEpoch.None.Value,
                         State = (sbyte)(supervision.AwaitsForgotten(id) ? ReplicaLogState.Missing : default),
-                        LastEpoch = Math.Max(logs.LastEpochOf(id).Value, orders.Given[id].State.LeaderEpoch.Value),
+                        LastEpoch = Math.Max(KnownEpochOf(id).Value, orders.Given[id].State.LeaderEpoch.Value),
                     });
                 }
                 else if (!order.State.HasLeader
@@ -260,6 +260,8 @@ internal sealed class OrderedReplicas(
             topic.PartitionStates.Select(state => new TopicPartition(topic.TopicName, state.PartitionIndex))))
         .ToList()
         .ForEach(Suspend);
+
+    private LeaderEpoch KnownEpochOf(TopicPartition id) => outdated.Accepted.Latest(id, logs.LastEpochOf(id));
 
     private void NoteRegistration(long brokerEpoch)
     {

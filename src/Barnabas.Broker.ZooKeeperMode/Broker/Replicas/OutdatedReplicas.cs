@@ -8,7 +8,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// The replicas whose state in ZooKeeper may be older than their logs. They neither lead nor follow, and are not
-/// deleted, until the state has one of the <see cref="RecoveryEpochs"/> (I-78). On the metadata mailbox; blocks.
+/// deleted, until the state has a new one of the <see cref="RecoveryEpochs"/> (I-78). On the metadata mailbox; blocks.
 /// </summary>
 /// <remarks>Stored in each log directory, with one line <c>topic partition</c> for each.</remarks>
 internal sealed class OutdatedReplicas
@@ -24,7 +24,11 @@ internal sealed class OutdatedReplicas
         _directories = directories;
         _file = new MirroredFile(directories, ".barnabas-outdated").ResetAfterKafka();
         _all = [.. Parse(_file.Read())];
+        Accepted = new AcceptedEpochs(directories);
     }
+
+    /// <summary>Saved separately.</summary>
+    public AcceptedEpochs Accepted { get; }
 
     public bool Contains(TopicPartition id) => _all.Contains(id);
 
@@ -37,7 +41,19 @@ internal sealed class OutdatedReplicas
         }
     }
 
-    public void Remove(TopicPartition id) => _hasChanged |= _all.Remove(id);
+    /// <summary>The replica is deleted.</summary>
+    public void Remove(TopicPartition id) => Accept(id, LeaderEpoch.None);
+
+    /// <summary>The replica may act on a state with this epoch.</summary>
+    public void Accept(TopicPartition id, LeaderEpoch epoch)
+    {
+        _hasChanged |= _all.Remove(id);
+        Accepted.Set(id, epoch);
+    }
+
+    /// <summary>The lowest leader epoch that an outdated replica accepts.</summary>
+    public LeaderEpoch RequiredEpoch(PartitionLog log) =>
+        RecoveryEpochs.After(Accepted.Latest(log.Partition, log.LeaderEpochs.Latest));
 
     /// <summary>Adds all logs on the disks, also those that the tree does not assign to this broker.</summary>
     public void AddStored() =>
@@ -46,14 +62,15 @@ internal sealed class OutdatedReplicas
     /// <summary>True if the replica must not act on this state. Forgets the replica once it may.</summary>
     public bool Refuses(PartitionLog log, PartitionImage state)
     {
-        LeaderEpoch last = log.LeaderEpochs.Latest;
-        if (state.LeaderEpoch < last)
+        if (state.LeaderEpoch < log.LeaderEpochs.Latest)
         {
             Add(log.Partition);
         }
-        else if (state.LeaderEpoch >= RecoveryEpochs.After(last) || (log.IsNew && log.LogEndOffset == Offset.Zero))
+        else if (!Contains(log.Partition)
+            || state.LeaderEpoch >= RequiredEpoch(log)
+            || (log.IsNew && log.LogEndOffset == Offset.Zero))
         {
-            Remove(log.Partition);
+            Accept(log.Partition, state.LeaderEpoch);
         }
 
         return Contains(log.Partition);

@@ -230,6 +230,7 @@ internal sealed class ReplicaSupervision
         _unproven.Answered = null;
         _added.Save();
         _outdated.Save();
+        _outdated.Accepted.Save();
         _broker.Local.Disputed.Save();
         ReviewMissing();
         _missing.Stop();
@@ -331,7 +332,8 @@ internal sealed class ReplicaSupervision
         {
             reason = "ZooKeeper is older than the log, and seems to be from a backup. A Barnabas controller elects the "
                 + "best log when all replicas have started. Under another one, see 'Restore the ensemble' in the "
-                + "manual; do not edit only the leader_epoch";
+                + "manual; do not edit only the leader_epoch. This replica needs at least "
+                + $"{_outdated.RequiredEpoch(partition.Log).Value} there";
             return true;
         }
 
@@ -364,7 +366,7 @@ internal sealed class ReplicaSupervision
             return _outdated.Refuses(partition.Log, order.State);
         }
 
-        _outdated.Remove(partition.Id);
+        _outdated.Accept(partition.Id, order.State.LeaderEpoch);
         return order.State.LeaderEpoch < partition.Log.LeaderEpochs.Latest;
     }
 
@@ -417,6 +419,7 @@ internal sealed class ReplicaSupervision
     private void Review()
     {
         bool isSaved = _added.SaveInBackground(Scheduler);
+        isSaved &= _outdated.Accepted.SaveInBackground(Scheduler);
         isSaved &= _outdated.Save();
         isSaved &= _broker.Local.Disputed.Save();
         ReviewMissing();

@@ -15,5 +15,8 @@ public static class RecoveryEpochs
     public static LeaderEpoch After(LeaderEpoch last) =>
         new((int)Math.Min(((Math.Max(last.Value, 0) / Step) + 1L) * Step, int.MaxValue));
 
+    /// <summary>The last one that is not above an epoch; null if there is none.</summary>
+    public static LeaderEpoch? UpTo(LeaderEpoch epoch) => epoch.Value < Step ? null : new(epoch.Value / Step * Step);
+
     public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
 }
