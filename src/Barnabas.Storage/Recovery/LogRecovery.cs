@@ -200,6 +200,13 @@ internal sealed class LogRecovery(IDisk disk, LogOpening opening, LogHost host)
                 throw Damaged($"there is no segment, but the log was flushed up to offset {opening.RecoveryPoint}");
             }
 
+            // A position does not outlast a power failure, so somebody has removed the files, and may still have them.
+            if (opening is { LastPosition: { } known, IsNew: false, KeepsAllBytes: false, MustBeComplete: false }
+                && known.EndOffset > opening.LogStartOffset)
+            {
+                throw Damaged($"there is no segment, but the log had reached offset {known.EndOffset}");
+            }
+
             StartEmpty(opening.LogStartOffset);
             return;
         }

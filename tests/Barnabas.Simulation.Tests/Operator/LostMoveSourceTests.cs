@@ -54,8 +54,10 @@ public sealed class LostMoveSourceTests
         Assert.Contains(Disk.List(Target), static name => name.EndsWith("-stray", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void The_copy_is_kept_if_the_source_has_lost_its_records()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_copy_is_kept_if_the_source_has_lost_its_records(bool hasEmptySegment)
     {
         const string Segment = "00000000000000000000.log";
         BeginMove([2]);
@@ -63,8 +65,20 @@ public sealed class LostMoveSourceTests
         Broker.Stop(SimulatedEnd.Kill);
         Disk.DeleteFile($"{Source}/t-0/{Segment}");
         _nodes[0].Start();
-        Broker.Start();
+        Broker.Start(seams =>
+        {
+            if (hasEmptySegment)
+            {
+                seams.Disk.Open($"{Source}/t-0/{Segment}", FileOpening.CreateOrKeep).Dispose();
+            }
+        });
         Wait();
+        if (!hasEmptySegment)
+        {
+            ElectLeadersRequest request = new() { ElectionType = 1, TopicPartitions = null, TimeoutMs = 5000 };
+            _client.Ask<ElectLeadersResponse>(_nodes[0], request, 2);
+            Wait();
+        }
 
         string copy =
             Assert.Single(Disk.List(Target), static name => name.EndsWith("-stray", StringComparison.Ordinal));

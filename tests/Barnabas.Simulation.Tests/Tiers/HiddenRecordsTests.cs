@@ -43,6 +43,9 @@ public sealed class HiddenRecordsTests
         rig.Nodes.Kill(2);
         rig.Nodes[2].Node.Disk.DeleteFile($"{folder}/00000000000000000006.log");
         rig.Nodes.Run(2);
+        rig.Pass(10);
+        Assert.Equal(-1, rig.Leader);
+        rig.Nodes.Ask<ElectLeadersResponse>(1, new ElectLeadersRequest { ElectionType = 1, TopicPartitions = null }, 2);
         rig.Await(() => rig.Leader == 2);
         rig.Pass(40);
 

@@ -8,9 +8,11 @@ public sealed class DeletedSegmentsTests
     private const string Segment = $"{Folder}/00000000000000000000.log";
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void The_last_in_sync_replica_is_awaited_also_after_a_crash_if_it_had_more(bool hadMore)
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    public void The_last_in_sync_replica_is_awaited_also_after_a_crash_if_it_had_more(bool hadMore, bool wasFlushed)
     {
         BrokerRig rig = new BrokerRig(3).Start();
         Assert.Equal(ErrorCode.None, rig.CreateTopic(1, [1, 2]));
@@ -21,10 +23,21 @@ public sealed class DeletedSegmentsTests
             Assert.Equal(ErrorCode.None, rig.Produce(1));
         }
 
-        rig.Close(1);
+        rig.World.RunFor(TimeSpan.FromSeconds(10));
+        if (wasFlushed)
+        {
+            rig.Close(1);
+        }
+        else
+        {
+            rig[1].Stop(SimulatedEnd.Kill);
+        }
+
         SimulatedSnapshot? files = rig[1].Node.Disk.TakeSnapshot(Folder);
         rig[1].Node.Disk.DeleteFile(Segment);
+        rig.Start(1);
         rig.Start(2);
+        rig.Close(1);
         rig.Start(1);
         rig[1].Stop(SimulatedEnd.Kill);
         rig.Start(1);
