@@ -110,12 +110,15 @@ class Operator:
 
     def delete_files(self, number: int, topic: str, whole_folder: bool) -> None:
         if folder := self.subject.folder(number, topic):
+            history = self.subject.topics[topic]
+            if deleted := self.subject.on_disk(number, topic) & history.acknowledged:
+                history.in_deleted_segments[number] = deleted
             for file in folder.glob("0*"):
                 file.unlink()
             if whole_folder:
                 shutil.rmtree(folder)
-            self.subject.topics[topic].complete.discard(number)
-            self.subject.topics[topic].lost.add(number)
+            history.complete.discard(number)
+            history.lost.add(number)
             self.forget_destroyed_records()
 
     def forget_destroyed_records(self) -> None:

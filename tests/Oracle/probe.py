@@ -147,5 +147,6 @@ def remember(subject: Subject, snapshot: Snapshot) -> None:
             history.last_isr = set(seen.partition.isr)
             history.lost -= in_sync
             history.emptied -= in_sync
+            history.in_deleted_segments.clear()
             history.acknowledged &= seen.records | subject.on_disk(seen.partition.leader, topic)
             history.unclean_election = None

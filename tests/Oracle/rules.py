@@ -93,6 +93,8 @@ def excuse(topic: str, ours: Subject, here: Observation, kafka: Subject, there: 
         # A reassignment adds only empty replicas.
         return "all replicas that had records have lost their log"
     at_hand = {number for broker in present for number in ours.on_disk(broker, topic)} & history.acknowledged
+    if any(deleted - at_hand and ours.folder(broker, topic) for broker, deleted in history.in_deleted_segments.items()):
+        return "waits for deleted segments with acknowledged records that no other replica has"
     for absent in replicas - present:
         # Only a record that the absent replica never had proves that it is behind.
         if at_hand <= history.held[absent] or (ours.on_disk(absent, topic) & history.acknowledged) - at_hand:

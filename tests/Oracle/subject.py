@@ -26,6 +26,8 @@ class History:
     lost: set[int] = field(default_factory=set)
     # Those of them that have lost it with the whole disk.
     emptied: set[int] = field(default_factory=set)
+    # The acknowledged records in each broker's deleted segments, until the partition is served again.
+    in_deleted_segments: dict[int, set[int]] = field(default_factory=dict)
     # The last step with an unclean election, until the partition is served again.
     unclean_election: int | None = None
 
