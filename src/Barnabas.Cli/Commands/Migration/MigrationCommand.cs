@@ -202,6 +202,8 @@ internal sealed class MigrationCommand
                 : "The logs are not compared, because brokers of Apache Kafka run."));
         }
 
+        // The tree does not show that: a backup brings their registrations back.
+        messages.Warning("A broker that has run through a restore of ZooKeeper takes part only after its restart.");
         List<List<ZnodeOperation>> release = ControllerHandover.ReleaseWithoutQuorum(tree, contents);
         ZooKeeperResult? failure = link.Wait<ZooKeeperResult?>(done => MultiSequence.Run(link.Calls, release, done));
         return failure is null ? true : throw new CommandFailure($"Cannot write to ZooKeeper: {failure}. Try again.");
