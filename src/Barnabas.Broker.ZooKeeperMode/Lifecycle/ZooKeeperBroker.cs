@@ -319,11 +319,7 @@ internal sealed class ZooKeeperBroker
 
         _pause.OnStarted();
         _source.Brokers.Seed(contents, tree);
-        _source.Images.Update(delta =>
-        {
-            _source.Brokers.AddChanges(delta);
-            topics.DistinctBy(static topic => topic.Id).ToList().ForEach(topic => TopicCache.Add(delta, topic));
-        });
+        _source.Seed(topics);
         _replicas.Previous.Check(tree, _source.Image, _replicas.Orders, _replicas.Unproven);
     }
 

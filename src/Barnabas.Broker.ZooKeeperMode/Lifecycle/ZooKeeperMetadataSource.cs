@@ -24,6 +24,7 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
     private readonly PasswordRotation? _rotation;
     private readonly QuorumVoters? _voters;
     private readonly PasswordEncoder _passwords;
+    private readonly Dictionary<string, int> _partitionCounts = new(StringComparer.Ordinal);
     private volatile NoticeWatch? _notices;
     private volatile RestoreAlarm? _alarm;
 
@@ -191,6 +192,25 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         };
         _alarm.Start();
     }
+
+    /// <summary>Publishes the first image, from the tree at the start.</summary>
+    public void Seed(List<TreeTopic> topics)
+    {
+        foreach (TreeTopic topic in topics.Where(static topic =>
+            topic is { Name: InternalTopics.ConsumerOffsets or InternalTopics.TransactionState, Partitions: [_, ..] }))
+        {
+            _partitionCounts[topic.Name] = topic.Partitions.Length;
+        }
+
+        Images.Update(delta =>
+        {
+            Brokers.AddChanges(delta);
+            topics.DistinctBy(static topic => topic.Id).ToList().ForEach(topic => TopicCache.Add(delta, topic));
+        });
+    }
+
+    /// <summary>By the topic's znode, because the image lacks the partitions that have no state yet.</summary>
+    public int? PartitionCountOf(string name) => _partitionCounts.TryGetValue(name, out int count) ? count : null;
 
     public IBrokerRegistration CreateRegistration(
         IReadOnlyList<(string Name, IPEndPoint Local)> endpoints, IRegistrationListener listener) =>

@@ -74,6 +74,7 @@ public sealed class ClusterGateway
     /// <summary>Null if the cluster has never had a group; <see cref="BrokerId.None"/> during an election.</summary>
     public BrokerId? CoordinatorOf(string group) =>
         Image.Topics.TryGet(InternalTopics.ConsumerOffsets, out TopicImage? topic)
+        && topic.PartitionLimit > 0
         && topic.TryGetPartition(GroupPartition.Of(group, topic.PartitionLimit), out PartitionImage? partition)
             ? partition.Leader
             : null;

@@ -39,8 +39,8 @@ internal sealed class BrokerServer
         node.Reasons.Add(query => query.Group is null ? _autoCreation.Reasons(shared.Cluster.Image) : []);
         ShareState = new ShareStateServices(
             node, shared.Cluster, replicas, _autoCreation, discarded => _shareDelivery?.OnDiscarded(discarded));
-        Groups = GroupSetup.Make(node, shared, replicas, ShareState.Persister);
-        TransactionServices transactions = new(node, shared, controller, replicas, Groups);
+        Groups = GroupSetup.Make(node, shared, source, replicas, ShareState.Persister);
+        TransactionServices transactions = new(node, shared, controller, source, replicas, Groups);
         Transactions = transactions.Coordinator;
         node.Reasons.Add(query => query.Group is null
             ? CoordinatorReasons.Of(

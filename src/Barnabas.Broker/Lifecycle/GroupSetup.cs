@@ -1,7 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
-using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -16,14 +15,16 @@ internal static class GroupSetup
     private const int LoadersMax = 4;
 
     public static GroupCoordinator Make(
-        NodeServices node, SharedState shared, ReplicaServices replicas, IShareStatePersister shares)
+        NodeServices node,
+        SharedState shared,
+        IMetadataSource source,
+        ReplicaServices replicas,
+        IShareStatePersister shares)
     {
         // The partition of a group depends on the number of partitions. So that of the existing topic counts; the
         // setting is only used to create it.
         GroupSettings settings = node.Configuration.Groups;
-        int partitions = shared.Cluster.Image.Topics.TryGet(InternalTopics.ConsumerOffsets, out TopicImage? topic)
-            ? topic.PartitionLimit
-            : settings.OffsetsTopicPartitionCount;
+        int partitions = source.PartitionCountOf(InternalTopics.ConsumerOffsets) ?? settings.OffsetsTopicPartitionCount;
         int loaders = Math.Min(node.Seams.Network.Reactors.Count, LoadersMax);
         GroupSupport support = new(shared.Cluster, settings);
         GroupCoordinator coordinator = new(

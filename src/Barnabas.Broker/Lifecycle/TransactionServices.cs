@@ -1,7 +1,6 @@
 using Barnabas.Configuration;
 using Barnabas.Coordination;
 using Barnabas.Kernel;
-using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
 
@@ -12,6 +11,7 @@ internal sealed class TransactionServices
         NodeServices node,
         SharedState shared,
         IControllerChannel controller,
+        IMetadataSource source,
         ReplicaServices replicas,
         GroupCoordinator groups)
     {
@@ -23,7 +23,7 @@ internal sealed class TransactionServices
         Markers = new EndTxnMarkerAppender(replicas.Topics, replicas.Appender, groups, time, mailbox, timeout);
         TransactionMarkerChannel markerChannel = new(cluster, Markers, ChannelsFor("markers"), mailbox);
         Coordinator = new TransactionCoordinator(
-            Options(cluster.Image, configuration, node.Codecs),
+            Options(source, configuration, node.Codecs),
             CoordinatorLogSetup.Make(InternalTopics.TransactionState, node, replicas),
             new CoordinatorTopics(cluster),
             new TransactionCluster(cluster, ProducerIds, markerChannel),
@@ -46,14 +46,12 @@ internal sealed class TransactionServices
     public TransactionVerifier Verifier { get; }
 
     private static TransactionCoordinatorOptions Options(
-        MetadataImage image, NodeConfiguration configuration, CompressionCodecs codecs)
+        IMetadataSource source, NodeConfiguration configuration, CompressionCodecs codecs)
     {
         // The partition of an id depends on the number of partitions. So that of the existing topic counts; the setting
         // is only used to create it.
         TransactionSettings settings = configuration.Transactions;
-        int partitions = image.Topics.TryGet(InternalTopics.TransactionState, out TopicImage? topic)
-            ? topic.PartitionLimit
-            : settings.TopicPartitionCount;
+        int partitions = source.PartitionCountOf(InternalTopics.TransactionState) ?? settings.TopicPartitionCount;
         return new TransactionCoordinatorOptions
         {
             StateTopicPartitions = partitions,

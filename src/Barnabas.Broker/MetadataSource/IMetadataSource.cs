@@ -63,6 +63,12 @@ internal interface IMetadataSource
     /// </summary>
     void CheckFollowing(Action<bool> done);
 
+    /// <summary>
+    /// The number of partitions of a coordinator's topic while the node starts; null if there is no such topic.
+    /// </summary>
+    int? PartitionCountOf(string name) =>
+        Image.Topics.TryGet(name, out TopicImage? topic) ? topic.PartitionLimit : null;
+
     /// <summary>Begins to follow the metadata.</summary>
     /// <param name="whenCaughtUp">
     /// Called once, on the mailbox, when everything that was committed at the start has been applied. Until then a
