@@ -31,7 +31,11 @@ def before_the_copy(cluster, quorum):
     refuse("password.encoder.secret is not set", "migration", "check", "--zookeeper", connect)
     with cluster.ensemble.client() as client:
         client.create("/cluster/barnabas/retention-paused", makepath=True)
+        client.delete("/config/topics/kept")
     refuse("retention is paused", "migration", "check", "--config", broker.properties)
+    refuse("/config/topics/kept does not exist", "zookeeper", "resume-retention", "--config", broker.properties)
+    succeed("configs", "--bootstrap-server", cluster.address, "--alter", "--topic", "kept",
+            "--add-config", "cleanup.policy=delete")
     succeed("zookeeper", "resume-retention", "--config", broker.properties)
     succeed("migration", "check", "--config", broker.properties)
     refuse("is a broker", "migration", "status", "--bootstrap-controller", broker.address)

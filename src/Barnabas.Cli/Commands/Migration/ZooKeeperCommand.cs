@@ -16,14 +16,21 @@ internal static class ZooKeeperCommand
     {
         EnsembleOptions ensemble = new();
         Option<OutputFormat> output = SharedOptions.Output();
+        Option<bool> force = SharedOptions.Flag(
+            "--force", "Resume although topics seem to have lost their settings; the defaults apply to them");
         Command command = new(
             "resume-retention", "Let the brokers delete and compact records again, by the configurations in the tree")
         {
-            ensemble.Connect, ensemble.Config, output,
+            ensemble.Connect, ensemble.Config, force, output,
         };
         command.Runs(
             (parsed, messages, _) => Task.FromResult(ensemble.WithTree(parsed, (link, tree, contents) =>
             {
+                if (tree.Contains(ZnodePaths.RetentionPaused) && !parsed.GetValue(force))
+                {
+                    RequireTopicConfigs(tree, contents);
+                }
+
                 bool hasChanged = TryResume(link);
                 if (hasChanged && contents.Brokers.Count > 0 && IsPausedAgain(link))
                 {
@@ -41,6 +48,17 @@ internal static class ZooKeeperCommand
             })),
             output);
         return command;
+    }
+
+    private static void RequireTopicConfigs(ZnodeTree tree, TreeContents contents)
+    {
+        if (LostTopicConfigs.In(tree, contents).Select(static lost => $"{lost}").ToList() is [_, ..] topics)
+        {
+            throw new CommandFailure(
+                "Retention stays paused: these topics seem to have lost their settings, so the defaults could delete "
+                + "their records. Set them again with 'barnabas configs', or accept the defaults with --force.",
+                topics);
+        }
     }
 
     /// <summary>False if retention is not paused.</summary>
