@@ -157,6 +157,7 @@ internal sealed class ZooKeeperBroker
         [
             .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
             ZnodePaths.ControllerEpoch, ZnodePaths.Restored, ZnodePaths.RolledBack, .. ZnodePaths.WrittenOnce,
+            ZnodePaths.RegistrationTraces,
         ];
         ZnodeTree traces = new();
         TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
@@ -305,10 +306,13 @@ internal sealed class ZooKeeperBroker
                 .ToDictionary(static topic => topic.Name, static topic => topic.Id));
         }
 
+        // With empty disks, only this or the pause can show a restore: its procedure deletes these znodes.
+        bool lacksExtensions = contents.ControllerEpoch > 0 && !tree.Contains(ZnodePaths.RegistrationTraces);
         string directories = ZnodePaths.BrokerDirectories(_node.Self);
         List<TreeTopic> topics = _replicas.Ordered.Open(
             contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)),
             isRestored ? TreeAge.Restored : MayLackChangesOfQuorum(tree) ? TreeAge.MayLagQuorum : TreeAge.Current,
+            mayLackStates: isRestored || _startedPaused || lacksExtensions,
             id => !_startedUnderQuorum && _replicas.Stamp.WasAssignedSince(tree, id),
             DirectoriesZnode.Decode(directories, tree.Find(directories)?.Data).Value);
         if (!_startedUnderQuorum && _replicas.Ordered.HasNewlyOutdated())

@@ -48,17 +48,22 @@ internal sealed class OrderedReplicas(
     /// Opens the logs that the tree assigns to this broker, before it registers; they neither lead nor follow yet. Logs
     /// that the tree does not know stay as they are. Returns the topics, with the ids of the logs where they have none.
     /// </summary>
+    /// <param name="mayLackStates">
+    /// A partition without a state may be one that the operator has added to a backup. So it is not taken for new if
+    /// its files are missing.
+    /// </param>
     /// <param name="isNewlyAssigned">True for a partition whose replicas may have changed since the last run.</param>
     /// <param name="directories">What the last process has stored of its directories; null if nothing.</param>
     public List<TreeTopic> Open(
         IEnumerable<TreeTopic> topics,
         TreeAge age,
+        bool mayLackStates,
         Func<TopicPartition, bool> isNewlyAssigned,
         DirectoriesZnode? directories)
     {
         List<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas = [];
-        List<TreeTopic> opened = [.. topics.Select(topic => FindReplicas(topic, replicas))];
         bool isRestored = age == TreeAge.Restored;
+        List<TreeTopic> opened = [.. topics.Select(topic => FindReplicas(topic, mayLackStates, replicas))];
         if (isRestored)
         {
             outdated.AddStored();
@@ -289,11 +294,13 @@ internal sealed class OrderedReplicas(
         HasGap = log.HasGap,
     };
 
-    private TreeTopic FindReplicas(TreeTopic topic, List<(TopicPartition, Uuid, PartitionImage)> replicas)
+    private TreeTopic FindReplicas(
+        TreeTopic topic, bool mayLackStates, List<(TopicPartition, Uuid, PartitionImage)> replicas)
     {
         List<(TopicPartition Id, PartitionImage State, Uuid Stored)> own = [.. topic.Partitions.Index()
-            .Where(found => found.Item.PartitionEpoch >= 0 && found.Item.Replicas.Contains(self))
+            .Where(found => found.Item.Replicas.Contains(self))
             .Select(found => (Id: new TopicPartition(topic.Name, found.Index), found.Item))
+            .Where(found => found.Item.PartitionEpoch >= 0 || (mayLackStates && !logs.HasFiles(found.Id)))
             .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
         Uuid topicId = topic.Id.IsZero ? own.Find(static item => !item.Stored.IsZero).Stored : topic.Id;
         foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))

@@ -1,0 +1,85 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>After a restore the operator writes the znode of a later topic, but not its states (I-78).</summary>
+public sealed class TopicNewerThanBackupTests
+{
+    private const string Disk = SimulatedBroker.FirstDirectory;
+    private const string Folder = $"{Disk}/t-0";
+
+    private readonly BrokerRig _rig = new BrokerRig(3).Start();
+
+    [Theory]
+    [InlineData(1, Folder, true)]
+    [InlineData(2, Folder, true)]
+    [InlineData(1, Folder, false)]
+    [InlineData(2, Folder, false)]
+    [InlineData(1, Disk, true)]
+    [InlineData(2, Disk, true)]
+    [InlineData(1, Disk, false)]
+    [InlineData(2, Disk, false)]
+    public void A_replica_without_its_files_does_not_lead(int replicas, string lost, bool startsFirst)
+    {
+        Restore(replicas);
+        _rig[1].Node.Disk.Restore(lost, null);
+
+        _rig.Start(startsFirst ? 1 : 3);
+        _rig.Start(startsFirst ? 3 : 1);
+
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        _rig.Close(1);
+        _rig.Start(1);
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        _rig.Start(2);
+        Assert.Equal(-1, _rig.Leader);
+        _rig.ElectUncleanly();
+        _rig.Await(() => _rig.State.Isr.Length == replicas);
+        Assert.Equal(replicas == 1 ? 0 : 1, _rig.Offset(_rig.Leader, -1));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void It_serves_when_its_files_are_back(int replicas)
+    {
+        Restore(replicas);
+        SimulatedSnapshot? files = _rig[1].Node.Disk.TakeSnapshot(Folder);
+        _rig[1].Node.Disk.Restore(Folder, null);
+        _rig.Start(1);
+        _rig.Close(1);
+        _rig[1].Node.Disk.Restore(Folder, files);
+
+        _rig.Start(1);
+        _rig.Start(2);
+
+        Assert.Equal(1, _rig.Offset(_rig.Leader, -1));
+    }
+
+    [Fact]
+    public void Without_a_restore_a_new_broker_leads_a_partition_that_has_waited_for_it()
+    {
+        _rig.Close(3);
+        _rig[3].Node.Disk.Restore(Disk, null);
+        _rig.Tree.Put(ZnodePaths.Topic(BrokerRig.Topic), """{"version":1,"partitions":{"0":[3]}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+
+        _rig.Start(3);
+
+        Assert.Equal(ErrorCode.None, _rig.Produce(3));
+    }
+
+    private void Restore(int replicas)
+    {
+        EnsembleBackup backup = _rig.Tree.Backup() with { Zxid = 1L << 32 };
+        _rig.CreateTopic(1, [[.. Enumerable.Range(1, replicas)]]);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        byte[]? assignment = _rig.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic))!.Data;
+        _rig.Close(1, 2, 3);
+        _rig.Tree.Restore(backup);
+        _rig.Tree.Sessions.ToList().ForEach(_rig.Tree.Expire);
+        _rig.Tree.Delete(ZnodePaths.Extensions);
+        _rig.Tree.Put(ZnodePaths.Topic(BrokerRig.Topic), assignment, default);
+    }
+}
