@@ -306,13 +306,14 @@ internal sealed class ZooKeeperBroker
                 .ToDictionary(static topic => topic.Name, static topic => topic.Id));
         }
 
+        bool hasEmptyDisk = _directories.All.Any(static directory => directory.WasUnused);
         // With empty disks, only this or the pause can show a restore: its procedure deletes these znodes.
         bool lacksExtensions = contents.ControllerEpoch > 0 && !tree.Contains(ZnodePaths.RegistrationTraces);
         string directories = ZnodePaths.BrokerDirectories(_node.Self);
         List<TreeTopic> topics = _replicas.Ordered.Open(
             contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)),
             isRestored ? TreeAge.Restored : MayLackChangesOfQuorum(tree) ? TreeAge.MayLagQuorum : TreeAge.Current,
-            mayLackStates: isRestored || _startedPaused || lacksExtensions,
+            mayLackStates: isRestored || (hasEmptyDisk && (_startedPaused || lacksExtensions)),
             id => !_startedUnderQuorum && _replicas.Stamp.WasAssignedSince(tree, id),
             DirectoriesZnode.Decode(directories, tree.Find(directories)?.Data).Value);
         if (!_startedUnderQuorum && _replicas.Ordered.HasNewlyOutdated())
@@ -322,6 +323,7 @@ internal sealed class ZooKeeperBroker
         }
 
         _pause.OnStarted();
+        _replicas.Forgotten.Returning = _pause.BeginUnlessPaused;
         _source.Brokers.Seed(contents, tree);
         _source.Seed(topics);
         _replicas.Previous.Check(tree, _source.Image, _replicas.Orders, _replicas.Unproven);

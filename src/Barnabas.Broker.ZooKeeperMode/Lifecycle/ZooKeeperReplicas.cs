@@ -55,10 +55,12 @@ internal sealed class ZooKeeperReplicas
             AllProven = Previous.OnProven,
             Yields = Services.Yielding.Contains,
         };
+        Forgotten = new ForgottenLogs(node.Self, outdated, Logs, source.Problems);
         Ordered = new OrderedReplicas(
             Orders,
             Supervision,
             outdated,
+            Forgotten,
             missing,
             Marks,
             Services.Local,
@@ -79,6 +81,8 @@ internal sealed class ZooKeeperReplicas
     public ReplicaOrders Orders { get; }
 
     public StoredLogs Logs { get; }
+
+    public ForgottenLogs Forgotten { get; }
 
     public PreviousProcess Previous { get; }
 

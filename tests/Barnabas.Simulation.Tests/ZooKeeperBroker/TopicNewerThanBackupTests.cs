@@ -1,3 +1,4 @@
+using System.Text;
 using Barnabas.Kernel;
 using Barnabas.ZooKeeper;
 
@@ -68,6 +69,49 @@ public sealed class TopicNewerThanBackupTests
         _rig.Start(3);
 
         Assert.Equal(ErrorCode.None, _rig.Produce(3));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_topic_that_was_left_out_is_reported_and_pauses_retention_when_it_is_added(bool isStopped)
+    {
+        Restore(1);
+        byte[]? assignment = _rig.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic))!.Data;
+        _rig.Tree.Delete(ZnodePaths.Topic(BrokerRig.Topic));
+        _rig.Start().World.RunFor(TimeSpan.FromSeconds(3));
+        _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.StartsWith("The logs of t-0 are not served", Assert.Single(_rig[1].Problems));
+        Assert.Null(_rig.Tree.Get(ZnodePaths.RetentionPaused));
+
+        _rig.Close(isStopped ? [1] : []);
+        _rig.Tree.Put(ZnodePaths.Topic(BrokerRig.Topic), assignment, default);
+        if (isStopped)
+        {
+            _rig.Start(1);
+        }
+
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(1, _rig.Offset(1, -1));
+        Assert.StartsWith("Retention and compaction are paused", Assert.Single(_rig[1].Problems));
+        _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+        _rig.Await(() => _rig.Brokers.All(static broker => !broker.Problems.Any()));
+    }
+
+    [Fact]
+    public void A_wrong_replica_is_no_longer_reported_once_the_znode_is_corrected()
+    {
+        Restore(1);
+        string path = ZnodePaths.Topic(BrokerRig.Topic);
+        string assignment = Encoding.UTF8.GetString(_rig.Tree.Get(path)!.Data!);
+        _rig.Tree.Put(path, assignment.Replace("[1]", "[2]"));
+        _rig.Start().AwaitLine(2, "Not serving t-0");
+
+        _rig.Tree.Put(path, assignment);
+        _rig.Tree.Delete(ZnodePaths.Controller);
+
+        _rig.Await(() => _rig.Leader == 1 && !_rig[2].Problems.Any(static problem => problem.Contains("t-0")));
     }
 
     private void Restore(int replicas)

@@ -16,6 +16,7 @@ internal sealed class OrderedReplicas(
     ReplicaOrders orders,
     ReplicaSupervision supervision,
     OutdatedReplicas outdated,
+    ForgottenLogs forgotten,
     MissingReplicas missing,
     AbsenceMarks marks,
     LocalReplicas local,
@@ -106,6 +107,7 @@ internal sealed class OrderedReplicas(
             outdated.Save();
         }
 
+        forgotten.Find(opened);
         return opened;
     }
 
@@ -174,6 +176,7 @@ internal sealed class OrderedReplicas(
             FoundOlderTree();
         }
 
+        forgotten.Report();
         marks.OnChanged();
         return response;
     }
@@ -205,6 +208,7 @@ internal sealed class OrderedReplicas(
             deleted.ForEach(id => ClearConflict(id.Topic));
         }
 
+        forgotten.Report();
         return response;
     }
 
@@ -300,7 +304,8 @@ internal sealed class OrderedReplicas(
         List<(TopicPartition Id, PartitionImage State, Uuid Stored)> own = [.. topic.Partitions.Index()
             .Where(found => found.Item.Replicas.Contains(self))
             .Select(found => (Id: new TopicPartition(topic.Name, found.Index), found.Item))
-            .Where(found => found.Item.PartitionEpoch >= 0 || (mayLackStates && !logs.HasFiles(found.Id)))
+            .Where(found => found.Item.PartitionEpoch >= 0
+                || ((mayLackStates || outdated.Contains(found.Id)) && !logs.HasFiles(found.Id)))
             .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
         Uuid topicId = topic.Id.IsZero ? own.Find(static item => !item.Stored.IsZero).Stored : topic.Id;
         foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))
@@ -363,6 +368,7 @@ internal sealed class OrderedReplicas(
             local.AddNeverCopied(id, next.TopicId);
         }
 
+        forgotten.OnOrder(id, next);
         orders.Given[id] = next;
         return supervision.Apply(id);
     }

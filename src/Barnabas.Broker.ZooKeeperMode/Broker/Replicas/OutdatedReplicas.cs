@@ -30,6 +30,8 @@ internal sealed class OutdatedReplicas
     /// <summary>Saved separately.</summary>
     public AcceptedEpochs Accepted { get; }
 
+    public IReadOnlyCollection<TopicPartition> All => _all;
+
     public bool Contains(TopicPartition id) => _all.Contains(id);
 
     /// <summary>Durable after <see cref="Save"/>.</summary>

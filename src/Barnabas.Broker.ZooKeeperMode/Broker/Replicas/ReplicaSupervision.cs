@@ -192,7 +192,7 @@ internal sealed class ReplicaSupervision
         _broker.Local.LeadOrFollow(id, order.TopicId, state);
         _unreadable.OnCarried(id, _broker.Topics.Find(id), order.State);
         ForgetIfFound(id);
-        if (WhatIsLacking(id, key, order.State) is { } problem)
+        if (!order.IsStopped && WhatIsLacking(id, key, order.State) is { } problem)
         {
             _held[id] = problem;
         }

@@ -95,6 +95,14 @@ internal sealed class RetentionPause
         Watch();
     }
 
+    public void BeginUnlessPaused()
+    {
+        if (!IsPaused)
+        {
+            BeginNow();
+        }
+    }
+
     /// <summary>Creates the znode again if this broker has paused: whoever has removed it was wrong.</summary>
     public void Renew()
     {

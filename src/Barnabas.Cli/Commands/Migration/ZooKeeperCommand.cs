@@ -56,7 +56,8 @@ internal static class ZooKeeperCommand
         {
             throw new CommandFailure(
                 "Retention stays paused: these topics seem to have lost their settings, so the defaults could delete "
-                + "their records. Set them again with 'barnabas configs', or accept the defaults with --force.",
+                + "their records. Set them again with 'barnabas configs', or accept the defaults with --force. Check "
+                + "the other topics too: this command cannot see which were changed or recreated since the backup.",
                 topics);
         }
     }

@@ -1,0 +1,58 @@
+using Barnabas.Kernel;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Broker.ZooKeeperMode;
+
+/// <summary>
+/// Reports the logs that a restored tree does not assign to this broker, until it does or they are removed. On the
+/// metadata mailbox.
+/// </summary>
+internal sealed class ForgottenLogs(
+    BrokerId self, OutdatedReplicas outdated, StoredLogs logs, ZooKeeperProblems problems)
+{
+    private const string Subject = "forgotten logs";
+
+    private readonly HashSet<TopicPartition> _all = [];
+
+    /// <summary>Called before such a log is opened. The tree may still lack the configuration of its topic.</summary>
+    public Action? Returning { get; set; }
+
+    /// <summary>At the start, with the topics of the tree.</summary>
+    public void Find(IEnumerable<TreeTopic> topics)
+    {
+        _all.UnionWith(outdated.All.Where(id => id.Topic != InternalTopics.ClusterMetadata && logs.HasFiles(id)));
+        _all.ExceptWith(topics.SelectMany(topic => topic.Partitions.Index()
+            .Where(partition => partition.Item.Replicas.Contains(self))
+            .Select(partition => new TopicPartition(topic.Name, partition.Index))));
+        Report();
+    }
+
+    /// <summary>Before an order is carried out.</summary>
+    public void OnOrder(TopicPartition id, ReplicaOrder order)
+    {
+        // Not only those that were reported: the znode may have been written while the broker was down.
+        if (outdated.Contains(id)
+            && !order.IsFromKRaft
+            && !order.State.Adding.Contains(self)
+            && logs.Find(id) is null
+            && logs.HasFiles(id))
+        {
+            Returning?.Invoke();
+        }
+    }
+
+    /// <summary>After each request of the controller that may have opened or removed logs.</summary>
+    public void Report()
+    {
+        _all.RemoveWhere(id => logs.Find(id) is not null || !logs.HasFiles(id));
+        if (_all.Count == 0)
+        {
+            problems.Clear(Subject);
+            return;
+        }
+
+        problems.Set(Subject, $"The logs of {PartitionNames.Of(_all)} are not served: since its restore, ZooKeeper "
+            + "does not assign them to this broker. If they are newer than the backup, see step 2 of 'Restore the "
+            + "ensemble' in the manual. If they are not needed, stop the broker and move their folders away");
+    }
+}
