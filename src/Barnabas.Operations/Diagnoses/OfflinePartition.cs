@@ -34,7 +34,14 @@ internal static class OfflinePartition
         }
         else
         {
-            if (awaited.Length == 0)
+            if (AwaitsFormerReplica(partition))
+            {
+                steps.Insert(0, new(
+                    RemedyKind.Diagnose,
+                    "If that broker still has the log, add it to the replicas in the topic's znode and delete "
+                    + "/controller"));
+            }
+            else if (awaited.Length == 0)
             {
                 steps.Insert(0, new(RemedyKind.Wait, "Wait for the controller to elect a leader"));
             }
@@ -69,6 +76,8 @@ internal static class OfflinePartition
         int[] awaited = [.. pending.Awaited.Keys];
         string rule = pending.Rule switch
         {
+            _ when AwaitsFormerReplica(partition) =>
+                $"the partition's state has only {Nodes("broker", awaited)} in sync, and none of its replicas",
             ElectionRule.AnyComplete => OnlyComplete(awaited),
             ElectionRule.CompareLogs => "no replica is known to have all records, so the controller waits for the "
                 + $"{Verb(awaited.Length, "log", "logs")} of {Nodes("broker", awaited)}",
@@ -91,6 +100,11 @@ internal static class OfflinePartition
             ? ("no replica is known to have all records", unavailable)
             : (OnlyComplete(complete), [.. unavailable.Where(trouble => complete.Contains(trouble.Broker))]);
     }
+
+    /// <summary>Only after the znodes were edited or restored.</summary>
+    private static bool AwaitsFormerReplica(PartitionStatus partition) =>
+        partition.Election is { Rule: ElectionRule.AnyComplete, Awaited: { Count: > 0 } awaited }
+        && awaited.Keys.All(broker => partition.FindReplica(broker) is null);
 
     private static string OnlyComplete(int[] brokers) =>
         $"only {Nodes("broker", brokers)} {Verb(brokers.Length, "is", "are")} known to have all records";

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
@@ -202,6 +203,22 @@ public sealed class OfflineReplicaTests
 
         rig.AwaitLine(2, "broker 2 leads t-0. ZooKeeper has not confirmed this");
         Assert.Equal(2, rig.Leader);
+    }
+
+    [Fact]
+    public void An_only_replica_can_be_elected_although_the_state_names_a_former_one()
+    {
+        BrokerRig rig = WithLastReplica(1);
+        rig.Close(1);
+        PartitionStateZnode edited =
+            rig.State with { Leader = BrokerId.None, Isr = [new BrokerId(2)], LeaderEpoch = new LeaderEpoch(9) };
+        rig.Tree.Put(ZnodePaths.PartitionState(BrokerRig.Topic, 0), edited.Encode(), default);
+        rig.Start(1);
+        Assert.Equal(-1, rig.Leader);
+
+        rig.ElectUncleanly();
+
+        Assert.Equal((1, 3L), (rig.Leader, rig.Offset(1, -1)));
     }
 
     [Fact]

@@ -110,8 +110,10 @@ internal sealed class ReplicaSupervision
         PartitionImage state = _orders.Given[id].State;
         if (log is not { } found)
         {
-            // An only replica that is out of sync awaits a forgotten one. An unclean election needs its report.
-            return state is { Replicas.Length: 1, Isr.IsEmpty: true }
+            // An only replica that is out of sync awaits a forgotten or former one. An unclean election needs its
+            // report.
+            return state.Replicas.Length == 1
+                && !state.Isr.Contains(_broker.Self)
                 && _broker.Topics.Find(id) is { IsOnline: true, Log.LeaderEpochs.Latest: var last }
                     ? new ReplicaLog(state.LeaderEpoch, ReplicaLogState.Missing) { LastEpoch = last }
                     : null;
