@@ -62,6 +62,7 @@ internal sealed class ZooKeeperBroker
             {
                 _replicas.Services.Configs.SetRetentionPaused(isPaused || _isCatchingUp);
                 source.LocalController.IsRetentionPaused = isPaused;
+                _shared.Cluster.MayLackTopics = isPaused;
                 if (!isPaused)
                 {
                     _replicas.Stamp.Release();

@@ -65,6 +65,13 @@ internal sealed class ClusterView(
 
     public MetadataImage Image => Volatile.Read(ref _image);
 
+    /// <summary>True until the operator has confirmed a restored ZooKeeper. Read it before the image.</summary>
+    public bool MayLackTopics
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The ACLs, credentials and tokens in force. They do not wait for the thread that applies them.</summary>
     public MetadataImage AccessImage => _announcedImage ?? PendingImage() ?? Image;
 

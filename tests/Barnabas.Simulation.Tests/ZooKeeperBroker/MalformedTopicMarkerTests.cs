@@ -69,6 +69,33 @@ public sealed class MalformedTopicMarkerTests
         Assert.Equal(0, InitProducer().ErrorCode);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_restore_it_waits_for_a_missing_topic_until_the_pause_ends(bool isAdded)
+    {
+        _rig.Close(1);
+        _rig.Tree.Delete(_path);
+        _rig.Tree.Delete(ZnodePaths.Extensions);
+        _rig.Start(1);
+        _rig.World.RunFor(Long);
+        Assert.Equal((short)ErrorCode.ConcurrentTransactions, InitProducer().ErrorCode);
+
+        if (isAdded)
+        {
+            _rig.Tree.Put(_path, _correct, default);
+            _rig.World.RunFor(Long);
+            Assert.Equal(1, _rig.Offset(1, -1));
+        }
+        else
+        {
+            _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+            _rig.World.RunFor(Long);
+        }
+
+        Assert.Equal(0, InitProducer().ErrorCode);
+    }
+
     private InitProducerIdResponse InitProducer() => _rig.Ask<InitProducerIdResponse>(
         1, new InitProducerIdRequest { TransactionalId = "x", TransactionTimeoutMs = 600_000 }, 2);
 }

@@ -28,6 +28,7 @@ internal sealed class TransactionMarkerChannel(
     private void Enqueue(EndedTransaction transaction, IReplyTo<ErrorCode[]> replyTo)
     {
         string[] unreadable = cluster.UnreadableTopics;
+        bool mayLackTopics = cluster.MayLackTopics;
         MetadataImage image = cluster.Image;
         PendingCompleteTxn pending = new(transaction, replyTo);
         _indexes.Clear();
@@ -37,8 +38,8 @@ internal sealed class TransactionMarkerChannel(
             if (!image.Topics.TryGet(partition.Topic, out TopicImage? topic)
                 || !topic.TryGetPartition(partition.Partition, out PartitionImage? state))
             {
-                bool exists = Array.IndexOf(unreadable, partition.Topic) >= 0;
-                pending.SetResult(i, exists ? ErrorCode.LeaderNotAvailable : ErrorCode.None);
+                bool mayExist = mayLackTopics || Array.IndexOf(unreadable, partition.Topic) >= 0;
+                pending.SetResult(i, mayExist ? ErrorCode.LeaderNotAvailable : ErrorCode.None);
             }
             else if (!ClusterView.IsAlive(image, state.Leader))
             {
