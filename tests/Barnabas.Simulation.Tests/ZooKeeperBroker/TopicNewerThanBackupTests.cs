@@ -114,6 +114,19 @@ public sealed class TopicNewerThanBackupTests
         _rig.Await(() => _rig.Leader == 1 && !_rig[2].Problems.Any(static problem => problem.Contains("t-0")));
     }
 
+    [Fact]
+    public void An_empty_disk_does_not_lead_after_retention_was_resumed_early()
+    {
+        Restore(2);
+        _rig[1].Node.Disk.Restore(Disk, null);
+        _rig.Start(3);
+        _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+
+        _rig.Start(1);
+
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+    }
+
     private void Restore(int replicas)
     {
         EnsembleBackup backup = _rig.Tree.Backup() with { Zxid = 1L << 32 };
