@@ -309,14 +309,13 @@ internal sealed class ZooKeeperBroker
 
         bool hasEmptyDisk = _directories.All.Any(static directory => directory.WasUnused);
         // With empty disks, only the tree can show a restore. Its procedure deletes the traces.
-        bool showsRestore = _startedPaused
-            || tree.Contains(ZnodePaths.Restored)
+        bool showsRestore = tree.Contains(ZnodePaths.Restored)
             || (contents.ControllerEpoch > 0 && !tree.Contains(ZnodePaths.RegistrationTraces));
         string directories = ZnodePaths.BrokerDirectories(_node.Self);
         List<TreeTopic> topics = _replicas.Ordered.Open(
             contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)),
             isRestored ? TreeAge.Restored : MayLackChangesOfQuorum(tree) ? TreeAge.MayLagQuorum : TreeAge.Current,
-            mayLackStates: isRestored || (hasEmptyDisk && showsRestore),
+            mayLackStates: isRestored || _startedPaused || (hasEmptyDisk && showsRestore),
             id => !_startedUnderQuorum && _replicas.Stamp.WasAssignedSince(tree, id),
             DirectoriesZnode.Decode(directories, tree.Find(directories)?.Data).Value);
         if (!_startedUnderQuorum && _replicas.Ordered.HasNewlyOutdated())

@@ -127,6 +127,26 @@ public sealed class TopicNewerThanBackupTests
         Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
     }
 
+    [Fact]
+    public void A_disk_that_was_empty_at_an_earlier_start_does_not_lead_either()
+    {
+        Restore(2);
+        byte[]? assignment = _rig.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic))!.Data;
+        _rig.Tree.Delete(ZnodePaths.Topic(BrokerRig.Topic));
+        _rig[1].Node.Disk.Restore(Disk, null);
+        _rig.Start(3);
+        _rig.Start(1);
+        _rig.Close(1);
+        _rig.Tree.Put(ZnodePaths.Topic(BrokerRig.Topic), assignment, default);
+
+        _rig.Start(1);
+
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(1));
+        _rig.Start(2);
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        Assert.Equal(1, _rig.Offset(_rig.Leader, -1));
+    }
+
     private void Restore(int replicas)
     {
         EnsembleBackup backup = _rig.Tree.Backup() with { Zxid = 1L << 32 };

@@ -88,7 +88,7 @@ internal sealed class OrderedReplicas(
             {
                 local.AddNeverCopied(id, topicId);
             }
-            else if (IsInSync(state) && isNewlyAssigned(id))
+            else if (orders.Before[id].PartitionEpoch < 0 || (IsInSync(state) && isNewlyAssigned(id)))
             {
                 // The znodes were edited, or the disk is from before a reassignment.
                 logs.RememberLost(id);
@@ -305,7 +305,8 @@ internal sealed class OrderedReplicas(
             .Where(found => found.Item.Replicas.Contains(self))
             .Select(found => (Id: new TopicPartition(topic.Name, found.Index), found.Item))
             .Where(found => found.Item.PartitionEpoch >= 0
-                || ((mayLackStates || outdated.Contains(found.Id)) && !logs.HasFiles(found.Id)))
+                || ((mayLackStates || outdated.Contains(found.Id) || logs.Remembers(found.Id))
+                    && !logs.HasFiles(found.Id)))
             .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
         Uuid topicId = topic.Id.IsZero ? own.Find(static item => !item.Stored.IsZero).Stored : topic.Id;
         foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))

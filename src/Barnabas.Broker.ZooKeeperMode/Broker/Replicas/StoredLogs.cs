@@ -25,6 +25,9 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
 
     public bool HasFiles(TopicPartition id) => directories.All.Any(directory => directory.Contains(id));
 
+    /// <summary>True if an earlier process had the log, or has found it missing.</summary>
+    public bool Remembers(TopicPartition id) => directories.All.Any(directory => directory.Remembers(id));
+
     /// <summary>The last leader epoch of an open log.</summary>
     public LeaderEpoch LastEpochOf(TopicPartition id) => directories.Find(id)?.LeaderEpochs.Latest ?? LeaderEpoch.None;
 
