@@ -250,8 +250,10 @@ public sealed class RestoredFolderTests
     public void An_unfinished_write_in_a_folder_from_elsewhere_is_no_damage()
     {
         TestLog test = Prepared(Place.Nothing, End.Clean);
-        CopyFolder(Compacted(), test.Disk, hasId: true);
-        string last = SegmentFileNames.PathOf(Folder, new Offset(10), SegmentFileNames.Log);
+        CompactedTopic source = new(new TestLog(10, CompactedTopic.Config));
+        source.Append(("a", "1"));
+        CopyFolder(source, test.Disk, hasId: true);
+        string last = SegmentFileNames.PathOf(Folder, Offset.Zero, SegmentFileNames.Log);
         using (IDiskFile file = test.Disk.Open(last, FileOpening.ReadWrite))
         {
             file.Write(TestLog.Batch().AsSpan(0, 70), file.Length);
@@ -259,9 +261,52 @@ public sealed class RestoredFolderTests
 
         PartitionReport report = new LogDirectoryInspection(test.Disk, TestLog.Root).Run().Single();
 
-        Assert.DoesNotContain(report.Findings, finding => finding.Kind == FindingKind.Damage
-            && finding.Path == last && !finding.What.Contains("before it"));
-        Assert.Equal(new Offset(11), test.Restart().Open().LogEndOffset);
+        Assert.DoesNotContain(report.Findings, static finding => finding.Kind == FindingKind.Damage);
+        Assert.Equal(new Offset(1), test.Restart().Open().LogEndOffset);
+    }
+
+    [Fact]
+    public void Fsck_says_that_the_gaps_of_a_folder_from_elsewhere_may_be_from_compaction()
+    {
+        TestLog test = Prepared(Place.Nothing, End.Clean);
+        CopyFolder(Compacted(), test.Disk, hasId: true);
+
+        PartitionReport report = new LogDirectoryInspection(test.Disk, TestLog.Root).Run().Single();
+
+        Assert.Contains(report.Findings, static finding => finding.What.Contains("no damage if the topic"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Ends))]
+    public void A_damaged_list_of_folders_is_reported_and_costs_no_record(End end)
+    {
+        CompactedTopic source = Compacted();
+        TestLog test = Prepared(Place.ShorterLog, end);
+        CopyFolder(source, test.Disk, hasId: true);
+        test.Simulated.FlipBit($"{TestLog.Root}/{FolderCheckpoint.Name}", 3, 1);
+
+        test = test.Restart();
+
+        Assert.Contains(FolderCheckpoint.Name, Assert.Single(test.Directory.RebuiltCheckpoints));
+        Assert.Equal(source.Read(committed: false), new CompactedTopic(test.Restart()).Read(committed: false));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void A_backup_undoes_a_deletion_of_records_only_without_its_id(bool hasId, int start)
+    {
+        CompactedTopic topic = new(new TestLog(20, CompactedTopic.Config));
+        topic.Append(("a", "1"), ("b", "2"));
+        Assert.Equal(ErrorCode.None, topic.Log.AdvanceLogStartOffset(new Offset(1)));
+        Stop(topic.Test, End.Clean);
+        if (!hasId)
+        {
+            Uuid? id = FolderIdFile.Find(topic.Test.Disk.List(Folder));
+            topic.Test.Disk.DeleteFile($"{Folder}/{FolderIdFile.Prefix}{id}");
+        }
+
+        Assert.Equal(new Offset(start), topic.Test.Restart().Open().LogStartOffset);
     }
 
     [Fact]
@@ -331,9 +376,10 @@ public sealed class RestoredFolderTests
         TestLog test = Prepared(Place.Nothing, end);
         CopyFolder(Compacted(), test.Disk, hasId: true);
         long bytes = TruncatedRecords.SizeOf(test.Disk, Folder);
-        test.Simulated.FlipBit(SegmentFileNames.PathOf(Folder, Offset.Zero, SegmentFileNames.Log), 66, 1);
+        string first = SegmentFileNames.PathOf(Folder, Offset.Zero, SegmentFileNames.Log);
+        test.Simulated.FlipBit(first, 66, 1);
         PartitionReport report = new LogDirectoryInspection(test.Disk, TestLog.Root).Run().Single();
-        Assert.Contains(report.Findings, static finding => finding.Kind == FindingKind.Damage);
+        Assert.Contains(report.Findings, finding => finding.Kind == FindingKind.Damage && finding.Path == first);
         test = test.Restart();
 
         LogOpenResult opened = test.Directory.Open(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now);
@@ -341,6 +387,8 @@ public sealed class RestoredFolderTests
         Assert.Contains(
             end == End.Clean ? "nothing was deleted" : "is kept in", opened.Message ?? opened.Log!.Recovery.Reason);
         Assert.Equal(bytes, Strays(test).Append(Folder).Sum(folder => TruncatedRecords.SizeOf(test.Disk, folder)));
+        // With this note they would take the room for a follower's copies.
+        Assert.DoesNotContain(TruncatedRecords.NoteName, Strays(test).SelectMany(test.Disk.List));
     }
 
     private static LogOpenResult OpenInEither(TestLog test, out LogDirectories directories)

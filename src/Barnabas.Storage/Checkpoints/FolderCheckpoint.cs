@@ -34,17 +34,22 @@ internal static class FolderCheckpoint
         return [.. lines, .. ChecksumOf(lines)];
     }
 
-    /// <summary>A missing or damaged file has no entries. The other checkpoints then apply by name.</summary>
-    public static Dictionary<TopicPartition, FolderEntry> Read(IDisk disk, string directory)
+    /// <summary>Null if the file is damaged. Without the file, the other checkpoints apply by name.</summary>
+    public static Dictionary<TopicPartition, FolderEntry>? Read(IDisk disk, string directory)
     {
-        ReadOnlySpan<byte> content = AtomicFile.TryRead(disk, $"{directory}/{Name}");
-        ReadOnlySpan<byte> lines = content[..Math.Max(0, content.Length - ChecksumLength)];
-        Dictionary<TopicPartition, FolderEntry> entries = [];
-        if (!content.EndsWith(ChecksumOf(lines)))
+        byte[]? content = AtomicFile.TryRead(disk, $"{directory}/{Name}");
+        if (content is null)
         {
-            return entries;
+            return [];
         }
 
+        ReadOnlySpan<byte> lines = content.AsSpan(0, Math.Max(0, content.Length - ChecksumLength));
+        if (!content.AsSpan().EndsWith(ChecksumOf(lines)))
+        {
+            return null;
+        }
+
+        Dictionary<TopicPartition, FolderEntry> entries = [];
         string topic = "";
         foreach (Range range in lines.Split((byte)'\n'))
         {

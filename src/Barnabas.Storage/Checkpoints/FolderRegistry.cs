@@ -6,10 +6,10 @@ namespace Barnabas.Storage;
 /// Records for which folders the checkpoints of a log directory were written. Kafka's checkpoints go by the name of a
 /// partition, but operators move and restore folders. The metadata log has no entry. From any thread.
 /// </summary>
-internal sealed class FolderRegistry(IDisk disk, string directory)
+internal sealed class FolderRegistry(IDisk disk, string directory, Dictionary<TopicPartition, FolderEntry> stored)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<TopicPartition, FolderEntry> _entries = FolderCheckpoint.Read(disk, directory);
+    private readonly Dictionary<TopicPartition, FolderEntry> _entries = stored;
     private bool _hasChanged;
 
     public static bool Covers(TopicPartition partition) => partition.Topic != PartitionDirectoryName.MetadataTopic;

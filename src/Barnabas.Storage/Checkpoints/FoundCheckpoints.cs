@@ -68,7 +68,7 @@ internal sealed class FoundCheckpoints
     /// <param name="hasHistory">A broker of this software has used the directory.</param>
     public FolderRegistry ReadFolders(bool isClean, bool hasHistory)
     {
-        FolderRegistry folders = new(_disk, _directory);
+        FolderRegistry folders = new(_disk, _directory, FolderCheckpoint.Read(_disk, _directory) ?? RebuildFolders());
         bool wasUsed = hasHistory || Partitions.Any(FolderRegistry.Covers);
         folders.Reconcile(this, [.. ListPartitions()], hasCrashed: wasUsed && !isClean);
         return folders;
@@ -93,6 +93,25 @@ internal sealed class FoundCheckpoints
         }
 
         return _damaged.ConvertAll(file => $"{_directory}/{file.What}");
+    }
+
+    /// <summary>Any folder may have been replaced, so recovery deletes nothing of them.</summary>
+    private Dictionary<TopicPartition, FolderEntry> RebuildFolders()
+    {
+        const string Name = FolderCheckpoint.Name;
+        Dictionary<TopicPartition, FolderEntry> entries = [];
+        foreach (TopicPartition partition in ListPartitions().Where(FolderRegistry.Covers).Where(Contain))
+        {
+            string folder = $"{_directory}/{PartitionDirectoryName.Of(partition)}";
+            if (_disk.DirectoryExists(folder) && FilePermissions.OfDirectory(_disk, folder) is null)
+            {
+                entries[partition] = new(FolderIdFile.Find(_disk.List(folder)) ?? Uuid.Zero, FolderOrigin.Uncertain);
+            }
+        }
+
+        const string What = $"{Name}: its checksum is wrong. The other checkpoints are applied to the present folders";
+        _damaged.Add(new(Name, What, FolderCheckpoint.Format(entries), IsDerivable: true));
+        return entries;
     }
 
     private Dictionary<TopicPartition, Offset> Read(string name, string consequence)

@@ -116,13 +116,16 @@ internal sealed class PartitionInspection(
     /// </summary>
     private void ReportGaps()
     {
+        string cause = _isCompacted ? ", probably because the leader has compacted the log"
+            : Origin == FolderOrigin.Foreign
+                ? ". That is no damage if the topic is compacted, which is unknown for a folder from elsewhere"
+                : "";
         foreach ((Offset segment, Offset end) in _gaps)
         {
             Add(
                 _isCompacted ? FindingKind.Note : FindingKind.Damage,
                 LogOf(segment),
-                $"offsets {end} to {segment.Value - 1} before it are missing"
-                + (_isCompacted ? ", probably because the leader has compacted the log" : ""));
+                $"offsets {end} to {segment.Value - 1} before it are missing{cause}");
         }
     }
 

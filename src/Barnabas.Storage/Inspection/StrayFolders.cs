@@ -19,7 +19,7 @@ public sealed class StrayFolders(IDisk disk, string path)
     {
         string folder = $"{path}/{name}";
         long bytes = TruncatedRecords.SizeOf(disk, folder);
-        return AtomicFile.TryRead(disk, $"{folder}/{TruncatedRecords.NoteName}") is { } note
+        return ReadNote(disk, folder) is { } note
             ? $"a copy of truncated records, {bytes} bytes. {Encoding.UTF8.GetString(note).Trim()} 'barnabas dump-log' "
                 + "reads the copy; delete it when it is not needed any more"
             : "a partition that belongs to no topic; it is neither used nor deleted. "
@@ -83,6 +83,11 @@ public sealed class StrayFolders(IDisk disk, string path)
         return done;
     }
 
+    /// <summary>Null unless the folder has only records that were cut off a log.</summary>
+    internal static byte[]? ReadNote(IDisk disk, string folder) =>
+        AtomicFile.TryRead(disk, $"{folder}/{TruncatedRecords.NoteName}")
+        ?? AtomicFile.TryRead(disk, $"{folder}/{RemovedRecords.NoteName}");
+
     /// <summary>The broker must not claim that its logs are as it left them.</summary>
     private void WithdrawProofs(TopicPartition partition)
     {
@@ -112,7 +117,7 @@ public sealed class StrayFolders(IDisk disk, string path)
             throw new LogDirectoryException($"{path} has no folder {name} that was set aside");
         }
 
-        string? refusal = disk.FileExists($"{path}/{name}/{TruncatedRecords.NoteName}")
+        string? refusal = ReadNote(disk, $"{path}/{name}") is not null
             ? "has only the truncated end of a log. Read it with 'barnabas dump-log' and produce the records again"
             : name.Length >= NameLengthMax
                 ? "may have only the beginning of the topic's name. Rename it to TOPIC-PARTITION yourself"
@@ -170,8 +175,7 @@ public sealed class StrayFolders(IDisk disk, string path)
     /// <summary>Without an entry, the checkpoints apply to the restored folder.</summary>
     private void ForgetFolder(TopicPartition partition)
     {
-        Dictionary<TopicPartition, FolderEntry> entries = FolderCheckpoint.Read(disk, path);
-        if (entries.Remove(partition))
+        if (FolderCheckpoint.Read(disk, path) is { } entries && entries.Remove(partition))
         {
             RepairedFile.Write(disk, $"{path}/{FolderCheckpoint.Name}", FolderCheckpoint.Format(entries));
         }

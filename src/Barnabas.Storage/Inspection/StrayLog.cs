@@ -28,7 +28,7 @@ public sealed record StrayLog(TopicPartition Partition, string Folder)
     /// <returns>Null if it has no records, or only a copy of truncated ones.</returns>
     public StrayOrigin? FindOrigin(IDisk disk, Uuid topicId)
     {
-        if (disk.FileExists($"{Folder}/{TruncatedRecords.NoteName}") || TruncatedRecords.SizeOf(disk, Folder) == 0)
+        if (StrayFolders.ReadNote(disk, Folder) is not null || TruncatedRecords.SizeOf(disk, Folder) == 0)
         {
             return null;
         }
