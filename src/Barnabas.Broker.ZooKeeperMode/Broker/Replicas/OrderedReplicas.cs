@@ -268,7 +268,8 @@ internal sealed class OrderedReplicas(
             return ErrorCode.UnknownTopicOrPartition;
         }
 
-        Uuid stored = logs.IdOf(id) is { IsZero: false } own && (openId.IsZero || own != order.TopicId) ? own : openId;
+        Uuid own = logs.IdOf(id, order.TopicId);
+        Uuid stored = !own.IsZero && (openId.IsZero || own != order.TopicId) ? own : openId;
         order = order.TopicId.IsZero ? order with { TopicId = stored } : order;
         if (order.TopicId.IsZero)
         {

@@ -38,7 +38,21 @@ internal sealed class ReplicaAdmission(
     {
         List<(TopicPartition Id, Uuid TopicId, PartitionImage State)> replicas = [];
         bool isRestored = age == TreeAge.Restored;
-        List<TreeTopic> opened = [.. topics.Select(topic => FindReplicas(topic, mayLackStates, replicas))];
+        List<TreeTopic> opened = [];
+        foreach (TreeTopic topic in topics)
+        {
+            // An older tree may have the id of the earlier topic.
+            if (age == TreeAge.Current && !mayLackStates)
+            {
+                for (int index = 0; index < topic.Partitions.Length; index++)
+                {
+                    logs.SetEarlierDuplicatesAside(new TopicPartition(topic.Name, index), topic.Id);
+                }
+            }
+
+            opened.Add(FindReplicas(topic, mayLackStates, replicas));
+        }
+
         if (isRestored)
         {
             outdated.AddStored();
@@ -137,7 +151,7 @@ internal sealed class ReplicaAdmission(
             .Where(found => found.Item.PartitionEpoch >= 0
                 || ((mayLackStates || outdated.Contains(found.Id) || logs.Remembers(found.Id))
                     && !logs.HasFiles(found.Id)))
-            .Select(found => (found.Id, found.Item, logs.IdOf(found.Id)))];
+            .Select(found => (found.Id, found.Item, logs.IdOf(found.Id, topic.Id)))];
         Uuid topicId = topic.Id.IsZero ? own.Find(static item => !item.Stored.IsZero).Stored : topic.Id;
         foreach ((TopicPartition id, PartitionImage state, Uuid stored) in own.Where(_ => !topicId.IsZero))
         {

@@ -17,11 +17,14 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
         ReplicasOf(topic).Find(static partition => partition.IsOnline)?.TopicId ?? Uuid.Zero;
 
     /// <summary>The id of a partition's log, open or not; zero if there is none.</summary>
-    public Uuid IdOf(TopicPartition id) => topics.Find(id) is { IsOnline: true } open
+    /// <param name="expected">Of several folders, one with another id is named.</param>
+    public Uuid IdOf(TopicPartition id, Uuid expected) => topics.Find(id) is { IsOnline: true } open
         ? open.TopicId
         : directories.All
             .Select(directory => directory.StoredTopicId(id))
-            .FirstOrDefault(static candidate => !candidate.IsZero);
+            .Where(static stored => !stored.IsZero)
+            .OrderBy(stored => stored == expected)
+            .FirstOrDefault();
 
     public bool HasFiles(TopicPartition id) => directories.All.Any(directory => directory.Contains(id));
 
@@ -50,15 +53,21 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
         {
             foreach (TopicPartition id in directory.PartitionsAtStart)
             {
-                if (topicIds.TryGetValue(id.Topic, out Uuid current)
-                    && directory.StoredTopicId(id) is { IsZero: false } stored
-                    && stored != current
-                    && directory.SetAside(id) is { } aside)
+                if (topicIds.TryGetValue(id.Topic, out Uuid current))
                 {
-                    events.FilesSetAside(
-                        id, $"It belongs to topic id {stored}, not to {current}; its files were set aside as {aside}.");
+                    SetAsideIfEarlier(directory, id, current);
                 }
             }
+        }
+    }
+
+    /// <summary>Before the log is opened: if it has a folder with the current id, sets those of others aside.</summary>
+    public void SetEarlierDuplicatesAside(TopicPartition id, Uuid current)
+    {
+        List<LogDirectory> holders = [.. directories.All.Where(directory => directory.Contains(id))];
+        if (holders.Count > 1 && !current.IsZero && holders.Exists(holder => holder.StoredTopicId(id) == current))
+        {
+            holders.ForEach(holder => SetAsideIfEarlier(holder, id, current));
         }
     }
 
@@ -80,4 +89,15 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
         + "partition without another replica then needs an unclean election. Only if a tool has dropped the id, "
         + $"write \"topic_id\":\"{stored}\" to /brokers/topics/{topic} and, unless a quorum is the controller, "
         + "delete /controller. If a running quorum has created it anew, the broker sets the logs aside by itself";
+
+    private void SetAsideIfEarlier(LogDirectory directory, TopicPartition id, Uuid current)
+    {
+        if (directory.StoredTopicId(id) is { IsZero: false } stored
+            && stored != current
+            && directory.SetAside(id) is { } aside)
+        {
+            events.FilesSetAside(
+                id, $"It belongs to topic id {stored}, not to {current}; its files were set aside as {aside}.");
+        }
+    }
 }
