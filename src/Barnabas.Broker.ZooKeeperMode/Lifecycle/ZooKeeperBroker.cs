@@ -39,7 +39,7 @@ internal sealed class ZooKeeperBroker
     private ZooKeeperYielding? _yielding;
     private ZooKeeperSilence? _silence;
     private LeadershipDoubt? _doubt;
-    private SuspendedClients? _clients;
+    private DualWriteStartGuard? _startGuard;
     private long _usedSession;
     private bool _startedUnderQuorum;
     private bool _startedPaused;
@@ -282,7 +282,7 @@ internal sealed class ZooKeeperBroker
     }
 
     private void UpdateRetention() => _replicas.Services.Configs.SetRetentionPaused(
-        _pause.IsPaused || _isCatchingUp || _clients is { IsWaiting: true });
+        _pause.IsPaused || _isCatchingUp || _startGuard is { IsWaiting: true });
 
     private void OpenLogs(ZnodeTree tree)
     {
@@ -376,8 +376,8 @@ internal sealed class ZooKeeperBroker
         }
 
         table.Limit(Kafka3Apis.HighestVersion);
-        bool isInDualWrite = _requests.IsMigrating && (_seen.IsUnchecked || _startedUnderQuorum);
-        _clients = isInDualWrite ? new SuspendedClients(Runtime, table, _source) { CaughtUp = UpdateRetention } : null;
+        bool isInDualWrite = _seen.IsUnchecked || _startedUnderQuorum;
+        _startGuard = isInDualWrite ? new(Runtime, table, _source) { CaughtUp = UpdateRetention } : null;
         UpdateRetention();
         Runtime.StartBroker(broker);
         _source.Subscribe(_source.LocalController);
@@ -461,6 +461,7 @@ internal sealed class ZooKeeperBroker
         _source.WatchForRestore(_replicas.Stamp, _startedUnderQuorum, mailbox);
         QuorumMembership? quorum = _source.CreateQuorumMembership(request, unwritable, _seen, mailbox);
         quorum?.FoundOutdated = KeepPaused;
+        quorum?.CannotServe = () => _startGuard is { IsBlocked: true };
         _yielding = new(unwritable, _replicas.Services.Yielding, _replicas.Orders, _replicas.Supervision, member)
         {
             Reports = _node.ReportsUnwritable,
@@ -494,7 +495,7 @@ internal sealed class ZooKeeperBroker
 
     private void OnUpdated()
     {
-        _clients?.OnUpdated();
+        _startGuard?.OnUpdated();
         _lastQuorum.Update(_source.Brokers.Controller);
         _leftovers.Remove(mayBeLastCopy: _startedPaused && !_source.Brokers.Controller.IsKRaft);
         _registration?.OnUpdated(ClusterView.IsAlive(_source.Image, _node.Self));

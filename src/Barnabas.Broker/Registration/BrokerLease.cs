@@ -151,6 +151,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// <summary>True if the broker cannot follow the metadata; evaluated for each heartbeat.</summary>
     public Func<bool> IsStalled { get; init; } = static () => false;
 
+    /// <summary>While true, the broker asks to be fenced; evaluated for each heartbeat.</summary>
+    public Func<bool> CannotServe { get; init; } = static () => false;
+
     /// <summary>False if a stalled broker serves nothing, so that it may as well be fenced.</summary>
     public Func<bool> ServesReads { get; init; } = static () => true;
 
@@ -163,7 +166,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     public bool IsUnwritableIgnored => _isUnwritableIgnored;
 
     private bool WantsFence =>
-        !_isReady || _isYielding || (IsStalled() && (_isUnwritableIgnored || !ServesReads()));
+        !_isReady || _isYielding || CannotServe() || (IsStalled() && (_isUnwritableIgnored || !ServesReads()));
 
     /// <summary>Asks to be fenced while replicas have to leave the ISR and have no other way.</summary>
     public void SetYielding(bool isYielding)

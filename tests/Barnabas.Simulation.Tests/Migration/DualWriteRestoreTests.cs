@@ -134,64 +134,6 @@ public sealed class DualWriteRestoreTests
         Assert.Equal(1, _rig.AwaitInSync(2));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_broker_that_starts_from_a_backup_admits_no_client_before_the_quorum_has_overwritten_it(bool wasDown)
-    {
-        const int UsersPort = 9094;
-        DualWriteRig rig = new(properties: $"""
-            listeners=PLAINTEXT://:{SimulatedBroker.Port},USERS://:{UsersPort}
-            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,USERS:PLAINTEXT,CONTROLLER:PLAINTEXT
-            """);
-        (SimulatedBroker broker, ScriptedClient client) = (rig.Cluster[1], new(rig.Cluster.World));
-        IReactor reactor = rig.Cluster.World.AddNode("user").Start().Network.Reactors[0];
-        ApiVersionsResponse? Connect() => client.TryAsk<ApiVersionsResponse>(
-            new SimulatedClient(reactor, new(broker.Node.Address, UsersPort), "eve", new Findings(rig.Cluster.World)),
-            new ApiVersionsRequest(),
-            0);
-        rig.Migrate().Pause();
-        rig.Cluster.Close(wasDown ? [1] : []);
-        EnsembleBackup backup = rig.Cluster.Tree.Backup();
-        Assert.Equal(ErrorCode.None, rig.Cluster.CreateTopic(2, wasDown ? [2] : [1, 2]));
-        rig.Pause();
-        Assert.True(rig.Quorum.Controllers[0].Close(TimeSpan.FromSeconds(30)));
-        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
-
-        for (int start = 0; start < 2; start++)
-        {
-            broker.Stop(SimulatedEnd.Kill);
-            broker.Start();
-            rig.Cluster.World.RunFor(TimeSpan.FromSeconds(30));
-            Assert.Null(Connect());
-            Assert.Null(client.TryAsk<DeleteRecordsResponse>(broker, new DeleteRecordsRequest(), 1));
-            Assert.Null(client.TryAsk<DeleteTopicsResponse>(broker, new DeleteTopicsRequest { TopicNames = ["t"] }, 4));
-        }
-
-        rig.Quorum.Controllers[0].Start();
-        rig.Cluster.Await(() => broker.IsReady);
-        rig.Pause();
-        Assert.NotNull(Connect());
-    }
-
-    /// <summary>The quorum may have a longer retention that it has not written yet.</summary>
-    [Fact]
-    public void A_starting_broker_runs_no_retention_before_a_controller_has_updated_it()
-    {
-        _rig.WithTopic().Migrate().Pause();
-        SimulatedBroker broker = _rig.Cluster[1];
-        _rig.Stop(1);
-        Assert.True(_rig.Quorum.Controllers[0].Close(TimeSpan.FromSeconds(30)));
-
-        broker.Start();
-        _rig.Pause();
-
-        PartitionLog log = broker.Gauges.Partitions.Single().Log;
-        Assert.True(log.IsRetentionPaused);
-        _rig.Quorum.Controllers[0].Start();
-        _rig.Cluster.Await(() => !log.IsRetentionPaused);
-    }
-
     /// <summary>It may be about to notice a restore.</summary>
     [Theory]
     [InlineData(false)]

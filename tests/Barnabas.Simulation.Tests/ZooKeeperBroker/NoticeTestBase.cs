@@ -47,7 +47,7 @@ public abstract class NoticeTestBase
         {"version":1,"acls":[{"principal":"User:{{user}}","permissionType":"Allow","operation":"Read","host":"*"}]}
         """;
 
-    private protected static string User(ReadOnlySpan<byte> salt)
+    internal static string User(ReadOnlySpan<byte> salt)
     {
         byte[] salted = ScramAlgorithm.Sha256.SaltPassword("secret", salt, 4096);
         string credential = $"salt={Convert.ToBase64String(salt)},"
@@ -65,35 +65,9 @@ public abstract class NoticeTestBase
         Rig.World.RunFor(TimeSpan.FromMilliseconds(500));
     }
 
-    private SimulatedClient Connect()
-    {
-        SimulatedClient eve =
-            new(_reactor, new IPEndPoint(Rig[1].Node.Address, UsersPort), "eve", new Findings(Rig.World));
-        _client.TryAsk<SaslHandshakeResponse>(eve, new SaslHandshakeRequest { Mechanism = "SCRAM-SHA-256" }, 1);
-        return eve;
-    }
-
-    private SaslAuthenticateResponse? Authenticate(SimulatedClient user, byte[] message) =>
-        _client.TryAsk<SaslAuthenticateResponse>(user, new SaslAuthenticateRequest { AuthBytes = message }, 2);
-
     /// <summary>Null if that fails.</summary>
-    private protected SimulatedClient? LogIn()
-    {
-        SimulatedClient eve = Connect();
-        ScramClient scram = new(ScramAlgorithm.Sha256, "eve", "secret", "nonce", isToken: false);
-        byte[]? message = scram.Begin();
-        while (message is not null)
-        {
-            if (Authenticate(eve, message) is not { ErrorCode: 0 } response)
-            {
-                return null;
-            }
-
-            message = scram.Respond(response.AuthBytes);
-        }
-
-        return eve;
-    }
+    private protected SimulatedClient? LogIn() => ScramLogin.Try(
+        _client, new(_reactor, new IPEndPoint(Rig[1].Node.Address, UsersPort), "eve", new Findings(Rig.World)), "eve");
 
     /// <summary>Null if the connection is closed.</summary>
     private protected ErrorCode? Describe(SimulatedClient user) => (ErrorCode?)_client

@@ -57,6 +57,7 @@ internal sealed class QuorumMembership
             // The quorum does not know in which directory a replica is.
             Unwritable = () => unwritable.IsEmpty ? [] : request.LogDirs,
             IsStalled = () => unwritable.YieldsToStall,
+            CannotServe = () => CannotServe(),
             AddSeen = heartbeat =>
             {
                 seen.AddTo(heartbeat);
@@ -76,6 +77,9 @@ internal sealed class QuorumMembership
 
     /// <summary>The broker waits for the quorum's consent to its shutdown.</summary>
     public bool IsLeaving => _wantsToLeave && !_hasConsent && Epoch >= 0;
+
+    /// <inheritdoc cref="BrokerLease.CannotServe"/>
+    public Func<bool> CannotServe { get; set; } = static () => false;
 
     public Action? EpochChanged { get; set; }
 

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 
 namespace Barnabas.Broker;
@@ -27,7 +28,7 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
         }
     }
 
-    /// <summary>Closes a connection that asks for more than a controller or a diagnosis needs.</summary>
+    /// <summary>Closes a connection that asks for more than a controller or a super user's diagnosis.</summary>
     public bool IsRestricted { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     public void Add(RequestHandler handler)
@@ -68,7 +69,7 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
     {
         RequestHandler handler = _byKey[(int)request.Api.Key]!;
         request.Authorizer = authorizer;
-        if ((IsRestricted && !PassesRestriction(request.Api))
+        if ((IsRestricted && !PassesRestriction(request))
             || (authorizer is not null
                 && !handler.Access.IsOpen
                 && !authorizer.Admits(request.Requester(), request.Context.ListenerName)))
@@ -81,8 +82,11 @@ internal sealed class RequestDispatcher(Authorizer? authorizer)
         return handler.Handle(request, frame, bodyStart);
     }
 
-    private static bool PassesRestriction(ApiKeyFacts api) =>
-        api.ClusterAction
-        || api.Key is ApiKey.ApiVersions or ApiKey.Metadata or ApiKey.DescribeCluster or ApiKey.DescribeConfigs
-            or ApiKey.DescribeLogDirs or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate;
+    private static bool PassesRestriction(Request request) => request.Api.Key switch
+    {
+        ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate => true,
+        ApiKey.Metadata or ApiKey.DescribeCluster or ApiKey.DescribeConfigs or ApiKey.DescribeLogDirs =>
+            request.Sees(Permission.Cluster(AccessOperation.ClusterAction), Permission.ClusterName),
+        _ => request.Api.ClusterAction,
+    };
 }

@@ -3,17 +3,18 @@ using Barnabas.Metadata;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Refuses the clients of a broker that starts in dual write, until a controller has updated it. Before that the tree
-/// may lack revocations, because it is from a backup or lags behind the quorum. On the metadata mailbox.
+/// Holds back the clients and the retention of a broker that starts in dual write, until a controller has updated it.
+/// Before that the tree may lack revocations or a longer retention, because it is from a backup or lags behind the
+/// quorum. On the metadata mailbox.
 /// </summary>
-internal sealed class SuspendedClients
+internal sealed class DualWriteStartGuard
 {
     private readonly NodeRuntime _runtime;
     private readonly RequestDispatcher _handlers;
     private readonly ZooKeeperMetadataSource _source;
-    private MetadataImage? _atStart;
+    private volatile MetadataImage? _atStart;
 
-    public SuspendedClients(NodeRuntime runtime, RequestDispatcher handlers, ZooKeeperMetadataSource source)
+    public DualWriteStartGuard(NodeRuntime runtime, RequestDispatcher handlers, ZooKeeperMetadataSource source)
     {
         (_runtime, _handlers, _source, _atStart) = (runtime, handlers, source, source.Image);
         handlers.IsRestricted = true;
@@ -23,8 +24,10 @@ internal sealed class SuspendedClients
             + "and ACLs. If this lasts, see 'barnabas migration status'");
     }
 
-    /// <summary>Meanwhile the limits of retention may be outdated too.</summary>
     public bool IsWaiting => _atStart is not null;
+
+    /// <summary>An update would not end the wait, so the broker must not lead. From any thread.</summary>
+    public bool IsBlocked => IsWaiting && _source.Access != TreeAccess.Connected;
 
     public required Action CaughtUp { get; init; }
 
