@@ -84,11 +84,15 @@ public sealed partial class FollowerReplica
     /// </summary>
     /// <param name="leaderEnd">Where the leader's log diverges from this one.</param>
     /// <param name="asked">The position that the leader has compared with its log.</param>
-    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs)
+    public ErrorCode Truncate(EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs) =>
+        Truncate(Offset.Zero, leaderEnd, asked, nowMs);
+
+    /// <param name="leaderStart">The next fetch deletes the records below it.</param>
+    internal ErrorCode Truncate(Offset leaderStart, EpochEndOffset leaderEnd, in FetchPosition asked, long nowMs)
     {
         PartitionLog log = _replica.Log;
         Offset end = Divergence.TruncationPoint(log, leaderEnd);
-        Offset from = Offset.Max(end, log.Local.Start);
+        Offset from = end <= leaderStart && MayBeUnrelated(log) ? log.Local.Start : Offset.Max(end, log.Local.Start);
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
         bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(from, nowMs) : ErrorCode.None;
@@ -109,12 +113,14 @@ public sealed partial class FollowerReplica
 
     /// <summary>
     /// Deletes the whole log and continues at <paramref name="leaderStart"/>, because the leader has nothing before it.
-    /// While retention is paused, the records are copied first. Blocks on the device.
+    /// Records from elsewhere are copied first, and all while retention is paused. Blocks on the device.
     /// </summary>
     public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs)
     {
         PartitionLog log = _replica.Log;
-        bool keepsCopy = log.IsRetentionPaused && log.LogStartOffset < KeptEnd(log) && IsCurrent(log, asked);
+        bool keepsCopy = (log.IsRetentionPaused || MayBeUnrelated(log))
+            && log.LogStartOffset < KeptEnd(log)
+            && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(log.LogStartOffset, nowMs) : ErrorCode.None;
         if (error != ErrorCode.None)
         {
@@ -146,6 +152,9 @@ public sealed partial class FollowerReplica
     private static Offset KeptEnd(PartitionLog log) => log.IsRetentionPaused
         ? log.LogEndOffset
         : Offset.Max(log.HighWatermark, log.PossiblyCommittedEnd);
+
+    /// <summary>The folder was restored, so a leader that starts later may never have had its records.</summary>
+    private bool MayBeUnrelated(PartitionLog log) => !_hasCaughtUp && log.LogStartOffset < log.PossiblyCommittedEnd;
 
     /// <summary>A leader that does not know of a pause may have deleted records that are still wanted.</summary>
     private void FollowLogStart(Offset leaderStart, LeaderEpoch epoch)

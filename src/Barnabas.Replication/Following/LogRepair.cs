@@ -29,11 +29,14 @@ public sealed record LogRepair(
     /// <summary>The leader has the fetch offset only in remote storage, from which the log must be rebuilt.</summary>
     public bool NeedsRemotePrefix { get; init; }
 
+    /// <summary>The leader's log start offset; zero if it is unknown.</summary>
+    internal Offset LeaderStart { get; init; }
+
     public ErrorCode Run(long nowMs)
     {
         FollowerReplica follower = Followed.Partition.Follower;
         return RestartAt is { } start
             ? follower.Restart(start, Requested, nowMs)
-            : follower.Truncate(LeaderEnd!.Value, Requested, nowMs);
+            : follower.Truncate(LeaderStart, LeaderEnd!.Value, Requested, nowMs);
     }
 }

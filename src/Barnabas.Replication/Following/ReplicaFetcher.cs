@@ -237,7 +237,8 @@ public sealed partial class ReplicaFetcher(
         {
             // While the logs diverge, the rest of the response must be ignored, including the high watermark
             // (KAFKA-14704).
-            Repair(new LogRepair(followed, followed.Requested, leaderEnd, RestartAt: null));
+            LogRepair repair = new(followed, followed.Requested, leaderEnd, RestartAt: null);
+            Repair(repair with { LeaderStart = result.LogStartOffset });
         }
         else
         {
@@ -297,7 +298,7 @@ public sealed partial class ReplicaFetcher(
         {
             // The leader was elected without being in sync and has fewer records: its log is authoritative.
             EpochEndOffset end = new(log.LeaderEpochs.Latest, leaderEnd);
-            _repairs.Enqueue(asked with { LeaderEnd = end });
+            _repairs.Enqueue(asked with { LeaderStart = leaderStart, LeaderEnd = end });
         }
         else if (leaderStart > log.LogEndOffset)
         {
