@@ -261,10 +261,10 @@ MUTANTS = [
            "            ON && log.LeaderEpochs.Latest != currentLeaderEpoch ? LeaderEpoch.None : log.LeaderEpochs.Latest);", CLUSTER),
     Mutant("high-watermark-before-truncation", "the high watermark does not rise while the logs diverge (KAFKA-14704)",
            REPLICATION + "Following/ReplicaFetcher.cs",
-           "            Repair(new LogRepair(followed, followed.Requested, leaderEnd, RestartAt: null));\n",
+           "            Repair(repair with { LeaderStart = result.LogStartOffset });\n",
            "            if (ON)\n            {\n"
            "                followed.Partition.Follower.Append(result, followed.Epoch, nowMs);\n            }\n\n"
-           "            Repair(new LogRepair(followed, followed.Requested, leaderEnd, RestartAt: null));\n", CLUSTER),
+           "            Repair(repair with { LeaderStart = result.LogStartOffset });\n", CLUSTER),
     Mutant("high-watermark-above-the-end", "the high watermark is not above the end of a truncated log",
            STORAGE + "Log/LogMarks.cs",
            "Volatile.Write(ref _highWatermark, Math.Clamp(_highWatermark, logStart.Value, logEnd.Value));",
