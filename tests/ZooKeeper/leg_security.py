@@ -73,7 +73,9 @@ def check_protection(cluster, identities):
     from kazoo.exceptions import NoAuthError
     cluster.create_topic("protected")
     with cluster.ensemble.client() as anybody:
-        for path in ("/", "/brokers/ids/1", "/controller", "/brokers/topics/protected/partitions/0/state"):
+        for path in ("/", "/brokers/ids/1", "/controller", "/brokers/topics/protected/partitions/0/state",
+                     "/kafka-acl/Topic", "/kafka-acl-extended/prefixed/Topic", "/kafka-acl-changes",
+                     "/kafka-acl-extended-changes", "/delegation_token/token_changes"):
             found = {(entry.id.scheme, entry.id.id, entry.perms) for entry in anybody.get_acls(path)[0]}
             if found != {("world", "anyone", 1), *((scheme, name, 31) for scheme, name in identities)}:
                 raise Wrong(f"{path} has the ACL {found}")
@@ -126,6 +128,8 @@ def digest_and_tls(folder, with_kafka):
             cluster.create_topic("by-kafka")
             cluster.stop()
         expect_message(broker, {"zookeeper.set.acl": None}, "this node lacks zookeeper.set.acl=true")
+        expect_message(broker, {"zookeeper.connect": f"localhost:{port}", "log.dirs": os.path.join(folder, "other")},
+                       "can create and delete znodes in '/'.")
 
 
 def kerberos(folder):

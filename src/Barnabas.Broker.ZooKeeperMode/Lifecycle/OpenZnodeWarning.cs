@@ -4,14 +4,14 @@ using Barnabas.ZooKeeper;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
-/// Warns in each session if a node without <c>zookeeper.set.acl</c> writes to a protected tree. It is no error, since
-/// that is a step in removing the protection.
+/// Warns in each session if <c>zookeeper.set.acl</c> does not match the protection of the tree. It is no error, since
+/// that is a step in adding or removing the protection.
 /// </summary>
 internal static class OpenZnodeWarning
 {
     public static void Watch(ZooKeeperClient client, IMailbox mailbox, IBrokerEvents events)
     {
-        if (client.Options is { Login: null, Tls: null } || !IsOpen(client.Options.AclOf(ZnodePaths.UserConfigs)))
+        if (client.Options is { Login: null, Tls: null })
         {
             return;
         }
@@ -23,11 +23,29 @@ internal static class OpenZnodeWarning
             if (state.IsConnected && state.SessionId != checkedSession)
             {
                 checkedSession = state.SessionId;
-                tree.GetAcl(ZnodePaths.UserConfigs, Check);
+                if (IsOpen(client.Options.AclOf(ZnodePaths.UserConfigs)))
+                {
+                    tree.GetAcl(ZnodePaths.UserConfigs, WarnIfProtected);
+                }
+                else
+                {
+                    ZnodeCalls.ForEach(
+                        ["/", ZnodePaths.UserConfigs, .. ZnodePaths.AccessFolders], tree.GetAcl, WarnIfOpen);
+                }
             }
         });
 
-        void Check(ZooKeeperResult found)
+        void WarnIfOpen(List<ZooKeeperResult> folders)
+        {
+            if (folders.FindAll(static folder => folder.IsOk && IsOpen(folder.Acl)) is [_, ..] open)
+            {
+                events.ClusterImpaired("Despite zookeeper.set.acl=true, anybody who reaches ZooKeeper can create and "
+                    + $"delete znodes in {string.Join(", ", open.Select(static folder => $"'{folder.Path}'"))}. Check "
+                    + "what is stored there, and protect the tree with Apache Kafka's zookeeper-security-migration");
+            }
+        }
+
+        void WarnIfProtected(ZooKeeperResult found)
         {
             if (found.IsOk && !IsOpen(found.Acl))
             {

@@ -205,7 +205,7 @@ internal sealed class ZooKeeperBroker
         {
             _failure.Fail("Without its dynamic TLS values, the broker could trust an authority that was removed. "
                 + $"{unreadable}. Set password.encoder.old.secret, or correct the value with 'barnabas configs "
-                + "--zookeeper'.");
+                + "--zookeeper'. During a migration, use the controllers' secret.");
         }
         else if (_replicas.Stamp.IsRestored(tree) || MayLackChangesOfQuorum(tree))
         {

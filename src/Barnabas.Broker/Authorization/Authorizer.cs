@@ -77,6 +77,10 @@ internal sealed class Authorizer(
         return Conclude(decision, requester, api, permission, "*"u8, AccessCheck.Required);
     }
 
+    /// <summary>True before a migration has copied the ACLs, unless none of them could refuse the requester.</summary>
+    public bool MayLackAclsFor(Requester requester) =>
+        Image.Migration.State == ZkMigrationState.PreMigration && !requester.IsSuperUser && !settings.OnlyLogs;
+
     /// <summary>True if an ACL denies something to a group of the principal. Visits all ACLs.</summary>
     public bool HasDeniedGroup(KafkaPrincipal principal, Requester requester)
     {

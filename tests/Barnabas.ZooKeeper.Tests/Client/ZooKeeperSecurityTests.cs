@@ -1,4 +1,5 @@
 using System.Text;
+using Barnabas.Kernel;
 using Barnabas.Security;
 using Barnabas.Simulation;
 
@@ -38,6 +39,20 @@ public sealed class ZooKeeperSecurityTests : IDisposable
     [InlineData("Client {", "", "cannot be read")]
     public void Settings_that_cannot_work_are_refused(string jaas, string properties, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => Secure(Plain, jaas, properties)).Message);
+
+    [Theory]
+    [InlineData("crl=true", "crl.enable")]
+    [InlineData("trustStore.location=ca.jks", "truststore.location")]
+    [InlineData("enabledProtocols=TLSv1.3", "enabled.protocols")]
+    public void A_system_property_that_restricts_TLS_is_refused_unless_the_file_has_its_key(string property, string key)
+    {
+        JavaSettings java = new($"-Dzookeeper.ssl.{property}", []);
+        ZooKeeperSecurity security = new(java, new SimulatedWorld(1).AddNode("any").Start()) { Tls = new NoTls() };
+
+        Assert.Contains(key, Assert.Throws<FormatException>(() => security.Apply(Plain)).Message);
+        Assert.NotNull((security with { FileKeys = [$"zookeeper.ssl.{key}"] }).Apply(Plain).Tls);
+        Assert.Null((security with { Tls = null }).Apply(Plain).Tls);
+    }
 
     [Fact]
     public void The_packet_limit_of_the_JVM_applies() =>
@@ -92,5 +107,10 @@ public sealed class ZooKeeperSecurityTests : IDisposable
         string path = Path.Combine(_folder.FullName, $"{_folder.GetFiles().Length}.jaas");
         File.WriteAllText(path, text);
         return $"-D{JavaSettings.JaasFileProperty}={path}";
+    }
+
+    private sealed class NoTls : ITlsConnector
+    {
+        public IConnectionAcceptor Secure(string host, IConnectionAcceptor acceptor) => acceptor;
     }
 }

@@ -144,8 +144,9 @@ internal sealed class QuorumMembership
             ErrorCode.UnsupportedVersion =>
                 $"their metadata.version is not this broker's inter.broker.protocol.version ({_version})",
             ErrorCode.BrokerIdNotRegistered =>
-                "the controllers take no brokers in ZooKeeper mode. They lack the flag for the migration, or it is "
-                + "final; then restart this broker in KRaft mode",
+                "the controllers take no brokers in ZooKeeper mode. If 'barnabas migration status' says 'finalized', "
+                + "restart this broker in KRaft mode, and after a rollback without the migration's keys. Otherwise "
+                + "they lack the flag for the migration",
             MigrationRules.UncheckedError =>
                 "ZooKeeper is from a backup, and their log no longer has the last change that this broker has seen, so "
                 + "they may be from an older copy too. If they are, stop them and follow 'Restore the ensemble' in the "

@@ -214,12 +214,16 @@ internal sealed class TreeSession(
     private void CreateParents()
     {
         ZooKeeperResult? failure = null;
-        int pending = ZnodePaths.Persistent.Length;
-        foreach (string path in ZnodePaths.Persistent)
+        bool protects = !client.Options.AclOf(ZnodePaths.LiteralAcls).Contains(ZnodeAcl.Open[0]);
+        string[] paths = [.. ZnodePaths.Persistent, .. protects ? ZnodePaths.AccessFolders : []];
+        int pending = paths.Length;
+        foreach (string path in paths)
         {
             _unchecked!.EnsurePath(path, result =>
             {
-                failure ??= result.IsOk ? null : result;
+                // An operator may have reserved the folders of ACLs for another identity.
+                bool isReserved = result.Error == ZooKeeperError.NoAuth && ZnodePaths.AccessFolders.Contains(path);
+                failure ??= result.IsOk || isReserved ? null : result;
                 if (--pending == 0)
                 {
                     OnParents(failure);

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Protocol;
 
@@ -14,10 +15,19 @@ internal sealed class UpdateFeaturesHandler(IControllerChannel controller) : Mes
     protected override AccessRule<UpdateFeaturesRequest> Requires =>
         ForCommand(AccessOperation.Alter, static request => new UpdateFeaturesCommand(request));
 
-    protected override void Handle(Request request, UpdateFeaturesRequest message) =>
-        ControllerRequests.Submit(
-            controller,
-            request,
-            new UpdateFeaturesCommand(message),
-            static done => done.Response);
+    protected override void Handle(Request request, UpdateFeaturesRequest message)
+    {
+        UpdateFeaturesCommand command = new(message);
+        if ((MigrationAction)message.MigrationAction == MigrationAction.Rollback
+            && request.Authorizer?.MayLackAclsFor(request.Requester()) == true)
+        {
+            command.Fail(
+                ErrorCode.ClusterAuthorizationFailed,
+                "Until the ACLs are copied from ZooKeeper, only a super user may roll back.");
+            request.Reply(command.Response);
+            return;
+        }
+
+        ControllerRequests.Submit(controller, request, command, static done => done.Response);
+    }
 }

@@ -19,7 +19,21 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
     /// <summary>The offsets of old consumers, which write them themselves.</summary>
     private const string OpenPath = "/consumers";
 
+    /// <summary>System properties that restrict TLS, which Apache Kafka uses if their keys are not set.</summary>
+    private static readonly (string Property, string Key)[] TlsRestrictions =
+    [
+        ("zookeeper.ssl.trustStore.location", "zookeeper.ssl.truststore.location"),
+        ("zookeeper.ssl.protocol", "zookeeper.ssl.protocol"),
+        ("zookeeper.ssl.enabledProtocols", "zookeeper.ssl.enabled.protocols"),
+        ("zookeeper.ssl.ciphersuites", "zookeeper.ssl.cipher.suites"),
+        ("zookeeper.ssl.crl", "zookeeper.ssl.crl.enable"),
+        ("zookeeper.ssl.ocsp", "zookeeper.ssl.ocsp.enable"),
+    ];
+
     public ITlsConnector? Tls { get; init; }
+
+    /// <summary>The keys that the properties file sets.</summary>
+    public IEnumerable<string> FileKeys { get; init; } = [];
 
     /// <summary>True if <see cref="Tls"/> presents a certificate.</summary>
     public bool HasCertificate { get; init; }
@@ -35,6 +49,15 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
         {
             throw new FormatException("-Dzookeeper.client.secure=true has no effect here. Set "
                 + "zookeeper.ssl.client.enable=true and the other zookeeper.ssl keys in the properties file.");
+        }
+
+        foreach ((string property, string key) in Tls is null ? [] : TlsRestrictions)
+        {
+            if (Java[property] is { Length: > 0 } && !IsSet(property, "false") && !FileKeys.Contains(key))
+            {
+                throw new FormatException($"-D{property} has no effect here, so more servers would be trusted than "
+                    + $"intended. Remove it, or set {key} in the properties file.");
+            }
         }
 
         Func<string, ISaslClient>? login;

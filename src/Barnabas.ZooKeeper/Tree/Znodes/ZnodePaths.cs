@@ -76,6 +76,17 @@ public static class ZnodePaths
         LogDirEvents,
     ];
 
+    /// <summary>
+    /// The folders of ACLs and tokens. A broker that protects its znodes creates them too: under an open root, anybody
+    /// could create those that are missing, and replace those without children.
+    /// </summary>
+    public static ImmutableArray<string> AccessFolders { get; } =
+    [
+        LiteralAclChanges, PrefixedAclChanges, Tokens, TokenChanges,
+        .. AclNames.ResourceTypes.OfType<string>()
+            .SelectMany(static type => new[] { Child(LiteralAcls, type), Child(PrefixedAcls, type) }),
+    ];
+
     public static string Broker(BrokerId id) => $"{BrokerIds}/{id}";
 
     /// <summary>The last epoch of a broker, as a bare number.</summary>
