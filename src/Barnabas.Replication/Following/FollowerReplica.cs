@@ -92,7 +92,7 @@ public sealed partial class FollowerReplica
     {
         PartitionLog log = _replica.Log;
         Offset end = Divergence.TruncationPoint(log, leaderEnd);
-        Offset from = end <= leaderStart && MayBeUnrelated(log) ? log.Local.Start : Offset.Max(end, log.Local.Start);
+        Offset from = Offset.Max(end, log.Local.Start);
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
         bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(from, nowMs) : ErrorCode.None;
@@ -105,10 +105,16 @@ public sealed partial class FollowerReplica
         lock (this)
         {
             PreparedTruncation? prepared = IsCurrent(log, asked) ? log.PrepareTruncation(end) : null;
-            return Change(
+            error = Change(
                 asked,
                 current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs, prepared));
         }
+
+        // The logs may have diverged before the leader's start. These records come second, because the room for copies
+        // is limited and they may just have expired.
+        return error == ErrorCode.None && keepsCopy && end <= leaderStart && log.Local.Start < log.LogEndOffset
+            ? log.KeepCopy(log.Local.Start, nowMs)
+            : error;
     }
 
     /// <summary>

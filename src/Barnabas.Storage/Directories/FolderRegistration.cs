@@ -90,11 +90,17 @@ internal sealed class FolderRegistration(
             ? entry.Id
             : null;
 
-    /// <summary>Once the records from elsewhere are committed or truncated, the high watermark is enough.</summary>
+    /// <summary>
+    /// Records from elsewhere belong to the log once a later one is committed. A high watermark at their end may still
+    /// be that of the replaced folder.
+    /// </summary>
     private void ForgetConfirmed()
     {
         HashSet<PartitionLog> confirmed =
-            [.. _unconfirmed.Where(static log => log.HighWatermark >= log.PossiblyCommittedEnd)];
+        [
+            .. _unconfirmed.Where(static log =>
+                log.HighWatermark > log.PossiblyCommittedEnd || log.LogStartOffset >= log.PossiblyCommittedEnd),
+        ];
         if (confirmed.Count == 0)
         {
             return;

@@ -76,7 +76,7 @@ public sealed class StrayFolders(IDisk disk, string path)
         }
 
         WriteCheckpoints(checkpoints, partition, end);
-        ForgetFolder(partition);
+        EnterFolder(partition, folder);
         disk.Rename(folder, target);
         disk.SyncDirectory(path);
         done.Add($"{partition} is restored up to offset {end}");
@@ -172,11 +172,12 @@ public sealed class StrayFolders(IDisk disk, string path)
         return end;
     }
 
-    /// <summary>Without an entry, the checkpoints apply to the restored folder.</summary>
-    private void ForgetFolder(TopicPartition partition)
+    /// <summary>The checkpoints apply to the restored folder, but its leader may never have had its records.</summary>
+    private void EnterFolder(TopicPartition partition, string folder)
     {
-        if (FolderCheckpoint.Read(disk, path) is { } entries && entries.Remove(partition))
+        if (FolderCheckpoint.Read(disk, path) is { } entries)
         {
+            entries[partition] = new(FolderIdFile.Find(disk.List(folder)) ?? Uuid.Zero, FolderOrigin.Uncertain);
             RepairedFile.Write(disk, $"{path}/{FolderCheckpoint.Name}", FolderCheckpoint.Format(entries));
         }
     }
