@@ -296,6 +296,11 @@ internal sealed class ZooKeeperBroker
         _startedUnderQuorum = contents.Controller is { IsKRaft: true };
         bool isRestored = _replicas.Stamp.IsRestored(tree);
         _replicas.Stamp.ContinueSequence(tree);
+        if (!isRestored && tree.Find(ZnodePaths.BrokerStamp(_node.Self)) is { } stamp)
+        {
+            _replicas.Stamp.WatchUntilWritten(stamp.Path, stamp.Mzxid);
+        }
+
         _startedPaused = _pause.IsPaused;
         _replicas.Services.Applier.Open();
         if (isRestored)

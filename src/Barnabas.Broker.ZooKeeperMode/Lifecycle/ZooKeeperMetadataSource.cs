@@ -184,7 +184,8 @@ internal sealed class ZooKeeperMetadataSource : IMetadataSource
         KeptSession kept = new(Client.Options, _node.Seams, mailbox);
         _alarm = new RestoreAlarm(Client, kept, Session.ClusterId!, _node.Self, mailbox)
         {
-            IsUnderQuorum = () => Brokers.Controller.IsKRaft,
+            IsUnderQuorum = () =>
+                Brokers.Controller.IsKRaft || (startedUnderQuorum && Brokers.Controller == ControlOrigin.None),
             HasStamp = () => stamp.IsWritten,
             BackupStamp = startedUnderQuorum ? null : stamp.ZxidInBackup,
             Images = Images,

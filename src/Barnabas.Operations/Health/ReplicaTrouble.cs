@@ -67,7 +67,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
                 new(id, $"broker {id} accepts connections, but does not respond", CheckProcess(id)),
             { Port: PortState.Unknown } => new(
                 id,
-                $"broker {id} cannot be reached",
+                broker.Address is null ? $"broker {id} is not listed as alive" : $"broker {id} cannot be reached",
                 start with { Text = $"Start broker {id} if it does not run" },
                 CheckReach(id)),
             { State: BrokerState.Unreachable, Port: null } => new(id, $"broker {id} does not answer", CheckProcess(id)),

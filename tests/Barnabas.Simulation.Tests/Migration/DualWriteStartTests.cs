@@ -93,6 +93,31 @@ public sealed class DualWriteStartTests
         Assert.Equal(2, rig.AwaitInSync(1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_waiting_broker_notices_a_restore_and_serves_after_a_restart(bool wasDown)
+    {
+        DualWriteRig rig = new();
+        rig.WithTopic().Migrate().Pause();
+        EnsembleBackup backup = rig.Cluster.Tree.Backup();
+        rig.Stop(1);
+        backup = wasDown ? rig.Cluster.Tree.Backup() : backup;
+        Assert.True(rig.Quorum.Controllers[0].Close(TimeSpan.FromSeconds(30)));
+        rig.Cluster[1].Start();
+        rig.Pause();
+
+        rig.Cluster.Tree.Restore(backup with { Zxid = rig.Cluster.Tree.Last.Zxid + (1L << 32) });
+
+        rig.Cluster.AwaitLine(1, "ZooKeeper has lost changes");
+        rig.Quorum.Controllers[0].Start();
+        rig.Cluster.World.RunFor(TimeSpan.FromSeconds(30));
+        Assert.True(rig.Quorum.Image.Brokers[new BrokerId(1)].Fenced);
+        rig.Stop(1);
+        rig.Start(1);
+        Assert.Equal(1, rig.AwaitInSync(2));
+    }
+
     [Fact]
     public void A_revoked_user_learns_nothing_on_the_listener_of_the_nodes_and_is_logged_out()
     {

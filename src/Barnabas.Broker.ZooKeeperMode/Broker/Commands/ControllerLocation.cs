@@ -20,7 +20,8 @@ internal sealed class ControllerLocation(
     public string? UnavailableReason => brokers.Controller.Controller switch
     {
         _ when IsKRaft || local is { IsActive: true } => null,
-        var id when id == BrokerId.None => "no controller has contacted this broker yet",
+        var id when id == BrokerId.None => "no controller has contacted this broker yet; if the cluster is being "
+            + "migrated, see 'barnabas migration status'",
         var id => brokers.IsRegistered(id) ? null : $"broker {id} has left, and no other has taken over",
     };
 

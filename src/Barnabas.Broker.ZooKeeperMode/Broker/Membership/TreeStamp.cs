@@ -118,6 +118,18 @@ internal sealed class TreeStamp
     public void ContinueSequence(ZnodeTree tree) =>
         _sequence = Math.Max(_sequence, StampZnode.Decode(tree.Find(ZnodePaths.BrokerStamp(_self))?.Data).Sequence);
 
+    /// <summary>
+    /// Lets the client notice a restore by another write until this process has a stamp, for which it needs a
+    /// controller.
+    /// </summary>
+    public void WatchUntilWritten(string path, long zxid)
+    {
+        if (!_isWritten)
+        {
+            _client.SetWitness(new ZooKeeperWitness(path, zxid));
+        }
+    }
+
     /// <summary>Records a restore for brokers that start later, unless another broker has done that.</summary>
     public void AnnounceRestore(ZnodeTree tree)
     {

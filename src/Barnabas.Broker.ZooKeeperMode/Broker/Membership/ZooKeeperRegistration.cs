@@ -163,6 +163,7 @@ internal sealed class ZooKeeperRegistration : IBrokerRegistration
     {
         _sessionId = _member.Session.Key!.Id;
         _member.Brokers.OwnEpoch = epoch;
+        _member.Stamp.WatchUntilWritten(RegistrationTrace.PathOf(_member.Self), epoch);
         OnEpochs();
         Registered(_sessionId);
         TryJoinQuorum();

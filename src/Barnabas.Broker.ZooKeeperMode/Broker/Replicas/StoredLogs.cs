@@ -86,7 +86,9 @@ internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories,
         $"Topic {topic} has the id {ordered} in ZooKeeper, but {stored} in this broker's logs, which are kept and not "
         + "served; a migration waits, or must be rolled back if it has copied that id. If another broker serves the "
         + "topic, it was created anew: stop this broker and move the old folders out of the log directory; a "
-        + "partition without another replica then needs an unclean election. Only if a tool has dropped the id, "
+        + "partition without another replica then needs an unclean election. If a partition has folders in two log "
+        + "directories, their partition.metadata tell them apart: move the earlier topic's away, and give the znode "
+        + "the other id. Only if a tool has dropped the id, "
         + $"write \"topic_id\":\"{stored}\" to /brokers/topics/{topic} and, unless a quorum is the controller, "
         + "delete /controller. If a running quorum has created it anew, the broker sets the logs aside by itself";
 
