@@ -36,7 +36,13 @@ public sealed class AuthorizerSettingsTests
     public void Mistakes_are_refused(string lines, string message) =>
         Assert.Contains(message, Assert.Single(Parse(lines).Problems).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public void Separate_TLS_for_the_ACLs_in_ZooKeeper_is_refused() => Assert.Contains(
+        Parse(Standard + "zookeeper.connect=localhost:12181\nauthorizer.zookeeper.ssl.client.enable=true").Problems,
+        static problem => problem.Message.Contains("Set zookeeper.ssl.client.enable", StringComparison.Ordinal));
+
     [Theory]
+    [InlineData(Standard + "authorizer.zookeeper.session.timeout.ms=6000", "no connection of its own")]
     [InlineData(Standard + "super.users=User:a,User:b", "Separate several by semicolons")]
     [InlineData("super.users=User:a", "every client may do everything")]
     public void Likely_mistakes_that_Kafka_accepts_are_noted(string lines, string message)

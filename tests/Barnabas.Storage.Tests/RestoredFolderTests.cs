@@ -292,14 +292,21 @@ public sealed class RestoredFolderTests
     }
 
     [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 0)]
-    public void A_backup_undoes_a_deletion_of_records_only_without_its_id(bool hasId, int start)
+    [InlineData(true, false, 1)]
+    [InlineData(true, true, 1)]
+    [InlineData(false, false, 0)]
+    [InlineData(false, true, 0)]
+    public void A_backup_undoes_a_deletion_of_records_only_without_its_id(bool hasId, bool isListDamaged, int start)
     {
         CompactedTopic topic = new(new TestLog(20, CompactedTopic.Config));
         topic.Append(("a", "1"), ("b", "2"));
         Assert.Equal(ErrorCode.None, topic.Log.AdvanceLogStartOffset(new Offset(1)));
         Stop(topic.Test, End.Clean);
+        if (isListDamaged)
+        {
+            topic.Test.Simulated.FlipBit($"{TestLog.Root}/{FolderCheckpoint.Name}", 3, 1);
+        }
+
         if (!hasId)
         {
             Uuid? id = FolderIdFile.Find(topic.Test.Disk.List(Folder));

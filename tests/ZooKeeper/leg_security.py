@@ -87,6 +87,26 @@ def check_protection(cluster, identities):
             raise Wrong("a client without an identity may read secrets or delete /controller")
 
 
+def check_open_root(cluster, folder, port):
+    """Without a chroot, another identity can own the folder of tokens before the broker starts."""
+    from kazoo.client import KazooClient
+    from kazoo.security import make_acl
+    (broker,) = cluster.nodes
+    changes = {"zookeeper.connect": f"localhost:{port}", "log.dirs": os.path.join(folder, "other")}
+    other = KazooClient(f"127.0.0.1:{cluster.ensemble.members[0].port}", auth_data=[("digest", "other:secret")],
+                        default_acl=[make_acl("auth", "", all=True), make_acl("world", "anyone", read=True)])
+    other.start(timeout=60)
+    try:
+        other.ensure_path("/delegation_token/tokens")
+        expect_message(broker, changes, "znodes cannot be created")
+        other.ensure_path("/delegation_token/token_changes")
+    finally:
+        other.stop()
+        other.close()
+    expect_message(broker, changes, "the owner of '/delegation_token/tokens'")
+    expect_message(broker, changes, "can create and delete znodes in '/'.")
+
+
 def browse(broker, connect):
     shell = [*barnabas(), "metadata-shell", "--zookeeper", connect, "--command-config", broker.properties]
     ended = subprocess.run([*shell, "find", "/brokers/ids"], capture_output=True, text=True, timeout=120)
@@ -128,8 +148,7 @@ def digest_and_tls(folder, with_kafka):
             cluster.create_topic("by-kafka")
             cluster.stop()
         expect_message(broker, {"zookeeper.set.acl": None}, "this node lacks zookeeper.set.acl=true")
-        expect_message(broker, {"zookeeper.connect": f"localhost:{port}", "log.dirs": os.path.join(folder, "other")},
-                       "can create and delete znodes in '/'.")
+        check_open_root(cluster, folder, port)
 
 
 def kerberos(folder):

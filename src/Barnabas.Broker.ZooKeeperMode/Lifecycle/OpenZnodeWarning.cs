@@ -29,8 +29,11 @@ internal static class OpenZnodeWarning
                 }
                 else
                 {
-                    ZnodeCalls.ForEach(
-                        ["/", ZnodePaths.UserConfigs, .. ZnodePaths.AccessFolders], tree.GetAcl, WarnIfOpen);
+                    ZnodeCalls.ForEach([ZnodePaths.UserConfigs, "/", .. ZnodePaths.AccessFolders], tree.GetAcl, found =>
+                    {
+                        WarnIfOpen(found);
+                        WarnIfForeign(found);
+                    });
                 }
             }
         });
@@ -40,8 +43,22 @@ internal static class OpenZnodeWarning
             if (folders.FindAll(static folder => folder.IsOk && IsOpen(folder.Acl)) is [_, ..] open)
             {
                 events.ClusterImpaired("Despite zookeeper.set.acl=true, anybody who reaches ZooKeeper can create and "
-                    + $"delete znodes in {string.Join(", ", open.Select(static folder => $"'{folder.Path}'"))}. Check "
-                    + "what is stored there, and protect the tree with Apache Kafka's zookeeper-security-migration");
+                    + $"delete znodes in {PathsOf(open)}. Check what is stored there, and protect the tree with "
+                    + "Apache Kafka's zookeeper-security-migration");
+            }
+        }
+
+        // Only the nodes have access to the folder of the users.
+        void WarnIfForeign(List<ZooKeeperResult> folders)
+        {
+            if (folders.Find(static folder => folder.Path == ZnodePaths.UserConfigs) is { IsOk: true, Acl: var own }
+                && !IsOpen(own)
+                && folders.FindAll(folder => folder.IsOk && !IsOpen(folder.Acl) && !folder.Acl.Any(own.Contains))
+                    is [_, ..] foreign)
+            {
+                events.ClusterImpaired($"In ZooKeeper, the owner of {PathsOf(foreign)} is not that of "
+                    + $"{ZnodePaths.UserConfigs}, and may grant access to the cluster. If you do not know that owner, "
+                    + "check what is stored there, and correct the ACLs as ZooKeeper's super user");
             }
         }
 
@@ -55,6 +72,9 @@ internal static class OpenZnodeWarning
             }
         }
     }
+
+    private static string PathsOf(List<ZooKeeperResult> folders) =>
+        string.Join(", ", folders.Select(static folder => $"'{folder.Path}'"));
 
     private static bool IsOpen(IReadOnlyList<ZnodeAcl> acl) => acl.Contains(ZnodeAcl.Open[0]);
 }

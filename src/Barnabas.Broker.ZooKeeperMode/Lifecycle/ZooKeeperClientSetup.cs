@@ -14,7 +14,7 @@ internal static class ZooKeeperClientSetup
         ZooKeeperSecurity security = new(node.Java, node.Seams)
         {
             Tls = node.Tls.ZooKeeper,
-            FileKeys = values.SetKeys.Select(static key => key.Name),
+            FileKeys = values.SetKeys.Where(key => values[key] is not (null or "")).Select(static key => key.Name),
             HasCertificate = !string.IsNullOrEmpty(ZooKeeperTlsKeys.KeyStoreLocation.In(values)),
             SetsAcl = ZooKeeperKeys.SetAcl.In(values),
         };

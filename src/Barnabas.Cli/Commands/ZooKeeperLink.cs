@@ -90,7 +90,7 @@ internal sealed class ZooKeeperLink : IDisposable
             ZooKeeperSecurity security = new(JavaSettings.OfProcess(properties), _platform.Seams)
             {
                 Tls = ZooKeeperTls.Open(properties, _platform.Seams),
-                FileKeys = properties.Keys,
+                FileKeys = properties.Keys.Where(key => properties[key].Length > 0),
                 HasCertificate = properties.ContainsKey("zookeeper.ssl.keystore.location"),
                 SetsAcl = "true".Equals(
                     properties.GetValueOrDefault("zookeeper.set.acl"), StringComparison.OrdinalIgnoreCase),

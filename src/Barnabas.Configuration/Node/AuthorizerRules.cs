@@ -3,7 +3,10 @@ namespace Barnabas.Configuration;
 /// <summary>Checks the settings of the authorizer.</summary>
 internal static class AuthorizerRules
 {
-    private const string SeparateEnsemble = "authorizer.zookeeper.url";
+    /// <summary>Begins the keys for a connection to ZooKeeper that Apache Kafka's authorizer has of its own.</summary>
+    public const string ZooKeeperPrefix = "authorizer.zookeeper.";
+
+    private const string SeparateEnsemble = ZooKeeperPrefix + "url";
 
     public static void CheckValues(NodeSource source, ConfigValues values)
     {
@@ -24,6 +27,7 @@ internal static class AuthorizerRules
         }
 
         CheckSuperUsers(source, values);
+        CheckSeparateTls(source);
         if (source.Entries.TryGetValue(SeparateEnsemble, out PropertyEntry ensemble)
             && ensemble.Value != source.Entries.GetValueOrDefault("zookeeper.connect").Value)
         {
@@ -45,6 +49,21 @@ internal static class AuthorizerRules
                     AuthorizerKeys.EarlyStartListeners,
                     $"{AuthorizerKeys.EarlyStartListeners.Name} contains {name}, which is not a listener of this "
                     + $"node, allowed: {string.Join(", ", known)}");
+            }
+        }
+    }
+
+    private static void CheckSeparateTls(NodeSource source)
+    {
+        foreach ((string name, PropertyEntry entry) in source.Entries)
+        {
+            if (name.StartsWith(ZooKeeperPrefix + "ssl.", StringComparison.Ordinal)
+                && source.Entries.ContainsKey("zookeeper.connect")
+                && name["authorizer.".Length..] is var shared
+                && entry.Value != source.Entries.GetValueOrDefault(shared).Value
+                && !entry.Value.Trim().Equals("false", StringComparison.OrdinalIgnoreCase))
+            {
+                source.Refuse(name, $"{name}: ACLs use the node's only connection to ZooKeeper. Set {shared} instead.");
             }
         }
     }

@@ -108,7 +108,11 @@ internal static class NodeConfigurationReader
     {
         foreach (string name in written.Keys)
         {
-            if (!Array.Exists(tables, table => table.Find(name) is not null)
+            if (name.StartsWith(AuthorizerRules.ZooKeeperPrefix, StringComparison.Ordinal))
+            {
+                source.Note(name, $"'{name}' is ignored: the authorizer has no connection of its own");
+            }
+            else if (!Array.Exists(tables, table => table.Find(name) is not null)
                 && !Array.Exists(OpenPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             {
                 string? meant = Spelling.Closest(

@@ -105,7 +105,8 @@ internal sealed class FoundCheckpoints
             string folder = $"{_directory}/{PartitionDirectoryName.Of(partition)}";
             if (_disk.DirectoryExists(folder) && FilePermissions.OfDirectory(_disk, folder) is null)
             {
-                entries[partition] = new(FolderIdFile.Find(_disk.List(folder)) ?? Uuid.Zero, FolderOrigin.Uncertain);
+                Uuid id = FolderIdFile.Find(_disk.List(folder)) ?? Uuid.Zero;
+                entries[partition] = new(id, id.IsZero ? FolderOrigin.Foreign : FolderOrigin.Uncertain);
             }
         }
 

@@ -41,12 +41,13 @@ public sealed class ZooKeeperSecurityTests : IDisposable
         Assert.Contains(message, Assert.Throws<FormatException>(() => Secure(Plain, jaas, properties)).Message);
 
     [Theory]
-    [InlineData("crl=true", "crl.enable")]
-    [InlineData("trustStore.location=ca.jks", "truststore.location")]
-    [InlineData("enabledProtocols=TLSv1.3", "enabled.protocols")]
+    [InlineData("zookeeper.ssl.crl=true", "crl.enable")]
+    [InlineData("zookeeper.ssl.trustStore.location=ca.jks", "truststore.location")]
+    [InlineData("zookeeper.ssl.enabledProtocols=TLSv1.3", "enabled.protocols")]
+    [InlineData("javax.net.ssl.trustStore=ca.jks", "truststore.location")]
     public void A_system_property_that_restricts_TLS_is_refused_unless_the_file_has_its_key(string property, string key)
     {
-        JavaSettings java = new($"-Dzookeeper.ssl.{property}", []);
+        JavaSettings java = new($"-D{property} -Dzookeeper.ssl.protocol=TLSv1.2 -Dzookeeper.ssl.ocsp=false", []);
         ZooKeeperSecurity security = new(java, new SimulatedWorld(1).AddNode("any").Start()) { Tls = new NoTls() };
 
         Assert.Contains(key, Assert.Throws<FormatException>(() => security.Apply(Plain)).Message);

@@ -221,9 +221,7 @@ internal sealed class TreeSession(
         {
             _unchecked!.EnsurePath(path, result =>
             {
-                // An operator may have reserved the folders of ACLs for another identity.
-                bool isReserved = result.Error == ZooKeeperError.NoAuth && ZnodePaths.AccessFolders.Contains(path);
-                failure ??= result.IsOk || isReserved ? null : result;
+                failure ??= result.IsOk ? null : result;
                 if (--pending == 0)
                 {
                     OnParents(failure);

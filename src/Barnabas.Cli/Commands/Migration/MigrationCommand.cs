@@ -126,9 +126,9 @@ internal sealed class MigrationCommand
         foreach (UpdateFeaturesResponse.MigrationBroker broker in
             status.MigrationBrokers.Where(static broker => broker.State == "fenced"))
         {
-            messages.Warning($"Broker {broker.BrokerId} is down, and will not learn which topics were deleted since it "
-                + "stopped. Start it in ZooKeeper mode. If one of those topics is created again after the rollback, "
-                + "its log names the topic, whose old folders you must move away.");
+            messages.Warning($"Broker {broker.BrokerId} is down or fenced, and will not learn which topics were "
+                + "deleted meanwhile. Start it again in ZooKeeper mode. If one of those topics is created again after "
+                + "the rollback, its log names the topic, whose old folders you must move away.");
         }
 
         MonotonicTime deadline = TimeProvider.System.Monotonic + requests.Timeout;
@@ -210,6 +210,7 @@ internal sealed class MigrationCommand
                 : "The logs are not compared, because brokers of Apache Kafka run."));
         }
 
+        messages.Warning("What the quorum has not written to ZooKeeper is lost, also denials and revocations.");
         // The tree does not show that: a backup brings their registrations back.
         messages.Warning("A broker that has run through a restore of ZooKeeper takes part only after its restart.");
         List<List<ZnodeOperation>> release = ControllerHandover.ReleaseWithoutQuorum(tree, contents);

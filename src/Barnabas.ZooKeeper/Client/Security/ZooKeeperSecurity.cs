@@ -23,6 +23,7 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
     private static readonly (string Property, string Key)[] TlsRestrictions =
     [
         ("zookeeper.ssl.trustStore.location", "zookeeper.ssl.truststore.location"),
+        (JavaSettings.TrustStoreProperty, "zookeeper.ssl.truststore.location"),
         ("zookeeper.ssl.protocol", "zookeeper.ssl.protocol"),
         ("zookeeper.ssl.enabledProtocols", "zookeeper.ssl.enabled.protocols"),
         ("zookeeper.ssl.ciphersuites", "zookeeper.ssl.cipher.suites"),
@@ -32,7 +33,7 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
 
     public ITlsConnector? Tls { get; init; }
 
-    /// <summary>The keys that the properties file sets.</summary>
+    /// <summary>The keys that the properties file gives a value.</summary>
     public IEnumerable<string> FileKeys { get; init; } = [];
 
     /// <summary>True if <see cref="Tls"/> presents a certificate.</summary>
@@ -53,9 +54,9 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
 
         foreach ((string property, string key) in Tls is null ? [] : TlsRestrictions)
         {
-            if (Java[property] is { Length: > 0 } && !IsSet(property, "false") && !FileKeys.Contains(key))
+            if (Java[property] is { } value && !AllowsDefault(value) && !FileKeys.Contains(key))
             {
-                throw new FormatException($"-D{property} has no effect here, so more servers would be trusted than "
+                throw new FormatException($"-D{property} has no effect here, so more servers could be trusted than "
                     + $"intended. Remove it, or set {key} in the properties file.");
             }
         }
@@ -88,6 +89,9 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
     private static IReadOnlyList<ZnodeAcl> SecureAclOf(string path) => path == OpenPath ? ZnodeAcl.Open
         : ZnodePaths.IsSensitive(path) ? ZnodeAcl.CreatorOnly
         : ZnodeAcl.WorldReadable;
+
+    private static bool AllowsDefault(string value) => value.Split(',', StringSplitOptions.TrimEntries)
+        .Any(static item => item.ToUpperInvariant() is "FALSE" or "TLS" or "TLSV1.2") || value.Length == 0;
 
     private static int ParsePacketLimit(string text)
     {
