@@ -97,6 +97,12 @@ def check_open_root(cluster, folder, port):
                         default_acl=[make_acl("auth", "", all=True), make_acl("world", "anyone", read=True)])
     other.start(timeout=60)
     try:
+        # In an open tree nothing is protected that brokers without a login would need.
+        other.ensure_path("/config/users", [make_acl("world", "anyone", all=True)])
+        expect_message(broker, changes, "Registered in ZooKeeper")
+        if other.exists("/delegation_token"):
+            raise Wrong("the broker has created a protected folder in an open tree")
+        other.delete("/config/users")
         other.ensure_path("/delegation_token/tokens")
         expect_message(broker, changes, "znodes cannot be created")
         other.ensure_path("/delegation_token/token_changes")

@@ -59,7 +59,7 @@ internal sealed class EnsembleConnection(EnsembleServer server, IConnection tran
 
     public void OnApplied(EnsembleCommit commit)
     {
-        foreach (WatchEvent change in commit.Changes.Where(_reads.Fires))
+        foreach (WatchEvent change in commit.Changes.Where(_reads.Fires).Where(_ => !Store.DropsEvents))
         {
             Notify(change);
         }

@@ -24,6 +24,9 @@ internal sealed class EnsembleStore
     /// <summary>Raised when the history was replaced, so that servers must start over.</summary>
     public event Action? Replaced;
 
+    /// <summary>Watches end without an event, as for a client that may not read their znodes.</summary>
+    public bool DropsEvents { get; set; }
+
     /// <summary>Held by servers while they run.</summary>
     public Lock Gate { get; } = new();
 

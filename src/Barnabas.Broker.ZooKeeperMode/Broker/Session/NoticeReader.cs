@@ -46,6 +46,10 @@ internal sealed class NoticeReader
     /// <summary>The caller clears it.</summary>
     public MissedNotices Missed { get; } = new();
 
+    /// <summary>Makes the next read list and watch the folders, although no event has asked for it.</summary>
+    public void RenewWatches() =>
+        _unlisted.UnionWith(_counters.Keys.Where(folder => !_counters[folder].WasUnwatched));
+
     public void Announce(string entity, long zxid) =>
         Announced[entity] = Math.Max(zxid, Announced.GetValueOrDefault(entity));
 

@@ -18,6 +18,9 @@ internal sealed class TreeEntities
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>ZooKeeper silently drops a watch that fires while an ACL hides its znode.</summary>
+    private static readonly TimeSpan WatchRenewalInterval = TimeSpan.FromSeconds(30);
+
     private readonly TreeSession _session;
     private readonly ZooKeeperImages _images;
     private readonly PasswordEncoder _passwords;
@@ -25,6 +28,7 @@ internal sealed class TreeEntities
     private readonly IMailbox _mailbox;
     private readonly ZooKeeperProblems _problems;
     private readonly ActionTimer _retry;
+    private readonly ActionTimer _renewal;
     private readonly NoticeReader _notices;
     private readonly MissedChanges _missed;
     private readonly Dictionary<string, string> _warnings = new(StringComparer.Ordinal);
@@ -52,7 +56,12 @@ internal sealed class TreeEntities
         _missed = new MissedChanges(problems, events);
         _retry = new ActionTimer(Read);
         _notices = new NoticeReader(session, problems, Read) { ConfigFolderRecreated = () => PauseRetention?.Invoke() };
-        session.Ended += () => _isReading = false;
+        _renewal = new ActionTimer(RenewWatches);
+        session.Ended += () =>
+        {
+            _isReading = false;
+            mailbox.Disarm(_renewal);
+        };
     }
 
     /// <summary>True if the tree may have an export. A missed notice then pauses retention.</summary>
@@ -194,12 +203,27 @@ internal sealed class TreeEntities
         ];
     }
 
+    private void RenewWatches()
+    {
+        _mailbox.Arm(_renewal, WatchRenewalInterval);
+        if (_session.Obstacle is null)
+        {
+            _notices.RenewWatches();
+            Read();
+        }
+    }
+
     private void Read()
     {
         _isRoundDue = true;
         if (_isReading || _session.Current is not { } tree)
         {
             return;
+        }
+
+        if (!_renewal.IsArmed)
+        {
+            _mailbox.Arm(_renewal, WatchRenewalInterval);
         }
 
         (_isReading, _isRoundDue) = (true, false);

@@ -213,9 +213,30 @@ internal sealed class TreeSession(
 
     private void CreateParents()
     {
+        if (client.Options.AclOf(ZnodePaths.UserConfigs).Contains(ZnodeAcl.Open[0]))
+        {
+            Create([.. ZnodePaths.Persistent]);
+            return;
+        }
+
+        // While the tree is open, there may be brokers without a login, which protected folders would lock out.
+        _unchecked!.GetAcl(ZnodePaths.UserConfigs, found =>
+        {
+            if (ZnodeCalls.LacksConnection(found))
+            {
+                OnParents(found);
+            }
+            else
+            {
+                bool isOpen = found.IsOk && found.Acl.Contains(ZnodeAcl.Open[0]);
+                Create([.. ZnodePaths.Persistent, .. isOpen ? [] : ZnodePaths.AccessFolders]);
+            }
+        });
+    }
+
+    private void Create(string[] paths)
+    {
         ZooKeeperResult? failure = null;
-        bool protects = !client.Options.AclOf(ZnodePaths.LiteralAcls).Contains(ZnodeAcl.Open[0]);
-        string[] paths = [.. ZnodePaths.Persistent, .. protects ? ZnodePaths.AccessFolders : []];
         int pending = paths.Length;
         foreach (string path in paths)
         {

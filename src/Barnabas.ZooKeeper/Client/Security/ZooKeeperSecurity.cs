@@ -57,7 +57,7 @@ public sealed record ZooKeeperSecurity(JavaSettings Java, NodeSeams Seams)
             if (Java[property] is { } value && !AllowsDefault(value) && !FileKeys.Contains(key))
             {
                 throw new FormatException($"-D{property} has no effect here, so more servers could be trusted than "
-                    + $"intended. Remove it, or set {key} in the properties file.");
+                    + $"intended. Remove it, and see {key} for what the properties file supports.");
             }
         }
 

@@ -77,7 +77,7 @@ public static class ZnodePaths
     ];
 
     /// <summary>
-    /// The folders of ACLs and tokens. A broker that protects its znodes creates them too: under an open root, anybody
+    /// The folders of ACLs and tokens. In a protected tree a broker creates them too: under an open root, anybody
     /// could create those that are missing, and replace those without children.
     /// </summary>
     public static ImmutableArray<string> AccessFolders { get; } =
