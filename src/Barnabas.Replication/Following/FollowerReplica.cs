@@ -35,6 +35,7 @@ public sealed partial class FollowerReplica
                 return AppendResult.Refused(ErrorCode.NotLeaderOrFollower, null);
             }
 
+            log.OnLeaderMatched();
             log.OnLeaderCompacted(response.CompactedTo);
 
             // If another fetcher has appended these records, the offsets are still needed: the leader does not repeat
@@ -92,7 +93,7 @@ public sealed partial class FollowerReplica
     {
         PartitionLog log = _replica.Log;
         Offset end = Divergence.TruncationPoint(log, leaderEnd);
-        Offset from = Offset.Max(end, log.Local.Start);
+        Offset from = end <= leaderStart && log.MayBeUnrelated ? log.Local.Start : Offset.Max(end, log.Local.Start);
         // Without the lock, because it may take long. If the log changes meanwhile, it is not truncated.
         bool keepsCopy = from < KeptEnd(log) && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(from, nowMs) : ErrorCode.None;
@@ -105,16 +106,10 @@ public sealed partial class FollowerReplica
         lock (this)
         {
             PreparedTruncation? prepared = IsCurrent(log, asked) ? log.PrepareTruncation(end) : null;
-            error = Change(
+            return Change(
                 asked,
                 current => current.TruncateTo(Divergence.TruncationPoint(current, leaderEnd), nowMs, prepared));
         }
-
-        // The logs may have diverged before the leader's start. These records come second, because the room for copies
-        // is limited and they may just have expired.
-        return error == ErrorCode.None && keepsCopy && end <= leaderStart && log.Local.Start < log.LogEndOffset
-            ? log.KeepCopy(log.Local.Start, nowMs)
-            : error;
     }
 
     /// <summary>
@@ -124,7 +119,7 @@ public sealed partial class FollowerReplica
     public ErrorCode Restart(Offset leaderStart, in FetchPosition asked, long nowMs)
     {
         PartitionLog log = _replica.Log;
-        bool keepsCopy = (log.IsRetentionPaused || MayBeUnrelated(log))
+        bool keepsCopy = (log.IsRetentionPaused || log.MayBeUnrelated)
             && log.LogStartOffset < KeptEnd(log)
             && IsCurrent(log, asked);
         ErrorCode error = keepsCopy ? log.KeepCopy(log.LogStartOffset, nowMs) : ErrorCode.None;
@@ -158,9 +153,6 @@ public sealed partial class FollowerReplica
     private static Offset KeptEnd(PartitionLog log) => log.IsRetentionPaused
         ? log.LogEndOffset
         : Offset.Max(log.HighWatermark, log.PossiblyCommittedEnd);
-
-    /// <summary>The folder was restored, so a leader that starts later may never have had its records.</summary>
-    private bool MayBeUnrelated(PartitionLog log) => !_hasCaughtUp && log.LogStartOffset < log.PossiblyCommittedEnd;
 
     /// <summary>A leader that does not know of a pause may have deleted records that are still wanted.</summary>
     private void FollowLogStart(Offset leaderStart, LeaderEpoch epoch)

@@ -7,7 +7,7 @@ namespace Barnabas.Storage;
 
 /// <summary>
 /// The file of a <see cref="FolderRegistry"/>. Text: <c>topic partition id origin topicId possiblyCommittedEnd</c>
-/// for each folder, then the CRC-32C of those lines. Apache Kafka ignores it.
+/// and perhaps <c>unrelated</c> for each folder, then the CRC-32C of those lines. Apache Kafka ignores it.
 /// </summary>
 internal static class FolderCheckpoint
 {
@@ -24,7 +24,8 @@ internal static class FolderCheckpoint
             // The partitions of a topic usually have equal entries.
             if (entry != last.Entry)
             {
-                last = (entry, $"{entry.Id} {(int)entry.Origin} {entry.TopicId} {entry.PossiblyCommittedEnd.Value}");
+                last = (entry, $"{entry.Id} {(int)entry.Origin} {entry.TopicId} {entry.PossiblyCommittedEnd.Value}"
+                    + (entry.MayBeUnrelated ? " unrelated" : ""));
             }
 
             text.Append(CultureInfo.InvariantCulture, $"{key.Topic} {key.Partition} {last.Text}\n");
@@ -61,7 +62,8 @@ internal static class FolderCheckpoint
                 && Uuid.TryParse(Encoding.UTF8.GetString(line.ReadWord()), out Uuid topicId)
                 && line.TryRead(out long end))
             {
-                entries[new TopicPartition(topic, partition)] = new(id, (FolderOrigin)origin, topicId, new Offset(end));
+                entries[new TopicPartition(topic, partition)] = new(
+                    id, (FolderOrigin)origin, topicId, new Offset(end), line.ReadWord().SequenceEqual("unrelated"u8));
             }
         }
 

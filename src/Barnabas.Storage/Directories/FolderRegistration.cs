@@ -77,8 +77,10 @@ internal sealed class FolderRegistration(
             disk, lacking.FindAll(log => KeptId(log) is null), folder => FolderIdFile.Write(disk, folder, id));
         foreach (PartitionLog log in lacking)
         {
-            FolderEntry entry =
-                new(KeptId(log) ?? id, FolderOrigin.Own, log.Identity.TopicId, log.PossiblyCommittedEnd);
+            FolderEntry entry = new(KeptId(log) ?? id, FolderOrigin.Own, log.Identity.TopicId, log.PossiblyCommittedEnd)
+            {
+                MayBeUnrelated = log.MayBeUnrelated,
+            };
             log.Origin = FolderOrigin.Own;
             folders.Set(log.Partition, entry, () => IsOpen(log));
         }
@@ -90,17 +92,11 @@ internal sealed class FolderRegistration(
             ? entry.Id
             : null;
 
-    /// <summary>
-    /// Records from elsewhere belong to the log once a later one is committed. A high watermark at their end may still
-    /// be that of the replaced folder.
-    /// </summary>
+    /// <summary>Once the records from elsewhere are committed or truncated, the high watermark is enough.</summary>
     private void ForgetConfirmed()
     {
         HashSet<PartitionLog> confirmed =
-        [
-            .. _unconfirmed.Where(static log =>
-                log.HighWatermark > log.PossiblyCommittedEnd || log.LogStartOffset >= log.PossiblyCommittedEnd),
-        ];
+            [.. _unconfirmed.Where(static log => !log.MayBeUnrelated && log.HighWatermark >= log.PossiblyCommittedEnd)];
         if (confirmed.Count == 0)
         {
             return;
@@ -112,7 +108,7 @@ internal sealed class FolderRegistration(
         {
             if (folders.Find(log.Partition) is { } entry)
             {
-                folders.Set(log.Partition, entry with { PossiblyCommittedEnd = Offset.Zero }, () => IsOpen(log));
+                folders.Set(log.Partition, new FolderEntry(entry.Id, entry.Origin, entry.TopicId), () => IsOpen(log));
             }
         }
     }

@@ -232,6 +232,8 @@ internal sealed class LogOpener(
         {
             LastValidated = opening.Validated,
             Origin = opening.Origin,
+            MayBeUnrelated =
+                opening.Origin == FolderOrigin.Foreign || found.Folders.Find(partition) is { MayBeUnrelated: true },
             PossiblyCommittedEnd = lacksHighWatermark
                 ? recovered.Contents.EndOffset
                 : found.Folders.Find(partition)?.PossiblyCommittedEnd ?? Offset.Zero,

@@ -118,7 +118,7 @@ public sealed class StrayFolders(IDisk disk, string path)
         }
 
         string? refusal = ReadNote(disk, $"{path}/{name}") is not null
-            ? "has only the truncated end of a log. Read it with 'barnabas dump-log' and produce the records again"
+            ? "may have only the truncated end of a log. Read it with 'barnabas dump-log' and produce the records again"
             : name.Length >= NameLengthMax
                 ? "may have only the beginning of the topic's name. Rename it to TOPIC-PARTITION yourself"
                 : partition.Topic == PartitionReport.ClusterMetadata ? "has metadata, not a partition" : null;
@@ -177,7 +177,8 @@ public sealed class StrayFolders(IDisk disk, string path)
     {
         if (FolderCheckpoint.Read(disk, path) is { } entries)
         {
-            entries[partition] = new(FolderIdFile.Find(disk.List(folder)) ?? Uuid.Zero, FolderOrigin.Uncertain);
+            Uuid id = FolderIdFile.Find(disk.List(folder)) ?? Uuid.Zero;
+            entries[partition] = new(id, FolderOrigin.Uncertain, MayBeUnrelated: true);
             RepairedFile.Write(disk, $"{path}/{FolderCheckpoint.Name}", FolderCheckpoint.Format(entries));
         }
     }

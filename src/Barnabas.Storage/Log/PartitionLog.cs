@@ -96,6 +96,13 @@ public sealed partial class PartitionLog
         internal init => _state.Marks.PossiblyCommittedEnd = value;
     }
 
+    /// <summary>The log was restored, and has neither led nor matched a leader, which may never have had it.</summary>
+    public bool MayBeUnrelated
+    {
+        get => Volatile.Read(ref field) && LogStartOffset < PossiblyCommittedEnd;
+        internal set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>As found at the opening, until <see cref="FolderRegistration"/> makes it an own one.</summary>
     internal FolderOrigin Origin { get; set; }
 
@@ -399,6 +406,9 @@ public sealed partial class PartitionLog
     /// <summary>Implements OffsetForLeaderEpoch (KIP-101, KIP-279).</summary>
     public EpochEndOffset EndOffsetForEpoch(LeaderEpoch epoch) => LeaderEpochs.EndOffsetFor(epoch, LogEndOffset);
 
+    /// <summary>The leader's log continues this one.</summary>
+    public void OnLeaderMatched() => MayBeUnrelated = false;
+
     /// <summary>
     /// Records that a new leader epoch begins at the end of the log, even if nothing is ever written in it: followers
     /// ask for its start (KIP-101).
@@ -411,6 +421,7 @@ public sealed partial class PartitionLog
             // from the log (I-02).
             if (epoch > LeaderEpochs.Latest)
             {
+                MayBeUnrelated = false;
                 LeaderEpochs.Assign(epoch, LogEndOffset);
                 Guarded(log => LastEpoch.Begin(log._state, log._services.Disk, epoch));
             }

@@ -17,7 +17,6 @@ public sealed class RescuedFolderTests
         Move,
         MoveAndRestart,
         Fsck,
-        InPlace,
     }
 
     [Theory]
@@ -26,7 +25,6 @@ public sealed class RescuedFolderTests
     [InlineData(4, Return.MoveAndRestart)]
     [InlineData(2, Return.Fsck)]
     [InlineData(4, Return.Fsck)]
-    [InlineData(2, Return.InPlace)]
     public void Its_records_below_the_start_of_the_leader_are_kept(int leaderStart, Return how)
     {
         SimulatedDisk disk = _rig[2].Node.Disk;
@@ -40,19 +38,45 @@ public sealed class RescuedFolderTests
         _rig.ElectUncleanly();
         _rig.World.RunFor(TimeSpan.FromSeconds(3));
         Produce(5);
-        DeleteRecordsRequest request = new() { TimeoutMs = 5000 };
-        request.Topics.Add(new() { Name = BrokerRig.Topic, Partitions = [new() { Offset = leaderStart }] });
-        Assert.Equal(0, _rig.Ask<DeleteRecordsResponse>(1, request, 2).Topics[0].Partitions[0].ErrorCode);
+        DeleteBelow(leaderStart);
 
-        if (how != Return.InPlace)
-        {
-            PutBack(rescued, how);
-        }
-
+        PutBack(rescued, how);
         _rig.Start(2);
 
         _rig.Await(() => _rig.State.Isr.Length == 2);
         Assert.Equal(bytes, _rig.FoldersOf(2).Where(static name => name != "t-0").Sum(SegmentBytes));
+    }
+
+    /// <summary>Such copies would take the room of those that matter.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Expired_records_of_an_own_folder_or_one_that_has_matched_the_leader_get_no_copy(bool isReplaced)
+    {
+        Assert.Equal(ErrorCode.None, _rig.CreateTopic(1, [1, 2]));
+        Produce(3);
+        _rig.Close(2);
+        if (isReplaced)
+        {
+            SimulatedDisk disk = _rig[2].Node.Disk;
+            disk.DeleteFile($"{Folder}/{disk.List(Folder).Single(static name => name.Contains("barnabas-folder"))}");
+            _rig.Start(2);
+            _rig.Close(2);
+        }
+
+        Produce(2);
+        DeleteBelow(4);
+        _rig.Start(2);
+
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        Assert.Equal(["t-0"], _rig.FoldersOf(2));
+    }
+
+    private void DeleteBelow(int offset)
+    {
+        DeleteRecordsRequest request = new() { TimeoutMs = 5000 };
+        request.Topics.Add(new() { Name = BrokerRig.Topic, Partitions = [new() { Offset = offset }] });
+        Assert.Equal(0, _rig.Ask<DeleteRecordsResponse>(1, request, 2).Topics[0].Partitions[0].ErrorCode);
     }
 
     private void PutBack(SimulatedSnapshot? rescued, Return how)

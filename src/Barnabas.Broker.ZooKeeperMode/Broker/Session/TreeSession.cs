@@ -193,7 +193,7 @@ internal sealed class TreeSession(
         _hasLostData |= _isBehind;
         return _hasLostData
             ? "ZooKeeper has lost changes that this broker has seen, perhaps because it was restored from a backup. "
-                + "The broker keeps serving what it has, and does not register. To continue with this tree, restart it"
+                + "The broker serves no more than before, and does not register. To continue with this tree, restart it"
                 + ". Until then it may miss changes, so its retention and compaction wait. Records with acks=1 "
                 + "wait for the followers"
             : null;
