@@ -9,4 +9,8 @@ namespace Barnabas.Storage;
 /// <param name="PossiblyCommittedEnd">The end of the records that it brought from elsewhere; otherwise zero.</param>
 /// <param name="MayBeUnrelated">See <see cref="PartitionLog.MayBeUnrelated"/>.</param>
 internal readonly record struct FolderEntry(
-    Uuid Id, FolderOrigin Origin, Uuid TopicId = default, Offset PossiblyCommittedEnd = default, bool MayBeUnrelated = false);
+    Uuid Id,
+    FolderOrigin Origin,
+    Uuid TopicId = default,
+    Offset PossiblyCommittedEnd = default,
+    bool MayBeUnrelated = false);

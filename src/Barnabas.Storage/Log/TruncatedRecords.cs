@@ -23,6 +23,9 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     private const long RecountMs = 60_000;
 
     private readonly Lock _lock = new();
+
+    /// <summary>The copies whose wait for room was reported.</summary>
+    private readonly HashSet<string> _waiting = [];
     private long? _countedAtMs;
     private long _bytes;
 
@@ -30,19 +33,21 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     /// Copies the records from an offset on, the oldest first, and reports them. Blocks; throws
     /// <see cref="DiskException"/>. Does not need the gate.
     /// </summary>
-    /// <returns>False if retention or compaction has removed a segment meanwhile.</returns>
-    public bool TryKeep(LogState log, Offset from, long nowMs)
+    /// <param name="mustFit">Waits for room instead of giving records up.</param>
+    /// <returns>False if it has to wait, or if retention or compaction has removed a segment meanwhile.</returns>
+    public bool TryKeep(LogState log, Offset from, bool mustFit, long nowMs)
     {
         try
         {
+            (bool isDone, string? report) = Keep(log, from, mustFit, nowMs);
             Action<TopicPartition, string> tell =
-                from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
-            if (Keep(log, from, nowMs) is { } report)
+                isDone && from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
+            if (report is not null)
             {
                 tell(log.Identity.Partition, report);
             }
 
-            return true;
+            return isDone;
         }
         catch (DiskException failure) when (failure.Error == DiskError.NotFound)
         {
@@ -64,8 +69,8 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         return bytes;
     }
 
-    /// <summary>Returns what the operator has to know; null if this copy was made before.</summary>
-    private string? Keep(LogState log, Offset from, long nowMs)
+    /// <summary>The report is null if the operator has had it before.</summary>
+    private (bool IsDone, string? Report) Keep(LogState log, Offset from, bool mustFit, long nowMs)
     {
         // The same name for the same records, so that a retry does not copy them again.
         long epoch = log.Contents.Epochs.Latest.Value;
@@ -77,41 +82,67 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         string rest = end < log.Marks.LogEnd ? $", and those up to {log.Marks.LogEnd.Value - 1} may have been" : "";
         string what = $"Offsets {from} to {end.Value - 1} of {log.Identity.Partition} {verb} "
             + $"committed{rest}, but a leader that does not have them made this replica truncate them.";
+        string limit = $"copies take at most {BytesMax >> 30} GiB of a log directory, and half of its free space";
+        List<Part> parts = PartsFrom(log.Contents.Segments.All, from);
+        long needed = parts.Sum(static part => (long)part.Segment.Size - part.Start);
+        string marker = $"{folder}/{PartitionMetadataFile.Name}";
         lock (_lock)
         {
-            if (disk.FileExists($"{folder}/{PartitionMetadataFile.Name}"))
+            // An earlier attempt is overwritten, so its room is available.
+            long earlier = disk.DirectoryExists(folder) ? SizeOf(disk, folder) : 0;
+            _countedAtMs = earlier > 0 ? null : _countedAtMs;
+            long free = Math.Min(BytesMax - Count(nowMs) + earlier, (disk.FreeBytes(path) + earlier) / 2);
+            long room = Math.Max(earlier, free < BufferBytes ? 0 : free);
+            if (mustFit && room < needed)
             {
-                return null;
+                string wait = $"The leader lacks offsets {from} to {log.Marks.LogEnd.Value - 1} of the restored folder "
+                    + $"{log.Identity.Directory}, and there is no room for a copy of {needed} bytes: {limit}. Nothing "
+                    + "was deleted, and the replica waits. Make room, or stop the broker and move the folder away.";
+                return (false, _waiting.Add(folder) ? wait : null);
             }
 
-            long room = Math.Min(BytesMax - Count(nowMs), disk.FreeBytes(path) / 2);
-            string limit = $"copies take at most {BytesMax >> 30} GiB of a log directory, and half of its free space";
-            if (room < BufferBytes)
+            _waiting.Remove(folder);
+            if (disk.FileExists(marker) && earlier >= Math.Min(needed, room))
             {
-                return $"{what} There is no room for a copy: {limit}.";
+                return (true, null);
             }
 
+            if (room == 0)
+            {
+                return (true, $"{what} There is no room for a copy: {limit}.");
+            }
+
+            string cut = room < needed ? $" Only {room} of {needed} bytes have fitted." : "";
             disk.CreateDirectory(folder);
-            AtomicFile.Write(disk, folder, NoteName, Encoding.UTF8.GetBytes(what + "\n"));
-            bool isComplete = Copy(log.Contents.Segments.All, from, folder, room);
+            disk.DeleteFile(marker);
+            AtomicFile.Write(disk, folder, NoteName, Encoding.UTF8.GetBytes($"{what}{cut}\n"));
+            _bytes -= earlier;
+            Copy(parts, folder, room);
             // Last, because it shows that the copy is finished.
             AtomicFile.Write(
                 disk, folder, PartitionMetadataFile.Name, PartitionMetadataFile.Format(log.Identity.TopicId));
             disk.SyncDirectory(path);
-            return isComplete
-                ? $"{what} A copy is in {folder}; 'barnabas dump-log' reads it."
-                : $"{what} The first {room} bytes are in {folder}: {limit}.";
+            return room >= needed
+                ? (true, $"{what} A copy is in {folder}; 'barnabas dump-log' reads it.")
+                : (true, $"{what} The first {room} bytes are in {folder}: {limit}.");
         }
     }
 
-    /// <summary>False if there was not enough room.</summary>
-    private bool Copy(Segment[] segments, Offset from, string folder, long room)
-    {
-        var buffer = new byte[BufferBytes];
-        foreach (Segment segment in segments.AsSpan(Math.Max(0, SegmentStore.Floor(segments, from))))
+    private static List<Part> PartsFrom(Segment[] segments, Offset from) =>
+    [
+        .. segments.Skip(Math.Max(0, SegmentStore.Floor(segments, from))).Select(segment =>
         {
             (int start, Offset baseOffset) =
                 from > segment.BaseOffset ? SegmentSearch.FindEnd(segment, from) : (0, segment.BaseOffset);
+            return new Part(segment, start, baseOffset);
+        }),
+    ];
+
+    private void Copy(List<Part> parts, string folder, long room)
+    {
+        var buffer = new byte[BufferBytes];
+        foreach ((Segment segment, int start, Offset baseOffset) in parts)
+        {
             long length = Math.Min(segment.Size - start, room);
             if (length > 0)
             {
@@ -130,8 +161,6 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
 
             room -= segment.Size - start;
         }
-
-        return room >= 0;
     }
 
     private long Count(long nowMs)
@@ -147,4 +176,7 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
 
         return _bytes;
     }
+
+    /// <summary>The end of a segment, from the position and offset of a batch.</summary>
+    private readonly record struct Part(Segment Segment, int Start, Offset BaseOffset);
 }

@@ -1,0 +1,80 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Storage.Tests;
+
+/// <summary>A follower has to truncate its whole log, and its disk is nearly full.</summary>
+public sealed class RoomForCopiesTests
+{
+    private const string Folder = $"{TestLog.Root}/orders-0";
+
+    private readonly long _bytes;
+    private readonly List<string> _reports = [];
+    private TestLog _test = new();
+
+    public RoomForCopiesTests()
+    {
+        PartitionLog log = _test.Open();
+        for (int i = 0; i < 40; i++)
+        {
+            log.Append(CompactedTopic.Batch([("key", new string('v', 10_000))]));
+        }
+
+        Assert.True(_test.Directory.Close(1));
+        _bytes = TruncatedRecords.SizeOf(_test.Disk, Folder);
+    }
+
+    private string Stray => _test.Disk.List(TestLog.Root).Single(static name => name.Contains("-stray"));
+
+    private long CopiedBytes => TruncatedRecords.SizeOf(_test.Disk, $"{TestLog.Root}/{Stray}");
+
+    [Fact]
+    public void An_unfinished_copy_takes_no_room_from_its_retry()
+    {
+        LeaveFree(_bytes * 5 / 2);
+        Assert.Equal(ErrorCode.None, Start().KeepCopy(Offset.Zero, TestLog.Now));
+        _test.Disk.DeleteFile($"{TestLog.Root}/{Stray}/{PartitionMetadataFile.Name}");
+
+        Assert.Equal(ErrorCode.None, Start().KeepCopy(Offset.Zero, TestLog.Now));
+
+        Assert.Equal(_bytes, CopiedBytes);
+    }
+
+    [Fact]
+    public void A_partial_copy_says_so_and_is_completed_if_the_records_return()
+    {
+        LeaveFree(_bytes);
+        Assert.Equal(ErrorCode.None, Start().KeepCopy(Offset.Zero, TestLog.Now));
+        Assert.Contains($"Only {CopiedBytes} of {_bytes}", new StrayFolders(_test.Disk, TestLog.Root).Explain(Stray));
+
+        LeaveFree(3 * _bytes);
+        Assert.Equal(ErrorCode.None, Start().KeepCopy(Offset.Zero, TestLog.Now));
+
+        Assert.Equal(_bytes, CopiedBytes);
+    }
+
+    [Fact]
+    public void A_restored_folder_waits_for_room()
+    {
+        FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
+        PartitionLog log = Start();
+        LeaveFree(_bytes);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
+        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
+
+        Assert.Contains("the replica waits", Assert.Single(_reports));
+        LeaveFree(3 * _bytes);
+        Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
+        Assert.Equal(_bytes, CopiedBytes);
+    }
+
+    private void LeaveFree(long bytes) =>
+        _test.Simulated.CapacityBytes += bytes - _test.Disk.FreeBytes(TestLog.Root);
+
+    private PartitionLog Start()
+    {
+        _test = _test.Restart();
+        _test.Directory.FoundDamage += (_, what) => _reports.Add(what);
+        return _test.Open();
+    }
+}
