@@ -37,6 +37,11 @@ public sealed class AuthorizerSettingsTests
         Assert.Contains(message, Assert.Single(Parse(lines).Problems).Message, StringComparison.Ordinal);
 
     [Fact]
+    public void A_default_may_be_repeated_for_the_authorizer() => Assert.DoesNotContain(
+        Parse(Standard + "zookeeper.connect=localhost:12181\nauthorizer.zookeeper.ssl.protocol=TLSv1.2").Problems,
+        static problem => problem.Message.Contains("ssl.protocol", StringComparison.Ordinal));
+
+    [Fact]
     public void Separate_TLS_for_the_ACLs_in_ZooKeeper_is_refused() => Assert.Contains(
         Parse(Standard + "zookeeper.connect=localhost:12181\nauthorizer.zookeeper.ssl.client.enable=true").Problems,
         static problem => problem.Message.Contains("Set zookeeper.ssl.client.enable", StringComparison.Ordinal));

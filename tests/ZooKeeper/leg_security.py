@@ -97,20 +97,20 @@ def check_open_root(cluster, folder, port):
                         default_acl=[make_acl("auth", "", all=True), make_acl("world", "anyone", read=True)])
     other.start(timeout=60)
     try:
-        # In an open tree nothing is protected that brokers without a login would need.
+        # In an open tree only the folders in use are created, as by Apache Kafka.
         other.ensure_path("/config/users", [make_acl("world", "anyone", all=True)])
-        expect_message(broker, changes, "Registered in ZooKeeper")
-        if other.exists("/delegation_token"):
-            raise Wrong("the broker has created a protected folder in an open tree")
+        authorizer = {"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer"}
+        expect_message(broker, {**changes, **authorizer}, "Registered in ZooKeeper")
+        if other.exists("/delegation_token") or not other.exists("/kafka-acl-extended/prefixed/Topic"):
+            raise Wrong(f"with an authorizer and without tokens, an open tree has {other.get_children('/')}")
         other.delete("/config/users")
         other.ensure_path("/delegation_token/tokens")
-        expect_message(broker, changes, "znodes cannot be created")
-        other.ensure_path("/delegation_token/token_changes")
+        expect_message(broker, {**changes, "delegation.token.secret.key": "key"}, "znodes cannot be created")
     finally:
         other.stop()
         other.close()
-    expect_message(broker, changes, "the owner of '/delegation_token/tokens'")
-    expect_message(broker, changes, "can create and delete znodes in '/'.")
+    expect_message(broker, changes, "the owner of '/delegation_token', '/delegation_token/tokens'")
+    expect_message(broker, changes, "can change '/', '/config'.")
 
 
 def browse(broker, connect):

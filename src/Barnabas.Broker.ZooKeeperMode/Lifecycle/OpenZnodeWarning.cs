@@ -9,6 +9,9 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// </summary>
 internal static class OpenZnodeWarning
 {
+    private static List<string> Folders =>
+        [.. ZnodePaths.AccessFolders.Prepend(ZnodePaths.UserConfigs).SelectMany(WithParents).Distinct()];
+
     public static void Watch(ZooKeeperClient client, IMailbox mailbox, IBrokerEvents events)
     {
         if (client.Options is { Login: null, Tls: null })
@@ -29,7 +32,7 @@ internal static class OpenZnodeWarning
                 }
                 else
                 {
-                    ZnodeCalls.ForEach([ZnodePaths.UserConfigs, "/", .. ZnodePaths.AccessFolders], tree.GetAcl, found =>
+                    ZnodeCalls.ForEach(Folders, tree.GetAcl, found =>
                     {
                         WarnIfOpen(found);
                         WarnIfForeign(found);
@@ -42,8 +45,8 @@ internal static class OpenZnodeWarning
         {
             if (folders.FindAll(static folder => folder.IsOk && IsOpen(folder.Acl)) is [_, ..] open)
             {
-                events.ClusterImpaired("Despite zookeeper.set.acl=true, anybody who reaches ZooKeeper can create and "
-                    + $"delete znodes in {PathsOf(open)}. Check what is stored there, and protect the tree with "
+                events.ClusterImpaired("Despite zookeeper.set.acl=true, anybody who reaches ZooKeeper can change "
+                    + $"{PathsOf(open)}. Check what is stored there, and protect the tree with "
                     + "Apache Kafka's zookeeper-security-migration");
             }
         }
@@ -73,8 +76,12 @@ internal static class OpenZnodeWarning
         }
     }
 
+    private static string[] WithParents(string path) =>
+        path == "/" ? [path] : [.. WithParents(ZnodePaths.ParentOf(path)), path];
+
     private static string PathsOf(List<ZooKeeperResult> folders) =>
         string.Join(", ", folders.Select(static folder => $"'{folder.Path}'"));
 
-    private static bool IsOpen(IReadOnlyList<ZnodeAcl> acl) => acl.Contains(ZnodeAcl.Open[0]);
+    private static bool IsOpen(IReadOnlyList<ZnodeAcl> acl) =>
+        acl.Any(static entry => entry.Scheme == "world" && (entry.Permissions & ~ZnodePermissions.Read) != 0);
 }

@@ -44,7 +44,14 @@ internal sealed class ZooKeeperNode : IClusterNode
             node.Seams,
             node.Seams.Network.SpareReactor);
         OpenZnodeWarning.Watch(_client, _mailbox, node.Events);
-        _session = new TreeSession(_client, clusterId, _mailbox, node.Seams.Entropy, _problems, node.Events);
+        _session = new TreeSession(_client, clusterId, _mailbox, node.Seams.Entropy, _problems, node.Events)
+        {
+            UsedFolders =
+            [
+                .. AuthorizerSettings.From(node.Configuration) is null ? [] : ZnodePaths.AclFolders,
+                .. TokenKeys.SecretKey.In(node.Configuration.Values) is null or "" ? [] : ZnodePaths.TokenFolders,
+            ],
+        };
         _session.Began += OnSession;
         _session.Refused += OnRefused;
     }

@@ -60,13 +60,17 @@ internal static class AuthorizerRules
             if (name.StartsWith(ZooKeeperPrefix + "ssl.", StringComparison.Ordinal)
                 && source.Entries.ContainsKey("zookeeper.connect")
                 && name["authorizer.".Length..] is var shared
-                && entry.Value != source.Entries.GetValueOrDefault(shared).Value
+                && entry.Value != (source.Entries.GetValueOrDefault(shared).Value ?? DefaultOf(shared))
                 && !entry.Value.Trim().Equals("false", StringComparison.OrdinalIgnoreCase))
             {
                 source.Refuse(name, $"{name}: ACLs use the node's only connection to ZooKeeper. Set {shared} instead.");
             }
         }
     }
+
+    private static string? DefaultOf(string name) => Array.Find(
+        [ZooKeeperTlsKeys.Protocol, ZooKeeperTlsKeys.EndpointIdentification], key => key.Name == name)
+        ?.In(ConfigValues.Defaults);
 
     private static void CheckSuperUsers(NodeSource source, ConfigValues values)
     {

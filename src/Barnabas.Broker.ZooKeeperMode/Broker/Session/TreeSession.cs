@@ -30,6 +30,9 @@ internal sealed class TreeSession(
     private bool _hasPausedRetention;
     private bool _isStopped;
 
+    /// <summary>The <see cref="ZnodePaths.AccessFolders"/> that Apache Kafka would create for this broker.</summary>
+    public required IReadOnlyList<string> UsedFolders { get; init; }
+
     /// <summary>Called for each new session, when <see cref="Current"/> can be used.</summary>
     public event Action? Began;
 
@@ -215,11 +218,11 @@ internal sealed class TreeSession(
     {
         if (client.Options.AclOf(ZnodePaths.UserConfigs).Contains(ZnodeAcl.Open[0]))
         {
-            Create([.. ZnodePaths.Persistent]);
+            Create([.. ZnodePaths.Persistent, .. UsedFolders]);
             return;
         }
 
-        // While the tree is open, there may be brokers without a login, which protected folders would lock out.
+        // Unused folders are reserved too, unless the tree is open: they could lock out brokers without a login.
         _unchecked!.GetAcl(ZnodePaths.UserConfigs, found =>
         {
             if (ZnodeCalls.LacksConnection(found))
@@ -229,7 +232,7 @@ internal sealed class TreeSession(
             else
             {
                 bool isOpen = found.IsOk && found.Acl.Contains(ZnodeAcl.Open[0]);
-                Create([.. ZnodePaths.Persistent, .. isOpen ? [] : ZnodePaths.AccessFolders]);
+                Create([.. ZnodePaths.Persistent, .. isOpen ? UsedFolders : ZnodePaths.AccessFolders]);
             }
         });
     }
@@ -242,7 +245,8 @@ internal sealed class TreeSession(
         {
             _unchecked!.EnsurePath(path, result =>
             {
-                failure ??= result.IsOk ? null : result;
+                bool isNeeded = ZnodePaths.Persistent.Contains(path) || UsedFolders.Contains(path);
+                failure ??= result.IsOk || (result.Error == ZooKeeperError.NoAuth && !isNeeded) ? null : result;
                 if (--pending == 0)
                 {
                     OnParents(failure);

@@ -76,16 +76,18 @@ public static class ZnodePaths
         LogDirEvents,
     ];
 
-    /// <summary>
-    /// The folders of ACLs and tokens. In a protected tree a broker creates them too: under an open root, anybody
-    /// could create those that are missing, and replace those without children.
-    /// </summary>
-    public static ImmutableArray<string> AccessFolders { get; } =
+    /// <summary>With those of the resource types, since an open root lets anybody replace a childless znode.</summary>
+    public static ImmutableArray<string> AclFolders { get; } =
     [
-        LiteralAclChanges, PrefixedAclChanges, Tokens, TokenChanges,
+        LiteralAclChanges, PrefixedAclChanges,
         .. AclNames.ResourceTypes.OfType<string>()
             .SelectMany(static type => new[] { Child(LiteralAcls, type), Child(PrefixedAcls, type) }),
     ];
+
+    public static ImmutableArray<string> TokenFolders { get; } = [Tokens, TokenChanges];
+
+    /// <summary>Whoever creates one of these can grant access to the cluster.</summary>
+    public static ImmutableArray<string> AccessFolders { get; } = [.. AclFolders, .. TokenFolders];
 
     public static string Broker(BrokerId id) => $"{BrokerIds}/{id}";
 
