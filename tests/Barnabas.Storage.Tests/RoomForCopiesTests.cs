@@ -23,9 +23,11 @@ public sealed class RoomForCopiesTests
         _bytes = TruncatedRecords.SizeOf(_test.Disk, Folder);
     }
 
-    private string Stray => _test.Disk.List(TestLog.Root).Single(static name => name.Contains("-stray"));
+    private IEnumerable<string> Strays => _test.Disk.List(TestLog.Root).Where(static name => name.Contains("-stray"));
 
-    private long CopiedBytes => TruncatedRecords.SizeOf(_test.Disk, $"{TestLog.Root}/{Stray}");
+    private string Stray => Strays.Single();
+
+    private long CopiedBytes => Strays.Sum(name => TruncatedRecords.SizeOf(_test.Disk, $"{TestLog.Root}/{name}"));
 
     [Fact]
     public void An_unfinished_copy_takes_no_room_from_its_retry()
@@ -66,6 +68,34 @@ public sealed class RoomForCopiesTests
         LeaveFree(3 * _bytes);
         Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
         Assert.Equal(_bytes, CopiedBytes);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_600_000)]
+    public void A_restored_folder_takes_no_room_from_later_copies(long delayMs)
+    {
+        FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
+        PartitionLog log = Start();
+        log.Host.Truncated.BytesMax = _bytes;
+        Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
+        log.OnLeaderMatched();
+
+        Assert.Equal(ErrorCode.None, log.KeepCopy(new Offset(20), TestLog.Now + delayMs));
+
+        Assert.Equal(_bytes * 3 / 2, CopiedBytes);
+    }
+
+    [Fact]
+    public void Making_room_is_not_recommended_for_a_restored_folder_above_the_limit()
+    {
+        FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
+        PartitionLog log = Start();
+        log.Host.Truncated.BytesMax = _bytes - 1;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
+
+        Assert.Contains("the replica waits. Stop the broker", Assert.Single(_reports));
     }
 
     private void LeaveFree(long bytes) =>

@@ -86,7 +86,7 @@ public sealed class StrayFolders(IDisk disk, string path)
     /// <summary>Null unless the folder has only records that were cut off a log.</summary>
     internal static byte[]? ReadNote(IDisk disk, string folder) =>
         AtomicFile.TryRead(disk, $"{folder}/{TruncatedRecords.NoteName}")
-        ?? AtomicFile.TryRead(disk, $"{folder}/{RemovedRecords.NoteName}");
+        ?? AtomicFile.TryRead(disk, $"{folder}/{TruncatedRecords.UncountedNoteName}");
 
     /// <summary>The broker must not claim that its logs are as it left them.</summary>
     private void WithdrawProofs(TopicPartition partition)

@@ -505,7 +505,7 @@ public sealed partial class PartitionLog
     public ErrorCode KeepCopy(Offset from, long nowMs)
     {
         bool isDone = false;
-        Guarded(log => isDone = Host.Truncated.TryKeep(log._state, from, mustFit: MayBeUnrelated, nowMs));
+        Guarded(log => isDone = Host.Truncated.TryKeep(log._state, from, isRestored: MayBeUnrelated, nowMs));
         return isDone ? ErrorCode.None : ErrorCode.KafkaStorageError;
     }
 

@@ -11,11 +11,11 @@ namespace Barnabas.Storage;
 /// <param name="path">The log directory.</param>
 internal sealed class TruncatedRecords(IDisk disk, string path)
 {
-    /// <summary>The file in such a folder that says what it contains.</summary>
+    /// <summary>The file that says what a copy contains, if the copy counts towards the shared limit.</summary>
     public const string NoteName = ".barnabas-truncated";
 
-    /// <summary>The most that all copies in a log directory may take, until the operator deletes some.</summary>
-    public const long BytesMax = 4L << 30;
+    /// <summary>The same for a folder that does not count.</summary>
+    public const string UncountedNoteName = ".barnabas-removed";
 
     private const int BufferBytes = 64 * 1024;
 
@@ -30,16 +30,22 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     private long _bytes;
 
     /// <summary>
+    /// The most that all copies may take, until the operator deletes some. That of a restored folder may have only
+    /// expired records, so it does not count. It has the same limit to itself, because copying delays other work.
+    /// </summary>
+    public long BytesMax { get; set; } = 4L << 30;
+
+    /// <summary>
     /// Copies the records from an offset on, the oldest first, and reports them. Blocks; throws
     /// <see cref="DiskException"/>. Does not need the gate.
     /// </summary>
-    /// <param name="mustFit">Waits for room instead of giving records up.</param>
+    /// <param name="isRestored">Such a log waits for room instead of giving records up.</param>
     /// <returns>False if it has to wait, or if retention or compaction has removed a segment meanwhile.</returns>
-    public bool TryKeep(LogState log, Offset from, bool mustFit, long nowMs)
+    public bool TryKeep(LogState log, Offset from, bool isRestored, long nowMs)
     {
         try
         {
-            (bool isDone, string? report) = Keep(log, from, mustFit, nowMs);
+            (bool isDone, string? report) = Keep(log, from, isRestored, nowMs);
             Action<TopicPartition, string> tell =
                 isDone && from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
             if (report is not null)
@@ -70,7 +76,7 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     }
 
     /// <summary>The report is null if the operator has had it before.</summary>
-    private (bool IsDone, string? Report) Keep(LogState log, Offset from, bool mustFit, long nowMs)
+    private (bool IsDone, string? Report) Keep(LogState log, Offset from, bool isRestored, long nowMs)
     {
         // The same name for the same records, so that a retry does not copy them again.
         long epoch = log.Contents.Epochs.Latest.Value;
@@ -90,15 +96,14 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         {
             // An earlier attempt is overwritten, so its room is available.
             long earlier = disk.DirectoryExists(folder) ? SizeOf(disk, folder) : 0;
+            long counted = earlier > 0 && disk.FileExists($"{folder}/{NoteName}") ? earlier : 0;
             _countedAtMs = earlier > 0 ? null : _countedAtMs;
-            long free = Math.Min(BytesMax - Count(nowMs) + earlier, (disk.FreeBytes(path) + earlier) / 2);
+            long allowed = isRestored ? BytesMax : BytesMax - Count(nowMs) + counted;
+            long free = Math.Min(allowed, (disk.FreeBytes(path) + earlier) / 2);
             long room = Math.Max(earlier, free < BufferBytes ? 0 : free);
-            if (mustFit && room < needed)
+            if (isRestored && room < needed)
             {
-                string wait = $"The leader lacks offsets {from} to {log.Marks.LogEnd.Value - 1} of the restored folder "
-                    + $"{log.Identity.Directory}, and there is no room for a copy of {needed} bytes: {limit}. Nothing "
-                    + "was deleted, and the replica waits. Make room, or stop the broker and move the folder away.";
-                return (false, _waiting.Add(folder) ? wait : null);
+                return (false, _waiting.Add(folder) ? DescribeWait(log, from, needed) : null);
             }
 
             _waiting.Remove(folder);
@@ -115,9 +120,10 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
             string cut = room < needed ? $" Only {room} of {needed} bytes have fitted." : "";
             disk.CreateDirectory(folder);
             disk.DeleteFile(marker);
-            AtomicFile.Write(disk, folder, NoteName, Encoding.UTF8.GetBytes($"{what}{cut}\n"));
-            _bytes -= earlier;
-            Copy(parts, folder, room);
+            WriteNote(folder, $"{what}{cut}\n", isRestored);
+            _bytes -= counted;
+            long copied = Copy(parts, folder, room);
+            _bytes += isRestored ? 0 : copied;
             // Last, because it shows that the copy is finished.
             AtomicFile.Write(
                 disk, folder, PartitionMetadataFile.Name, PartitionMetadataFile.Format(log.Identity.TopicId));
@@ -126,6 +132,23 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
                 ? (true, $"{what} A copy is in {folder}; 'barnabas dump-log' reads it.")
                 : (true, $"{what} The first {room} bytes are in {folder}: {limit}.");
         }
+    }
+
+    private string DescribeWait(LogState log, Offset from, long needed)
+    {
+        (string limit, string remedy) = needed > BytesMax
+            ? ($"{BytesMax >> 30} GiB", "Stop")
+            : ("half of the free space", "Make room, or stop");
+        return $"The leader lacks offsets {from} to {log.Marks.LogEnd.Value - 1} of the restored folder "
+            + $"{log.Identity.Directory}, and a copy of {needed} bytes would take more than {limit}. Nothing was "
+            + $"truncated, and the replica waits. {remedy} the broker and move the folder out of log.dirs.";
+    }
+
+    private void WriteNote(string folder, string text, bool isRestored)
+    {
+        AtomicFile.Write(disk, folder, isRestored ? UncountedNoteName : NoteName, Encoding.UTF8.GetBytes(text));
+        // An earlier attempt may have been of the other kind.
+        disk.DeleteFile($"{folder}/{(isRestored ? NoteName : UncountedNoteName)}");
     }
 
     private static List<Part> PartsFrom(Segment[] segments, Offset from) =>
@@ -138,8 +161,9 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         }),
     ];
 
-    private void Copy(List<Part> parts, string folder, long room)
+    private long Copy(List<Part> parts, string folder, long room)
     {
+        long copied = 0;
         var buffer = new byte[BufferBytes];
         foreach ((Segment segment, int start, Offset baseOffset) in parts)
         {
@@ -156,11 +180,13 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
                 }
 
                 target.Sync();
-                _bytes += length;
+                copied += length;
             }
 
             room -= segment.Size - start;
         }
+
+        return copied;
     }
 
     private long Count(long nowMs)

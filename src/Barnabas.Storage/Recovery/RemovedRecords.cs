@@ -10,9 +10,6 @@ namespace Barnabas.Storage;
 /// </summary>
 internal sealed class RemovedRecords(IDisk disk, LogOpening opening)
 {
-    /// <summary>Not that of <see cref="TruncatedRecords"/>, whose limit these folders must not use up.</summary>
-    public const string NoteName = ".barnabas-removed";
-
     private const int BufferBytes = 64 * 1024;
 
     /// <summary>The path of the <c>-stray</c> folder; null if nothing was kept.</summary>
@@ -97,7 +94,7 @@ internal sealed class RemovedRecords(IDisk disk, LogOpening opening)
             .First(path => !disk.DirectoryExists(path) || TruncatedRecords.SizeOf(disk, path) == 0);
         disk.CreateDirectory(folder);
         string note = $"Recovery removed these segments, or their ends, from {partition}: {reason}.\n";
-        AtomicFile.Write(disk, folder, NoteName, Encoding.UTF8.GetBytes(note));
+        AtomicFile.Write(disk, folder, TruncatedRecords.UncountedNoteName, Encoding.UTF8.GetBytes(note));
         disk.SyncDirectory(parent);
         return folder;
     }
