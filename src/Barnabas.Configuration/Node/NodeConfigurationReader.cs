@@ -110,7 +110,7 @@ internal static class NodeConfigurationReader
         {
             if (name.StartsWith(AuthorizerRules.ZooKeeperPrefix, StringComparison.Ordinal))
             {
-                source.Note(name, $"'{name}' is ignored: the authorizer has no connection of its own");
+                source.Note(name, $"'{name}' cannot apply: the authorizer has no connection of its own");
             }
             else if (!Array.Exists(tables, table => table.Find(name) is not null)
                 && !Array.Exists(OpenPrefixes, prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
