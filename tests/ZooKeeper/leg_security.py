@@ -14,6 +14,7 @@ from harness.waiting import Wrong, wait_until
 
 NEEDS_KAFKA = False
 NEEDS_FILES = {"/usr/sbin/kadmin.local": "krb5-admin-server", "/usr/bin/openssl": "openssl"}
+TOKENS = {"delegation.token.secret.key": "key"}
 JAAS = "java.security.auth.login.config"
 SASL_PROVIDER = {"authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider"}
 DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
@@ -105,12 +106,33 @@ def check_open_root(cluster, folder, port):
             raise Wrong(f"with an authorizer and without tokens, an open tree has {other.get_children('/')}")
         other.delete("/config/users")
         other.ensure_path("/delegation_token/tokens")
-        expect_message(broker, {**changes, "delegation.token.secret.key": "key"}, "znodes cannot be created")
+        expect_message(broker, {**changes, **TOKENS}, "znodes cannot be created")
     finally:
         other.stop()
         other.close()
     expect_message(broker, changes, "the owner of '/delegation_token', '/delegation_token/tokens'")
     expect_message(broker, changes, "can change '/', '/config'.")
+
+
+def check_open_tree_with_tokens(cluster, folder, port):
+    """A broker with zookeeper.set.acl protects the tokens, and one without a login can still start."""
+    from kazoo.client import KazooClient
+    (broker,), address = cluster.nodes, f"127.0.0.1:{cluster.ensemble.members[0].port}"
+    changes = {**TOKENS, "zookeeper.connect": f"localhost:{port}/open", "log.dirs": os.path.join(folder, "open")}
+    anonymous = {JAAS: None, "zookeeper.set.acl": None, "zookeeper.ssl.client.enable": "false",
+                 "zookeeper.connect": f"{address}/open", "broker.id": "2", "log.dirs": os.path.join(folder, "open-2")}
+    expect_message(broker, anonymous, "Registered in ZooKeeper")
+    expect_message(broker, changes, "Registered in ZooKeeper")
+    expect_message(broker, {**anonymous, **TOKENS}, "Registered in ZooKeeper")
+    other = KazooClient(address)
+    other.start(timeout=60)
+    try:
+        acl, _ = other.get_acls("/open/delegation_token")
+    finally:
+        other.stop()
+        other.close()
+    if any(entry.id.scheme == "world" and entry.acl_list != ["READ"] for entry in acl):
+        raise Wrong(f"anybody can create the folder of the tokens: {acl}")
 
 
 def browse(broker, connect):
@@ -155,6 +177,7 @@ def digest_and_tls(folder, with_kafka):
             cluster.stop()
         expect_message(broker, {"zookeeper.set.acl": None}, "this node lacks zookeeper.set.acl=true")
         check_open_root(cluster, folder, port)
+        check_open_tree_with_tokens(cluster, folder, port)
 
 
 def kerberos(folder):

@@ -1,5 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.ZooKeeper;
+using static Barnabas.ZooKeeper.ZnodeAcl;
 
 namespace Barnabas.Broker.ZooKeeperMode;
 
@@ -81,7 +82,4 @@ internal static class OpenZnodeWarning
 
     private static string PathsOf(List<ZooKeeperResult> folders) =>
         string.Join(", ", folders.Select(static folder => $"'{folder.Path}'"));
-
-    private static bool IsOpen(IReadOnlyList<ZnodeAcl> acl) =>
-        acl.Any(static entry => entry.Scheme == "world" && (entry.Permissions & ~ZnodePermissions.Read) != 0);
 }

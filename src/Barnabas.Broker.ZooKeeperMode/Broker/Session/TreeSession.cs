@@ -216,23 +216,29 @@ internal sealed class TreeSession(
 
     private void CreateParents()
     {
-        if (client.Options.AclOf(ZnodePaths.UserConfigs).Contains(ZnodeAcl.Open[0]))
+        // Brokers without a login could not read a protected folder of tokens, so it is created with the first token.
+        // Until then its parent, which is created for the notices, keeps other identities from creating it.
+        string[] inOpenTree = [.. ZnodePaths.Persistent, .. UsedFolders.Except([ZnodePaths.Tokens])];
+        if (ZnodeAcl.IsOpen(client.Options.AclOf(ZnodePaths.UserConfigs)))
         {
-            Create([.. ZnodePaths.Persistent, .. UsedFolders]);
+            Create(inOpenTree);
             return;
         }
 
-        // Unused folders are reserved too, unless the tree is open: they could lock out brokers without a login.
         _unchecked!.GetAcl(ZnodePaths.UserConfigs, found =>
         {
             if (ZnodeCalls.LacksConnection(found))
             {
                 OnParents(found);
             }
+            else if (found.IsOk && ZnodeAcl.IsOpen(found.Acl))
+            {
+                Create(inOpenTree);
+            }
             else
             {
-                bool isOpen = found.IsOk && found.Acl.Contains(ZnodeAcl.Open[0]);
-                Create([.. ZnodePaths.Persistent, .. isOpen ? UsedFolders : ZnodePaths.AccessFolders]);
+                // Unused folders are reserved too.
+                Create([.. ZnodePaths.Persistent, .. ZnodePaths.AccessFolders]);
             }
         });
     }

@@ -10,4 +10,8 @@ public readonly record struct ZnodeAcl(ZnodePermissions Permissions, string Sche
 
     public static IReadOnlyList<ZnodeAcl> WorldReadable { get; } =
         [.. CreatorOnly, new(ZnodePermissions.Read, "world", "anyone")];
+
+    /// <summary>True if everybody may do more than read.</summary>
+    public static bool IsOpen(IReadOnlyList<ZnodeAcl> acl) =>
+        acl.Any(static entry => entry.Scheme == "world" && (entry.Permissions & ~ZnodePermissions.Read) != 0);
 }
