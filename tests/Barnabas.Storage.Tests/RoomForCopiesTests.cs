@@ -55,19 +55,16 @@ public sealed class RoomForCopiesTests
     }
 
     [Fact]
-    public void A_restored_folder_waits_for_room()
+    public void A_restored_folder_reports_what_does_not_fit_instead_of_staying_diverged()
     {
         FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
         PartitionLog log = Start();
         LeaveFree(_bytes);
 
-        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
-        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
-
-        Assert.Contains("the replica waits", Assert.Single(_reports));
-        LeaveFree(3 * _bytes);
         Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
-        Assert.Equal(_bytes, CopiedBytes);
+
+        Assert.InRange(CopiedBytes, 1, _bytes / 2);
+        Assert.Contains($"The first {CopiedBytes} bytes", Assert.Single(_reports));
     }
 
     [Theory]
@@ -87,15 +84,16 @@ public sealed class RoomForCopiesTests
     }
 
     [Fact]
-    public void Making_room_is_not_recommended_for_a_restored_folder_above_the_limit()
+    public void Other_records_with_the_same_offsets_and_epoch_get_their_own_copy()
     {
-        FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
         PartitionLog log = Start();
-        log.Host.Truncated.BytesMax = _bytes - 1;
+        Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
+        log.TruncateTo(new Offset(39), TestLog.Now);
+        log.Append(CompactedTopic.Batch([("key", new string('w', 10_000))]));
 
-        Assert.Equal(ErrorCode.KafkaStorageError, log.KeepCopy(Offset.Zero, TestLog.Now));
+        Assert.Equal(ErrorCode.None, log.KeepCopy(Offset.Zero, TestLog.Now));
 
-        Assert.Contains("the replica waits. Stop the broker", Assert.Single(_reports));
+        Assert.Equal(2 * _bytes, CopiedBytes);
     }
 
     private void LeaveFree(long bytes) =>

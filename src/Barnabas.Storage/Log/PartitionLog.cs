@@ -70,6 +70,7 @@ public sealed partial class PartitionLog
         _state.OnChange();
         _state.Marks.ContinueFrom(before._state.Marks);
         _state.Health.ContinueFrom(before._state.Health);
+        MayBeUnrelated = before.MayBeUnrelated;
         before._state.MovedTo = _state;
         before.MovedTo = this;
         // Epochs and producers are guarded by the gate of this log from now on.

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text;
 
 using Barnabas.Kernel;
@@ -18,14 +19,12 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     public const string UncountedNoteName = ".barnabas-removed";
 
     private const int BufferBytes = 64 * 1024;
+    private const int SampleBytes = 4096;
 
     /// <summary>How long the size of the copies is reused. Counting lists the whole log directory.</summary>
     private const long RecountMs = 60_000;
 
     private readonly Lock _lock = new();
-
-    /// <summary>The copies whose wait for room was reported.</summary>
-    private readonly HashSet<string> _waiting = [];
     private long? _countedAtMs;
     private long _bytes;
 
@@ -39,21 +38,24 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     /// Copies the records from an offset on, the oldest first, and reports them. Blocks; throws
     /// <see cref="DiskException"/>. Does not need the gate.
     /// </summary>
-    /// <param name="isRestored">Such a log waits for room instead of giving records up.</param>
-    /// <returns>False if it has to wait, or if retention or compaction has removed a segment meanwhile.</returns>
+    /// <param name="isRestored">See <see cref="BytesMax"/>.</param>
+    /// <remarks>
+    /// It never waits for room: meanwhile the diverged log could be elected, or come to look like the leader's.
+    /// </remarks>
+    /// <returns>False if retention or compaction has removed a segment meanwhile.</returns>
     public bool TryKeep(LogState log, Offset from, bool isRestored, long nowMs)
     {
         try
         {
-            (bool isDone, string? report) = Keep(log, from, isRestored, nowMs);
+            string? report = Keep(log, from, isRestored, nowMs);
             Action<TopicPartition, string> tell =
-                isDone && from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
+                from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
             if (report is not null)
             {
                 tell(log.Identity.Partition, report);
             }
 
-            return isDone;
+            return true;
         }
         catch (DiskException failure) when (failure.Error == DiskError.NotFound)
         {
@@ -75,12 +77,15 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         return bytes;
     }
 
-    /// <summary>The report is null if the operator has had it before.</summary>
-    private (bool IsDone, string? Report) Keep(LogState log, Offset from, bool isRestored, long nowMs)
+    /// <summary>Returns the report, or null if the operator has had it before.</summary>
+    private string? Keep(LogState log, Offset from, bool isRestored, long nowMs)
     {
+        List<Part> parts = PartsFrom(log.Contents.Segments.All, from);
         // The same name for the same records, so that a retry does not copy them again.
         long epoch = log.Contents.Epochs.Latest.Value;
-        Uuid id = new(log.Identity.TopicId.MostSignificant ^ (epoch << 40) ^ from.Value, log.Marks.LogEnd.Value);
+        Uuid id = new(
+            log.Identity.TopicId.MostSignificant ^ (epoch << 40) ^ from.Value,
+            log.Marks.LogEnd.Value ^ ((long)Fingerprint(parts) << 32));
         string folder = $"{path}/{PartitionDirectoryName.OfStray(log.Identity.Partition, id)}";
         (Offset end, string verb) =
             from < log.Marks.HighWatermark ? (log.Marks.HighWatermark, "were") : (log.Marks.LogEnd, "may have been");
@@ -89,7 +94,6 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         string what = $"Offsets {from} to {end.Value - 1} of {log.Identity.Partition} {verb} "
             + $"committed{rest}, but a leader that does not have them made this replica truncate them.";
         string limit = $"copies take at most {BytesMax >> 30} GiB of a log directory, and half of its free space";
-        List<Part> parts = PartsFrom(log.Contents.Segments.All, from);
         long needed = parts.Sum(static part => (long)part.Segment.Size - part.Start);
         string marker = $"{folder}/{PartitionMetadataFile.Name}";
         lock (_lock)
@@ -101,47 +105,32 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
             long allowed = isRestored ? BytesMax : BytesMax - Count(nowMs) + counted;
             long free = Math.Min(allowed, (disk.FreeBytes(path) + earlier) / 2);
             long room = Math.Max(earlier, free < BufferBytes ? 0 : free);
-            if (isRestored && room < needed)
-            {
-                return (false, _waiting.Add(folder) ? DescribeWait(log, from, needed) : null);
-            }
-
-            _waiting.Remove(folder);
             if (disk.FileExists(marker) && earlier >= Math.Min(needed, room))
             {
-                return (true, null);
+                return null;
             }
 
             if (room == 0)
             {
-                return (true, $"{what} There is no room for a copy: {limit}.");
+                return $"{what} There is no room for a copy: {limit}.";
             }
 
             string cut = room < needed ? $" Only {room} of {needed} bytes have fitted." : "";
             disk.CreateDirectory(folder);
             disk.DeleteFile(marker);
-            WriteNote(folder, $"{what}{cut}\n", isRestored);
+            WriteNote(folder, $"{what} The copy is unfinished, and lacks some of them.\n", isRestored);
             _bytes -= counted;
             long copied = Copy(parts, folder, room);
             _bytes += isRestored ? 0 : copied;
+            WriteNote(folder, $"{what}{cut}\n", isRestored);
             // Last, because it shows that the copy is finished.
             AtomicFile.Write(
                 disk, folder, PartitionMetadataFile.Name, PartitionMetadataFile.Format(log.Identity.TopicId));
             disk.SyncDirectory(path);
             return room >= needed
-                ? (true, $"{what} A copy is in {folder}; 'barnabas dump-log' reads it.")
-                : (true, $"{what} The first {room} bytes are in {folder}: {limit}.");
+                ? $"{what} A copy is in {folder}; 'barnabas dump-log' reads it."
+                : $"{what} The first {room} bytes are in {folder}: {limit}.";
         }
-    }
-
-    private string DescribeWait(LogState log, Offset from, long needed)
-    {
-        (string limit, string remedy) = needed > BytesMax
-            ? ($"{BytesMax >> 30} GiB", "Stop")
-            : ("half of the free space", "Make room, or stop");
-        return $"The leader lacks offsets {from} to {log.Marks.LogEnd.Value - 1} of the restored folder "
-            + $"{log.Identity.Directory}, and a copy of {needed} bytes would take more than {limit}. Nothing was "
-            + $"truncated, and the replica waits. {remedy} the broker and move the folder out of log.dirs.";
     }
 
     private void WriteNote(string folder, string text, bool isRestored)
@@ -149,6 +138,27 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
         AtomicFile.Write(disk, folder, isRestored ? UncountedNoteName : NoteName, Encoding.UTF8.GetBytes(text));
         // An earlier attempt may have been of the other kind.
         disk.DeleteFile($"{folder}/{(isRestored ? NoteName : UncountedNoteName)}");
+    }
+
+    /// <summary>Of both ends of each part. Restored folders can differ despite equal offsets and epochs.</summary>
+    private static uint Fingerprint(List<Part> parts)
+    {
+        uint crc = 0;
+        var buffer = new byte[SampleBytes];
+        foreach ((Segment segment, int start, _) in parts.Where(static part => part.Segment.Size > part.Start))
+        {
+            using FileUse source = segment.UseFile();
+            Span<byte> sample = buffer.AsSpan(0, Math.Min(SampleBytes, segment.Size - start));
+            foreach (int position in (int[])[start, segment.Size - sample.Length])
+            {
+                foreach (byte value in sample[..source.File.Read(sample, position)])
+                {
+                    crc = BitOperations.Crc32C(crc, value);
+                }
+            }
+        }
+
+        return crc;
     }
 
     private static List<Part> PartsFrom(Segment[] segments, Offset from) =>
