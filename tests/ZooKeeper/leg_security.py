@@ -127,12 +127,12 @@ def check_open_tree_with_tokens(cluster, folder, port):
     other = KazooClient(address)
     other.start(timeout=60)
     try:
-        acl, _ = other.get_acls("/open/delegation_token")
+        acl, _ = other.get_acls("/open/delegation_token/tokens")
     finally:
         other.stop()
         other.close()
     if any(entry.id.scheme == "world" and entry.acl_list != ["READ"] for entry in acl):
-        raise Wrong(f"anybody can create the folder of the tokens: {acl}")
+        raise Wrong(f"anybody can add tokens: {acl}")
 
 
 def browse(broker, connect):

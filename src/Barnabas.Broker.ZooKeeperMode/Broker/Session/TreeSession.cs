@@ -172,7 +172,7 @@ internal sealed class TreeSession(
         else
         {
             clusterId = stored.Value!.Id;
-            CreateParents();
+            new TreeFolders(_unchecked!, client.Options, UsedFolders, OnParents).Create();
         }
     }
 
@@ -211,53 +211,6 @@ internal sealed class TreeSession(
         else
         {
             Retry($"The cluster id cannot be written to ZooKeeper: {result}");
-        }
-    }
-
-    private void CreateParents()
-    {
-        // Brokers without a login could not read a protected folder of tokens, so it is created with the first token.
-        // Until then its parent, which is created for the notices, keeps other identities from creating it.
-        string[] inOpenTree = [.. ZnodePaths.Persistent, .. UsedFolders.Except([ZnodePaths.Tokens])];
-        if (ZnodeAcl.IsOpen(client.Options.AclOf(ZnodePaths.UserConfigs)))
-        {
-            Create(inOpenTree);
-            return;
-        }
-
-        _unchecked!.GetAcl(ZnodePaths.UserConfigs, found =>
-        {
-            if (ZnodeCalls.LacksConnection(found))
-            {
-                OnParents(found);
-            }
-            else if (found.IsOk && ZnodeAcl.IsOpen(found.Acl))
-            {
-                Create(inOpenTree);
-            }
-            else
-            {
-                // Unused folders are reserved too.
-                Create([.. ZnodePaths.Persistent, .. ZnodePaths.AccessFolders]);
-            }
-        });
-    }
-
-    private void Create(string[] paths)
-    {
-        ZooKeeperResult? failure = null;
-        int pending = paths.Length;
-        foreach (string path in paths)
-        {
-            _unchecked!.EnsurePath(path, result =>
-            {
-                bool isNeeded = ZnodePaths.Persistent.Contains(path) || UsedFolders.Contains(path);
-                failure ??= result.IsOk || (result.Error == ZooKeeperError.NoAuth && !isNeeded) ? null : result;
-                if (--pending == 0)
-                {
-                    OnParents(failure);
-                }
-            });
         }
     }
 

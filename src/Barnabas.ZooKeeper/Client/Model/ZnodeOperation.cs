@@ -13,6 +13,9 @@ public sealed record ZnodeOperation(ZnodeOperationKind Kind, string Path, byte[]
 
     private const int OverheadBytes = 128;
 
+    /// <summary>The ACL of a created znode; null for the one that the client's options give its path.</summary>
+    public IReadOnlyList<ZnodeAcl>? Acl { get; init; }
+
     /// <summary>An estimate of its size in a request.</summary>
     public int Size => OverheadBytes + Encoding.UTF8.GetByteCount(Path) + (Data?.Length ?? 0);
 

@@ -90,7 +90,7 @@ internal sealed class ZooKeeperRequests(string chroot, Func<string, IReadOnlyLis
         return operation.Kind switch
         {
             ZnodeOperationKind.Create =>
-                body.Bytes(operation.Data).Acl(aclOf(operation.Path)).Int32((int)operation.Mode),
+                body.Bytes(operation.Data).Acl(operation.Acl ?? aclOf(operation.Path)).Int32((int)operation.Mode),
             ZnodeOperationKind.SetData => body.Bytes(operation.Data).Int32(operation.Version),
             _ => body.Int32(operation.Version),
         };
