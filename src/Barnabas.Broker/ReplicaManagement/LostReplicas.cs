@@ -62,12 +62,17 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
             string how = unused == home ? "was formatted again" : "was empty";
             _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"{unused.Path} {how}")
             {
-                UnusedDirectory = unused,
+                RecordedIn = unused,
             };
         }
         else if (isPlaceUnknown && directories.Absent.Count > 0)
         {
             _lost[id] = InAbsentDirectory(partition, directories.Absent.Keys.Min());
+        }
+        else if (isPlaceUnknown && home is null && directories.MayLackUnknown && state.Isr.Contains(self))
+        {
+            const string Reason = "it was in sync, so a directory of the last run may be missing from log.dirs";
+            _lost[id] = new LostReplica(partition, ReplicaLogState.Missing, Reason) { RecordedIn = directories.All[0] };
         }
     }
 
@@ -87,9 +92,9 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     /// <summary>All replicas that the broker had before its start were checked. Blocks.</summary>
     public void FinishChecks()
     {
-        // The directories will not count as unused again, and this process may end before the controller knows.
+        // The directories will have a history from now on, and this process may end before the controller knows.
         foreach (IGrouping<LogDirectory?, LostReplica> lost in _lost.Values
-            .GroupBy(static replica => replica.UnusedDirectory))
+            .GroupBy(static replica => replica.RecordedIn))
         {
             lost.Key?.RememberLost(lost.Select(static replica => replica.Partition));
         }

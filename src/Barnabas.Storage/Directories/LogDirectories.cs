@@ -180,6 +180,9 @@ public sealed class LogDirectories
     /// </summary>
     public void RecordUse() => DirectoryHistory.Write(_services.Disk, All, Absent);
 
+    /// <summary>True if the last process may have had more directories than <see cref="Absent"/> shows.</summary>
+    public bool MayLackUnknown => !All.Any(static directory => directory.HasHistory);
+
     /// <summary>The open log of a partition, in whichever directory; null if there is none.</summary>
     public PartitionLog? Find(TopicPartition partition)
     {

@@ -145,6 +145,9 @@ public sealed class LogDirectory : IDisposable
     /// </summary>
     public bool WasUnused { get; }
 
+    /// <summary>False after Apache Kafka or an earlier release, which do not record their other directories.</summary>
+    public bool HasHistory => _found.HasHistory && !WasClosedByKafka;
+
     /// <summary>The partitions that were here at startup, opened or not.</summary>
     public IReadOnlyCollection<TopicPartition> PartitionsAtStart => _found.Partitions;
 

@@ -208,6 +208,32 @@ public sealed class UnmountedDiskTests
         Assert.Equal(2, rig.Offset(rig.Leader, -1));
     }
 
+    [Fact]
+    public void A_directory_is_awaited_that_is_left_out_at_the_first_start_after_Apache_Kafka()
+    {
+        BrokerRig rig = new BrokerRig(2, directories: 2).Start();
+        rig.CreateTopic(1, [1, 2], [1, 2]);
+        rig.Close(2);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Close(1);
+        IReadOnlyList<string> both = rig[1].Directories;
+        both.ToList().ForEach(path => rig[1].Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
+        rig.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+
+        rig[1].Directories = [both[1]];
+        rig.Start(2);
+        for (int start = 0; start < 2; start++)
+        {
+            rig.Start(1);
+            Assert.Equal(-1, rig.Leader);
+            rig.Close(1);
+        }
+
+        rig[1].Directories = both;
+        rig.Start(1);
+        Assert.Equal(1, rig.Offset(rig.Leader, -1));
+    }
+
     private static BrokerRig WithLastReplicaOnBroker1(int directories, bool isOtherEmpty = false)
     {
         BrokerRig rig = new BrokerRig(2, directories: directories).Start();

@@ -52,7 +52,8 @@ internal sealed class MissingReplicas(
             bool isMissing;
             if (!logs.HasFiles(id))
             {
-                isMissing = wasMissing || isAnyGone || isAnyNew || listedIn.Contains(id);
+                isMissing = wasMissing || isAnyGone || isAnyNew || listedIn.Contains(id)
+                    || (isInSync && directories.MayLackUnknown);
                 if (isAnyGone && returned.Count > 0 && !hasFailed)
                 {
                     logs.RememberLost(id);
