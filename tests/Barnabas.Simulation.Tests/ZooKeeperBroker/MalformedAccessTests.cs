@@ -115,7 +115,7 @@ public sealed class MalformedAccessTests
 
         DeleteAclsResponse response = rig.Ask<DeleteAclsResponse>(1, Deletion("t", principal), 3);
 
-        Assert.Contains("repair or delete", response.FilterResults[0].ErrorMessage, StringComparison.Ordinal);
+        Assert.Contains("repair the znode", response.FilterResults[0].ErrorMessage, StringComparison.Ordinal);
         Assert.Equal(data, rig.Tree.Get(Resource)!.Text);
     }
 

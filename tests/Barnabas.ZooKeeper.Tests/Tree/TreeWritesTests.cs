@@ -156,7 +156,7 @@ public class TreeWritesTests
             PermissionType = 3,
         });
         Store.Put("/config/topics/prices", "{");
-        Refused("repair or delete", Config(2, "v"));
+        Refused("repair the znode", Config(2, "v"));
         Store.Put(ZnodePaths.Controller, """{"brokerid":3000,"kraftControllerEpoch":1}""");
         Refused("KRaft controller has taken over", Config(2, "v"));
     }

@@ -84,7 +84,7 @@ public sealed partial class EntityWriter
         else if (_scope.Entities.Select(path => ProblemOf(path, tree.Find(path)?.Data))
             .FirstOrDefault(static problem => problem is not null) is { } malformed)
         {
-            _done(ErrorCode.InvalidRequest, $"Cannot be stored in ZooKeeper: {malformed}; repair or delete the znode");
+            _done(ErrorCode.InvalidRequest, $"Cannot be stored in ZooKeeper: {malformed}; {EntityWrites.RepairAdvice}");
         }
         else
         {

@@ -7,6 +7,9 @@ namespace Barnabas.ZooKeeper;
 /// <summary>Changes items in the znodes of entities, and leaves the other items as they are.</summary>
 internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, WritePlan plan)
 {
+    /// <summary>What to do about a malformed znode.</summary>
+    public const string RepairAdvice = "repair the znode. Deleting it would also remove any retention or denial in it";
+
     /// <summary>Whether a malformed znode is replaced. If not, it is kept and reported.</summary>
     public bool ReplacesMalformed { get; init; }
 
@@ -104,6 +107,6 @@ internal sealed class EntityWrites(ZnodeTree tree, PasswordEncoder passwords, Wr
 
     private T? Stored<T>(Decoded<T> decoded)
         where T : class => decoded.Problem is { } problem && !ReplacesMalformed
-            ? throw new FormatException($"{problem.Cause}; repair or delete the znode")
+            ? throw new FormatException($"{problem.Cause}; {RepairAdvice}")
             : decoded.Value;
 }
