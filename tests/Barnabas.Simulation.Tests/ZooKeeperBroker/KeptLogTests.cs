@@ -47,6 +47,56 @@ public sealed class KeptLogTests
         Assert.Equal(["t-0"], rig.FoldersOf(1));
     }
 
+    [Theory]
+    [InlineData("/partitions")]
+    [InlineData("/partitions/0")]
+    [InlineData("/partitions/0/state")]
+    public void A_partition_whose_state_was_deleted_is_not_taken_for_new(string deleted)
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.CreateTopic(1, [1], [1]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Close(1, 2);
+        byte[]? assignment = rig.Tree.Get(Topic)!.Data;
+
+        rig.Tree.Put(Topic, $$"""{"version":3,"topic_id":"{{IdOf(rig)}}","partitions":{"0":[2],"1":[1]} }""");
+        rig.Tree.Delete(Topic + deleted);
+        rig.Start(2);
+        rig.Start(1);
+        Assert.NotEqual(ErrorCode.None, rig.Produce(2));
+        Assert.Equal(ErrorCode.None, rig.Produce(1, partition: 1));
+
+        rig.Tree.Put(Topic, System.Text.Encoding.UTF8.GetString(assignment!));
+        rig.Tree.Delete(ZnodePaths.Controller);
+        rig.World.RunFor(TimeSpan.FromSeconds(5));
+        Assert.Equal(1, rig.Offset(1, -1));
+    }
+
+    [Fact]
+    public void An_edit_that_only_the_copy_of_a_migration_reads_does_not_let_an_empty_replica_lead()
+    {
+        DualWriteRig rig = new();
+        Assert.Equal(ErrorCode.None, rig.Cluster.CreateTopic(1, [2]));
+        rig.Pause();
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(2));
+        rig.Quorum.Controllers.ForEach(static node => node.Start());
+        rig.Stop(1);
+        rig.Start(1);
+        rig.Stop(2);
+        rig.Quorum.Controllers.ForEach(static node => node.Close(TimeSpan.FromMinutes(1)));
+        rig.Start(2);
+        rig.Pause();
+
+        Move(rig.Cluster, to: 1, leaderEpoch: 50);
+        rig.Quorum.Controllers.ForEach(static node => node.Start());
+        rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+        rig.Pause();
+
+        Assert.NotEqual(ErrorCode.None, rig.Cluster.Produce(1));
+        rig.Cluster.AwaitLine(1, "lacks its replicas of t-0");
+        Assert.Equal(["t-0"], rig.Cluster.FoldersOf(2));
+    }
+
     [Fact]
     public void A_partition_that_is_younger_than_the_last_stamp_of_its_new_broker_does_not_begin_empty()
     {

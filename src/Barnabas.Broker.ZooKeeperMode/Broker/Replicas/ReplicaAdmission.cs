@@ -133,7 +133,6 @@ internal sealed class ReplicaAdmission(
     {
         TopicIdPartition key = new(order.TopicId, id.Partition);
         return (orders.Arriving.Remove(key) || orders.IsElsewhere(key, self))
-            && !order.IsFromKRaft
             && IsInSync(order.State)
             && !logs.HasFiles(id);
     }

@@ -50,7 +50,8 @@ public sealed partial class ControlledTree
             TopicNameConflict = NameConflict,
             BrokerEpochs = id => RegistrationTrace.EpochsOf(tree, id),
             IgnoresUncleanSetting = () => _isRetentionPaused || _mayLackConfigs,
-            MayHaveLostStates = id => _isRetentionPaused && !_adoption!.HasGenerated(id),
+            MayHaveLostStates = id =>
+                _adoption!.HasDeletedStates(id) || (_isRetentionPaused && !_adoption.HasGenerated(id)),
         };
         _observer = new TreeObserver(controller, options.Configs, options.Entropy, now);
         _brokers = new RegisteredBrokers(tree, memory);

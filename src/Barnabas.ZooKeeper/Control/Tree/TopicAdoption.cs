@@ -13,6 +13,7 @@ internal sealed class TopicAdoption(
     ZnodeTree tree, TermMemory memory, ControlledTreeOptions options, OverwrittenStates overwritten)
 {
     private readonly HashSet<Uuid> _generated = [];
+    private readonly Dictionary<Uuid, List<string>> _deletedStates = [];
 
     /// <summary>The topics that are in the tree, but not in the image, because their znodes are of no use.</summary>
     public SortedDictionary<string, ZnodeProblem> Unusable { get; } = new(StringComparer.Ordinal);
@@ -22,6 +23,10 @@ internal sealed class TopicAdoption(
 
     /// <summary>True if the topic has just got its id from this controller, so that no log can have that.</summary>
     public bool HasGenerated(Uuid topicId) => _generated.Contains(topicId);
+
+    /// <summary>True if the topic had <see cref="DeletedStates"/> when it was found, and still lacks one.</summary>
+    public bool HasDeletedStates(Uuid topicId) =>
+        _deletedStates.TryGetValue(topicId, out List<string>? paths) && !paths.TrueForAll(tree.Contains);
 
     /// <summary>The records for the topics whose znodes have changed. Missing topic ids are written.</summary>
     public List<MessageAndVersion> Adopt(
@@ -49,6 +54,11 @@ internal sealed class TopicAdoption(
             else if (found is not null && Identify(found, image, added, problems) is { } id)
             {
                 added[id] = name;
+                if (DeletedStates.Of(found, tree) is [_, ..] deleted)
+                {
+                    _deletedStates[id] = deleted;
+                }
+
                 WriteId(found, id, found.Partitions, writes);
                 TreeTopic current = overwritten.Replace(found with { Id = id }, image, writes);
                 records.AddRange(WithLostStates(current).Records(MetadataVersion.Minimum));

@@ -146,7 +146,7 @@ public sealed class TreeScanner(IZooKeeper client, Action changed)
     private void ReadWithAncestors(string path) => ReadNode(path, null, exists =>
     {
         string parent = ZnodePaths.ParentOf(path);
-        if (!exists && !Tree.Contains(parent) && ZnodePaths.IsBelow(ZnodePaths.ParentOf(parent), ZnodePaths.Topics))
+        if (!exists && DeletedStates.NeedsRead(Tree, parent))
         {
             ReadWithAncestors(parent);
         }

@@ -161,7 +161,8 @@ public sealed class TreeReader
 
     private void FindAncestors(string absent)
     {
-        if (ZnodePaths.ParentOf(absent) is var parent && !_tree.Contains(parent))
+        string parent = ZnodePaths.ParentOf(absent);
+        if (!_tree.Contains(parent) || DeletedStates.NeedsRead(_tree, parent))
         {
             ReadWithAncestors(parent);
         }

@@ -4,6 +4,12 @@ namespace Barnabas.ZooKeeper;
 public sealed record Znode(
     string Path, byte[]? Data, int Version = 0, long Czxid = 0, long EphemeralOwner = 0, long Mzxid = 0)
 {
+    /// <summary>A child was deleted at some time.</summary>
+    public bool HasLostChild { get; init; }
+
     public static Znode Of(string path, ZooKeeperResult read) => new(
-        path, read.Data, read.Stat.Version, read.Stat.Czxid, read.Stat.EphemeralOwner, read.Stat.Mzxid);
+        path, read.Data, read.Stat.Version, read.Stat.Czxid, read.Stat.EphemeralOwner, read.Stat.Mzxid)
+    {
+        HasLostChild = read.Stat.Cversion > read.Stat.ChildCount,
+    };
 }
