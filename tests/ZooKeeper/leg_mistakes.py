@@ -18,6 +18,7 @@ def run(folder, _options):
         succeed("configs", "--bootstrap-server", cluster.address, "--alter", "--broker", "1",
                 "--add-config", f"{PASSWORD}=password-of-this-test")
         mistyped_chroot(cluster)
+        findings_of_the_check(cluster, pathlib.Path(folder))
         before_the_copy(cluster, quorum)
         after_the_copy(cluster, quorum)
         if "kept" not in succeed("topics", "--bootstrap-server", cluster.address, "--list").split():
@@ -41,6 +42,36 @@ def mistyped_chroot(cluster):
         if not client.exists("/new/chroot/config/users/first"):
             raise Wrong("the first user is not stored")
         client.delete("/new", recursive=True)
+
+
+def findings_of_the_check(cluster, folder):
+    """With a file and a log directory as a broker of Apache Kafka may have them."""
+    broker, logs, properties = cluster.nodes[0], folder / "kafka-logs", folder / "kafka.properties"
+    check = ["migration", "check", "--config", str(properties)]
+    text = f"{pathlib.Path(broker.properties).read_text()}\nlog.dirs={logs}\n"
+    properties.write_text(f"{text}create.topic.policy.class.name=a.Policy\n")
+    refuse("load no Java plug-ins", *check)
+
+    properties.write_text(f"{text}log.segment.bytes=50000\n")
+    alter = ["configs", "--bootstrap-server", cluster.address, "--alter", "--broker", "1"]
+    succeed(*alter, "--add-config", "min.insync.replicas=2")
+    notes = succeed(*check)
+    succeed(*alter, "--delete-config", "min.insync.replicas")
+    for expected in ("ids were not compared", "log.segment.bytes", "min.insync.replicas is set for one broker"):
+        if expected not in notes:
+            raise Wrong(f"'{expected}' is missing in {notes}")
+
+    (logs / "kept-0").mkdir(parents=True)
+    (logs / "meta.properties").write_text(pathlib.Path(broker.data, "meta.properties").read_text())
+    (logs / "kept-0" / "partition.metadata").write_text("version: 0\ntopic_id: cHJpY2VzLXRvcGljLWlkMQ")
+    refuse("but cHJpY2VzLXRvcGljLWlkMQ in", *check)
+
+    cluster.create_topic("stateless")
+    with cluster.ensemble.client() as client:
+        client.delete("/brokers/topics/stateless/partitions/0", recursive=True)
+        refuse("the znode was deleted", "migration", "check", "--config", broker.properties)
+        client.delete("/controller")
+        wait_until(lambda: client.exists("/brokers/topics/stateless/partitions/0/state"), "a new state")
 
 
 def before_the_copy(cluster, quorum):

@@ -40,7 +40,7 @@ public static class BrokerReadiness
                 { IsActive: true } => null,
                 _ when refusals.TryGetValue(id, out string? refusal) => $"its registration was refused: {refusal}",
                 null => $"it has not registered with the quorum; restart it with {MigrationRules.Flag}=true and the "
-                    + "addresses of the controllers",
+                    + "addresses of the controllers. If it has these, its log says what it waits for",
                 { Fenced: true } => "it has registered with the quorum, but is starting, or has stopped its heartbeats",
                 _ => "it is shutting down",
             };

@@ -14,6 +14,19 @@ public static class ConfigDifferences
         "delegation.token.", "controller.quota.", "barnabas.death.detection.enable", "zookeeper.set.acl",
     ];
 
+    private static readonly string[] PlugIns =
+        ["alter.config.policy.class.name", "create.topic.policy.class.name", "authorizer.class.name"];
+
+    /// <summary>The Java plug-ins of a broker of Apache Kafka that the controllers would have to run.</summary>
+    public static IEnumerable<Finding> LostPlugIns(IReadOnlyDictionary<string, string> properties) =>
+        from key in PlugIns
+        where properties.GetValueOrDefault(key, "")
+            is not ("" or AuthorizerKeys.AclAuthorizer or AuthorizerKeys.StandardAuthorizer)
+        select new Finding(
+            key,
+            "from dual write on, the controllers decide on changes, and those of Barnabas load no Java plug-ins; "
+            + "replace it with ACLs first");
+
     /// <param name="file">The file of <paramref name="broker"/>, without the defaults of ZooKeeper mode.</param>
     public static IEnumerable<Finding> Of(NodeConfiguration broker, PropertiesFile file)
     {

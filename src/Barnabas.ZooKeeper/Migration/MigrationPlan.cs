@@ -29,6 +29,10 @@ public sealed class MigrationPlan
             .Where(problem => TopicOf(problem.Path) is not { } topic || copied.Contains(topic))
             .Select(Finding.Of));
         _topics.ForEach(Check);
+        Blockers.AddRange(_topics.SelectMany(topic => DeletedStates.Of(topic, tree)).Select(static path => new Finding(
+            path,
+            "the znode was deleted, so a replica without the records could lead; make sure that the topic's znode "
+            + "names the brokers that have the logs, and delete /controller")));
         foreach (ConfigRecord config in _entities.OfType<ConfigRecord>())
         {
             Check(config, isTiered: copied.Contains(RemoteLogMetadata));
@@ -202,5 +206,11 @@ public sealed class MigrationPlan
                 + "file before the migration, and delete it"
         : Kafka3Layers.ProblemOf(config.Name, config.Value!) is { } problem
             ? $"{problem}, or brokers of Apache Kafka may ignore all dynamic values"
+        : config is { ResourceName.Length: > 0, Name: "min.insync.replicas" or "unclean.leader.election.enable" }
+            ? $"{config.Name} is set for one broker, which the controllers of KRaft mode ignore or remove; set it as "
+                + "the default of all brokers, or for the topics"
+        : config.Name == "log.message.timestamp.difference.max.ms"
+            ? $"{config.Name} is a dynamic value, which applies only to Apache Kafka 3; set it as "
+                + "log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms"
         : null;
 }

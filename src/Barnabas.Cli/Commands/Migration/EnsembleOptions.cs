@@ -51,15 +51,35 @@ internal sealed class EnsembleOptions
     }
 
     /// <summary>The keys of the broker's file whose effective values change with the migration.</summary>
-    public IEnumerable<Finding> ChangedValues(ParseResult parsed) =>
-        parsed.GetValue(Config) is { } path
-        && InputFile.ReadProperties(path) is var file
-        && NodeConfiguration.Parse(file, provided: new ProvidedValues()).Configuration is { IsZooKeeperMode: true } node
+    public IEnumerable<Finding> ChangedValues(ParseResult parsed)
+    {
+        Finding skipped = new(Config.Name, "give the valid file of a broker to see the keys whose values would change");
+        if (parsed.GetValue(Config) is not { } path)
+        {
+            return [skipped];
+        }
+
+        PropertiesFile file = InputFile.ReadProperties(path);
+        NodeConfigurationResult result = NodeConfiguration.Parse(file, provided: new ProvidedValues());
+        return result.Configuration is { IsZooKeeperMode: true } node
             ? ConfigDifferences.Of(node, file)
-            : [new Finding(Config.Name, "give the valid file of a broker to see the keys whose values would change")];
+            : result.Problems
+                .Select(problem => new Finding(Config.Name, $"not valid for Barnabas: {problem.Message}"))
+                .Append(skipped);
+    }
+
+    /// <summary>The log directories of the file, even if it is valid only for Apache Kafka.</summary>
+    public string[] LogDirectories(ParseResult parsed)
+    {
+        Dictionary<string, string> properties = Properties(parsed);
+        string paths = properties.GetValueOrDefault(NodeKeys.LogDirs.Name)
+            ?? properties.GetValueOrDefault(NodeKeys.LogDir.Name)
+            ?? (properties.Count > 0 ? NodeKeys.LogDir.In(ConfigValues.Defaults)[0] : "");
+        return paths.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    }
 
     /// <summary>With the values of config providers, if the file is the valid configuration of a node.</summary>
-    private Dictionary<string, string> Properties(ParseResult parsed)
+    public Dictionary<string, string> Properties(ParseResult parsed)
     {
         if (parsed.GetValue(Config) is not { } path)
         {

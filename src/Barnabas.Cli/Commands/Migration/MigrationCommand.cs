@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Barnabas.Kernel;
+using Barnabas.Platform;
 using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
@@ -41,6 +42,9 @@ internal sealed class MigrationCommand
                 MigrationPlan plan = new(tree, contents);
                 plan.Notes.AddRange(RestoreFindings.BeforeMigrating(tree, contents));
                 plan.Notes.AddRange(_ensemble.ChangedValues(parsed));
+                plan.Blockers.AddRange(ConfigDifferences.LostPlugIns(_ensemble.Properties(parsed)));
+                LocalLogCheck logs = new(HostSystem.CreateDisk(), contents, plan);
+                Array.ForEach(_ensemble.LogDirectories(parsed), logs.Run);
                 List<Finding> blockers = [.. BrokerReadiness.NotRunning(contents, plan), .. plan.Blockers];
                 if (TreeOwnership.Leftover(contents) is { } leftover)
                 {
