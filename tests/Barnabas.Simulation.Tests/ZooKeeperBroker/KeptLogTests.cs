@@ -93,7 +93,7 @@ public sealed class KeptLogTests
         rig.Pause();
 
         Assert.NotEqual(ErrorCode.None, rig.Cluster.Produce(1));
-        rig.Cluster.AwaitLine(1, "lacks its replicas of t-0");
+        rig.Cluster.AwaitLine(1, "the only replica is lost");
         Assert.Equal(["t-0"], rig.Cluster.FoldersOf(2));
     }
 
