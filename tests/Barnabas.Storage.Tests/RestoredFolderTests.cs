@@ -288,9 +288,7 @@ public sealed class RestoredFolderTests
         test = test.Restart();
 
         Assert.Contains(FolderCheckpoint.Name, Assert.Single(test.Directory.RebuiltCheckpoints));
-        CompactedTopic restored = new(test.Restart());
-        Assert.Equal(source.Read(committed: false), restored.Read(committed: false));
-        Assert.True(restored.Log.MayBeUnrelated);
+        Assert.Equal(source.Read(committed: false), new CompactedTopic(test.Restart()).Read(committed: false));
     }
 
     [Theory]

@@ -95,7 +95,7 @@ internal sealed class FoundCheckpoints
         return _damaged.ConvertAll(file => $"{_directory}/{file.What}");
     }
 
-    /// <summary>Any folder may have been replaced, so what recovery or a follower cuts off is kept.</summary>
+    /// <summary>Any folder may have been replaced, so recovery deletes nothing of them.</summary>
     private Dictionary<TopicPartition, FolderEntry> RebuildFolders()
     {
         const string Name = FolderCheckpoint.Name;
@@ -106,8 +106,7 @@ internal sealed class FoundCheckpoints
             if (_disk.DirectoryExists(folder) && FilePermissions.OfDirectory(_disk, folder) is null)
             {
                 Uuid id = FolderIdFile.Find(_disk.List(folder)) ?? Uuid.Zero;
-                FolderOrigin origin = id.IsZero ? FolderOrigin.Foreign : FolderOrigin.Uncertain;
-                entries[partition] = new(id, origin, MayBeUnrelated: true);
+                entries[partition] = new(id, id.IsZero ? FolderOrigin.Foreign : FolderOrigin.Uncertain);
             }
         }
 
