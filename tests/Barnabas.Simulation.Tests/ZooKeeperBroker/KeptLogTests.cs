@@ -73,6 +73,25 @@ public sealed class KeptLogTests
     }
 
     [Fact]
+    public void A_deleted_state_that_only_the_running_brokers_know_outlives_them()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.CreateTopic(1, [1]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        Move(rig, to: 2, leaderEpoch: 5);
+        rig.Tree.Delete($"{Topic}/partitions");
+        rig.Tree.Delete(ZnodePaths.Controller);
+        rig.World.RunFor(TimeSpan.FromSeconds(5));
+
+        rig.Close(1, 2);
+        rig.Start(2);
+        rig.Start(1);
+
+        Assert.NotEqual(ErrorCode.None, rig.Produce(2));
+        Assert.Equal(1, Assert.Single(rig.State.Isr).Value);
+    }
+
+    [Fact]
     public void An_edit_that_only_the_copy_of_a_migration_reads_does_not_let_an_empty_replica_lead()
     {
         DualWriteRig rig = new();

@@ -60,8 +60,9 @@ internal sealed class TopicAdoption(
                 }
 
                 WriteId(found, id, found.Partitions, writes);
-                TreeTopic current = overwritten.Replace(found with { Id = id }, image, writes);
-                records.AddRange(WithLostStates(current).Records(MetadataVersion.Minimum));
+                TreeTopic current = WithLostStates(overwritten.Replace(found with { Id = id }, image, writes));
+                WriteUnelectable(current, writes);
+                records.AddRange(current.Records(MetadataVersion.Minimum));
             }
             else if (problems.Count == 0 && known is not null)
             {
@@ -121,6 +122,21 @@ internal sealed class TopicAdoption(
                 : found;
 
         return topic with { Partitions = [.. topic.Partitions.Select(Recover)] };
+    }
+
+    /// <summary>Writes the lost states that the repair cannot change, so that a successor knows them too.</summary>
+    private void WriteUnelectable(TreeTopic topic, TreeWrites writes)
+    {
+        foreach ((int number, PartitionImage state) in topic.Partitions.Index())
+        {
+            if (!state.HasLeader
+                && !state.Replicas.Any(state.Isr.Contains)
+                && ZnodePaths.PartitionState(topic.Name, number) is var path
+                && !tree.Contains(path))
+            {
+                writes.PutState(path, state, memory.ControllerEpoch);
+            }
+        }
     }
 
     private void Report(string name, ZnodeProblem? problem, bool isKnown)

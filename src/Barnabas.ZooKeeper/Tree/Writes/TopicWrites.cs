@@ -83,7 +83,7 @@ internal sealed class TopicWrites(ZnodeTree tree, WritePlan plan, int controller
     /// I-85: the version of a state is the partition epoch. A version cannot be set, so the state is written once for
     /// each epoch that it is behind.
     /// </summary>
-    private void AddState(string path, PartitionImage partition)
+    public void AddState(string path, PartitionImage partition)
     {
         Znode? node = tree.Find(path);
         int writes = partition.PartitionEpoch - (node?.Version ?? -1);

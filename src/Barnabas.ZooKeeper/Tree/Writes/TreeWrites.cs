@@ -34,6 +34,10 @@ public sealed class TreeWrites(ZnodeTree tree, PasswordEncoder passwords)
     internal void RemoveTopic(string topic, ProtectedConfigs kept) =>
         new TopicWrites(tree, _plan, controllerEpoch: -1).Remove(topic, kept);
 
+    /// <inheritdoc cref="TopicWrites.AddState"/>
+    internal void PutState(string path, PartitionImage state, int controllerEpoch) =>
+        new TopicWrites(tree, _plan, controllerEpoch).AddState(path, state);
+
     /// <summary>Fails the multi unless the znode exists.</summary>
     internal void Require(string path) => _plan.Require(path);
 
