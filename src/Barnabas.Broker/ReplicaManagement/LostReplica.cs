@@ -9,8 +9,8 @@ namespace Barnabas.Broker;
 /// <param name="Reason">The explanation for the operator.</param>
 internal sealed record LostReplica(TopicPartition Partition, ReplicaLogState State, string Reason)
 {
-    /// <summary>The directory that has to record the loss, if only this start can notice it.</summary>
-    public LogDirectory? RecordedIn { get; init; }
+    /// <summary>The replica's directory, if the only sign of the loss is that it was never used.</summary>
+    public LogDirectory? UnusedDirectory { get; init; }
 
     /// <summary>The id of a directory that is not in <c>log.dirs</c> and may have the replica.</summary>
     public Uuid? AbsentDirectory { get; init; }

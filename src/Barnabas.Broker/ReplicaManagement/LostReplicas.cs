@@ -62,7 +62,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
             string how = unused == home ? "was formatted again" : "was empty";
             _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"{unused.Path} {how}")
             {
-                RecordedIn = unused,
+                UnusedDirectory = unused,
             };
         }
         else if (isPlaceUnknown && directories.Absent.Count > 0)
@@ -71,8 +71,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         }
         else if (isPlaceUnknown && home is null && directories.MayLackUnknown && state.Isr.Contains(self))
         {
-            const string Reason = "it was in sync, so a directory of the last run may be missing from log.dirs";
-            _lost[id] = new LostReplica(partition, ReplicaLogState.Missing, Reason) { RecordedIn = directories.All[0] };
+            _lost[id] = InAbsentDirectory(partition, LogDirectories.UnknownId);
         }
     }
 
@@ -92,14 +91,14 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     /// <summary>All replicas that the broker had before its start were checked. Blocks.</summary>
     public void FinishChecks()
     {
-        // The directories will have a history from now on, and this process may end before the controller knows.
+        // The directories will not count as unused again, and this process may end before the controller knows.
         foreach (IGrouping<LogDirectory?, LostReplica> lost in _lost.Values
-            .GroupBy(static replica => replica.RecordedIn))
+            .GroupBy(static replica => replica.UnusedDirectory))
         {
             lost.Key?.RememberLost(lost.Select(static replica => replica.Partition));
         }
 
-        directories.RecordUse();
+        directories.RecordUse(_lost.Values.Any(static lost => lost.AbsentDirectory == LogDirectories.UnknownId));
     }
 
     /// <summary>
@@ -177,12 +176,15 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     private bool IsElectedEmpty(PartitionImage state, bool leads) =>
         leads && state.DirectoryOf(self) == DirectoryId.Unassigned;
 
+    /// <summary>Null if the directory cannot return.</summary>
+    private string? DescribeAbsent(Uuid id) =>
+        id == LogDirectories.UnknownId ? "log.dirs may lack a directory that Apache Kafka or an earlier release used"
+        : directories.Absent.TryGetValue(id, out string? path) ? $"the log directory {path} is not in log.dirs"
+        : null;
+
     private LostReplica InAbsentDirectory(TopicPartition partition, Uuid assigned) =>
-        directories.Absent.TryGetValue(assigned, out string? path)
-            ? new LostReplica(partition, ReplicaLogState.Missing, $"the log directory {path} is not in log.dirs")
-            {
-                AbsentDirectory = assigned,
-            }
+        DescribeAbsent(assigned) is { } reason
+            ? new LostReplica(partition, ReplicaLogState.Missing, reason) { AbsentDirectory = assigned }
             : new LostReplica(
                 partition,
                 ReplicaLogState.Lost,

@@ -27,6 +27,12 @@ public sealed class LogDirectories
     /// <summary>The last paths of directories that this node has used, has not replaced, and lacks now.</summary>
     public IReadOnlyDictionary<Uuid, string> Absent { get; private init; } = new Dictionary<Uuid, string>();
 
+    /// <summary>True if the last process may have had more directories than <see cref="Absent"/> shows.</summary>
+    public bool MayLackUnknown => !All.Any(static directory => directory.HasHistory);
+
+    /// <summary>Stands for such a directory, also in the metadata. It is neither reserved nor a random id.</summary>
+    public static Uuid UnknownId => new(1, 1);
+
     /// <summary>
     /// Locks and reads the directories; opens no log. Removes the clean-shutdown markers: from here on the directories
     /// count as in use. Blocks.
@@ -178,10 +184,23 @@ public sealed class LogDirectories
     /// To be called when the replicas were compared with the metadata. Later starts then know that these directories
     /// were in use, and notice one that is missing. Blocks.
     /// </summary>
-    public void RecordUse() => DirectoryHistory.Write(_services.Disk, All, Absent);
+    public void RecordUse() => RecordUse(lacksUnknown: false);
 
-    /// <summary>True if the last process may have had more directories than <see cref="Absent"/> shows.</summary>
-    public bool MayLackUnknown => !All.Any(static directory => directory.HasHistory);
+    /// <param name="lacksUnknown">The next start finds <see cref="UnknownId"/> in <see cref="Absent"/>.</param>
+    public void RecordUse(bool lacksUnknown)
+    {
+        Dictionary<Uuid, string> absent = new(Absent);
+        if (lacksUnknown)
+        {
+            absent[UnknownId] = "(unknown)";
+        }
+        else if (Unusable.Count == 0)
+        {
+            absent.Remove(UnknownId);
+        }
+
+        DirectoryHistory.Write(_services.Disk, All, absent);
+    }
 
     /// <summary>The open log of a partition, in whichever directory; null if there is none.</summary>
     public PartitionLog? Find(TopicPartition partition)

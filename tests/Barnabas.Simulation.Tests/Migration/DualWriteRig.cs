@@ -10,9 +10,9 @@ internal sealed class DualWriteRig
 {
     private readonly string _zooKeeper;
 
-    public DualWriteRig(string release = "3.9", int controllers = 1, string properties = "")
+    public DualWriteRig(string release = "3.9", int controllers = 1, string properties = "", int directories = 1)
     {
-        Cluster = new BrokerRig(2, properties);
+        Cluster = new BrokerRig(2, properties, directories);
         _zooKeeper = $"zookeeper.connect={Cluster.Ensemble.Connect}\ninter.broker.protocol.version={release}";
         Array.ForEach(Cluster.Brokers, broker => broker.Quorum = _zooKeeper);
         Cluster.Tree.Put(ZnodePaths.ClusterId, new ClusterIdZnode(SimulatedBroker.ClusterId).Encode(), default);

@@ -234,6 +234,39 @@ public sealed class UnmountedDiskTests
         Assert.Equal(1, rig.Offset(rig.Leader, -1));
     }
 
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void Such_a_directory_is_also_awaited_during_a_migration(bool isFirstKRaft, bool isSecondKRaft)
+    {
+        DualWriteRig rig = new(directories: 2);
+        rig.Cluster.CreateTopic(1, [1, 2], [1, 2]);
+        rig.Migrate().AwaitInSync(2);
+        rig.Stop(2);
+        rig.Pause();
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
+        rig.Stop(1);
+        SimulatedBroker broker = rig.Cluster[1];
+        IReadOnlyList<string> both = broker.Directories;
+        both.ToList().ForEach(path => broker.Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
+        rig.Cluster.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+
+        broker.Directories = [both[1]];
+        rig.Start(2);
+        foreach (bool inKRaftMode in new[] { isFirstKRaft, isSecondKRaft })
+        {
+            rig.Start(1, inKRaftMode);
+            rig.Pause();
+            Assert.False(rig.Partition!.HasLeader);
+            rig.Stop(1);
+        }
+
+        broker.Directories = [both[1], both[0]];
+        rig.Start(1, isSecondKRaft);
+        Assert.Equal(1, rig.AwaitInSync(2));
+    }
+
     private static BrokerRig WithLastReplicaOnBroker1(int directories, bool isOtherEmpty = false)
     {
         BrokerRig rig = new BrokerRig(2, directories: directories).Start();
