@@ -19,6 +19,8 @@ namespace Barnabas.Broker;
 /// </remarks>
 internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
 {
+    private const string InUnknown = "log.dirs may lack a directory that Apache Kafka or an earlier release used";
+
     private readonly Dictionary<TopicIdPartition, LostReplica> _lost = [];
 
     /// <summary>Null if the replica is not lost.</summary>
@@ -98,7 +100,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
             lost.Key?.RememberLost(lost.Select(static replica => replica.Partition));
         }
 
-        directories.RecordUse(_lost.Values.Any(static lost => lost.AbsentDirectory == LogDirectories.UnknownId));
+        directories.RecordUse(lacksUnknown: _lost.Values.Any(static lost => lost.Reason == InUnknown));
     }
 
     /// <summary>
@@ -178,9 +180,15 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
 
     /// <summary>Null if the directory cannot return.</summary>
     private string? DescribeAbsent(Uuid id) =>
-        id == LogDirectories.UnknownId ? "log.dirs may lack a directory that Apache Kafka or an earlier release used"
+        id == LogDirectories.UnknownId ? InUnknown
         : directories.Absent.TryGetValue(id, out string? path) ? $"the log directory {path} is not in log.dirs"
+        : !DirectoryId.IsReserved(id) && MayHaveLeftOutUnknown() ? InUnknown
         : null;
+
+    /// <summary>A new directory counts as the replacement.</summary>
+    private bool MayHaveLeftOutUnknown() =>
+        (directories.MayLackUnknown || directories.Absent.ContainsKey(LogDirectories.UnknownId))
+        && !directories.All.Any(static directory => directory.WasUnused);
 
     private LostReplica InAbsentDirectory(TopicPartition partition, Uuid assigned) =>
         DescribeAbsent(assigned) is { } reason

@@ -146,7 +146,7 @@ public sealed class LogDirectory : IDisposable
     public bool WasUnused { get; }
 
     /// <summary>False after Apache Kafka or an earlier release, which do not record their other directories.</summary>
-    public bool HasHistory => _found.HasHistory && !WasClosedByKafka;
+    public bool HasHistory => _found is { HasHistory: true, KafkaRanHere: false } && !WasClosedByKafka;
 
     /// <summary>The partitions that were here at startup, opened or not.</summary>
     public IReadOnlyCollection<TopicPartition> PartitionsAtStart => _found.Partitions;

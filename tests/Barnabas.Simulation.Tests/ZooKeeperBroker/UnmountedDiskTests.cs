@@ -208,8 +208,10 @@ public sealed class UnmountedDiskTests
         Assert.Equal(2, rig.Offset(rig.Leader, -1));
     }
 
-    [Fact]
-    public void A_directory_is_awaited_that_is_left_out_at_the_first_start_after_Apache_Kafka()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_directory_is_awaited_that_is_left_out_at_the_first_start_after_Apache_Kafka(bool wasKilled)
     {
         BrokerRig rig = new BrokerRig(2, directories: 2).Start();
         rig.CreateTopic(1, [1, 2], [1, 2]);
@@ -219,6 +221,14 @@ public sealed class UnmountedDiskTests
         IReadOnlyList<string> both = rig[1].Directories;
         both.ToList().ForEach(path => rig[1].Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
         rig.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+        if (wasKilled)
+        {
+            // Barnabas ran before Apache Kafka, and knew of no other directory.
+            rig[1].Node.Disk.DeleteFile($"{both[1]}/.kafka_cleanshutdown");
+            string[] emptied = [".barnabas-log-dirs", "cleaner-offset-checkpoint", "replication-offset-checkpoint"];
+            Array.ForEach(
+                emptied, name => rig[1].Node.Disk.Open($"{both[1]}/{name}", FileOpening.CreateOrTruncate).Dispose());
+        }
 
         rig[1].Directories = [both[1]];
         rig.Start(2);
@@ -235,20 +245,25 @@ public sealed class UnmountedDiskTests
     }
 
     [Theory]
-    [InlineData(false, true)]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    public void Such_a_directory_is_also_awaited_during_a_migration(bool isFirstKRaft, bool isSecondKRaft)
+    [InlineData(false, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(false, true, false)]
+    [InlineData(true, true, true)]
+    public void Such_a_directory_is_also_awaited_in_a_migration(bool wasKRaft, bool isFirstKRaft, bool isSecondKRaft)
     {
         DualWriteRig rig = new(directories: 2);
         rig.Cluster.CreateTopic(1, [1, 2], [1, 2]);
-        rig.Migrate().AwaitInSync(2);
+        rig.Migrate().Stop(1);
+        SimulatedBroker broker = rig.Cluster[1];
+        IReadOnlyList<string> both = broker.Directories;
+        // The metadata log goes to the directory that stays.
+        broker.Directories = [both[1], both[0]];
+        rig.Start(1, wasKRaft);
+        rig.AwaitInSync(2);
         rig.Stop(2);
         rig.Pause();
         Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
         rig.Stop(1);
-        SimulatedBroker broker = rig.Cluster[1];
-        IReadOnlyList<string> both = broker.Directories;
         both.ToList().ForEach(path => broker.Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
         rig.Cluster.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
 
