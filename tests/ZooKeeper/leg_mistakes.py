@@ -64,6 +64,9 @@ def findings_of_the_check(cluster, folder):
     (logs / "kept-0").mkdir(parents=True)
     (logs / "meta.properties").write_text(pathlib.Path(broker.data, "meta.properties").read_text())
     (logs / "kept-0" / "partition.metadata").write_text("version: 0\ntopic_id: cHJpY2VzLXRvcGljLWlkMQ")
+    cluster.create_topic("damaged")
+    (logs / "damaged-0").mkdir()
+    (logs / "damaged-0" / "partition.metadata").write_text("garbage")
     refuse("but cHJpY2VzLXRvcGljLWlkMQ in", *check)
 
     cluster.create_topic("stateless")

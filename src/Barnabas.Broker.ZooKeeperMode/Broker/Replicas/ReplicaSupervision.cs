@@ -269,7 +269,7 @@ internal sealed class ReplicaSupervision
         {
             return state.Replicas.Length == 1
                 ? "the only replica is lost. Stop the broker and bring its files back. To continue without them, "
-                    + $"{Allow}, or run {Elect}"
+                    + $"{Allow}, or, if the controller is Barnabas, run {Elect}"
                 : "the replica is lost, and is copied when another one leads. If the others were not in sync, that "
                     + "loses the latest records, so if the files still exist, first stop this broker and bring them "
                     + $"back. Otherwise start the others, and if none is elected, run {Elect}{UnderQuorum}";

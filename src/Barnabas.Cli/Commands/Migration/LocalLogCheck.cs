@@ -38,13 +38,26 @@ internal sealed class LocalLogCheck(IDisk disk, TreeContents contents, Migration
         where !topic.Id.IsZero && !contents.TopicsToDelete.Contains(topic.Name)
         from partition in topic.Partitions.Index()
         where partition.Item.Replicas.Contains(broker)
-        let id = stored.ReadTopicId(new TopicPartition(topic.Name, partition.Index))
+        let id = TryReadTopicId(stored, new TopicPartition(topic.Name, partition.Index))
         where id is { IsZero: false } && id != topic.Id
         select new Finding(
             ZnodePaths.Topic(topic.Name),
             $"the topic has the id {topic.Id}, but {id} in {path}/{topic.Name}-{partition.Index}. If it was created "
             + $"anew, stop broker {broker} and move the old folders away. If a tool has dropped the id, write that of "
             + "the logs back as topic_id, and delete /controller");
+
+    private Uuid? TryReadTopicId(StoredIdentities stored, TopicPartition partition)
+    {
+        try
+        {
+            return stored.ReadTopicId(partition);
+        }
+        catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
+        {
+            plan.Notes.Add(new Finding($"{partition}", $"its topic id was not compared: {failure.Message}"));
+            return null;
+        }
+    }
 
     private void NoteSkipped(string path, string reason) => plan.Notes.Add(new Finding(
         path, $"its topic ids were not compared ({reason}); run the check on the host of each broker of Apache Kafka"));
