@@ -75,6 +75,15 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         {
             _lost[id] = InAbsentDirectory(partition, LogDirectories.UnknownId);
         }
+
+        // A checkpoint may name it only because an earlier start has missed it, and a new directory may be a typo.
+        if (home is null
+            && (directories.MayLackUnknown || (isMigrating && directories.Absent.Count > 0))
+            && Find(id) is { State: ReplicaLogState.Lost } lost)
+        {
+            string reason = $"{lost.Reason}, or log.dirs lacks a directory";
+            _lost[id] = lost with { State = ReplicaLogState.Missing, Reason = reason };
+        }
     }
 
     /// <summary>The metadata count a replica as in sync that this broker never had, or has given up. Blocks.</summary>
@@ -100,7 +109,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
             lost.Key?.RememberLost(lost.Select(static replica => replica.Partition));
         }
 
-        directories.RecordUse(lacksUnknown: _lost.Values.Any(static lost => lost.Reason == InUnknown));
+        directories.RecordUse(lacksUnknown: _lost.Count > 0 && directories.MayLackUnknown);
     }
 
     /// <summary>
@@ -182,13 +191,8 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     private string? DescribeAbsent(Uuid id) =>
         id == LogDirectories.UnknownId ? InUnknown
         : directories.Absent.TryGetValue(id, out string? path) ? $"the log directory {path} is not in log.dirs"
-        : !DirectoryId.IsReserved(id) && MayHaveLeftOutUnknown() ? InUnknown
+        : directories.MayLackUnknown ? InUnknown
         : null;
-
-    /// <summary>A new directory counts as the replacement.</summary>
-    private bool MayHaveLeftOutUnknown() =>
-        (directories.MayLackUnknown || directories.Absent.ContainsKey(LogDirectories.UnknownId))
-        && !directories.All.Any(static directory => directory.WasUnused);
 
     private LostReplica InAbsentDirectory(TopicPartition partition, Uuid assigned) =>
         DescribeAbsent(assigned) is { } reason

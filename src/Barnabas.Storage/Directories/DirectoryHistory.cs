@@ -12,6 +12,7 @@ namespace Barnabas.Storage;
 internal sealed class DirectoryHistory
 {
     public const string Name = ".barnabas-log-dirs";
+    public const string UnknownPath = "(unknown)";
 
     private readonly SortedDictionary<Uuid, string> _paths = [];
 
@@ -55,6 +56,19 @@ internal sealed class DirectoryHistory
             if (!content.AsSpan().SequenceEqual(TryRead(disk, directory.Path)))
             {
                 directory.WriteFile(Name, content);
+            }
+        }
+    }
+
+    /// <summary>Adds an unknown directory after a run of Apache Kafka, which no later start can see. Blocks.</summary>
+    public static void MarkIfOutdated(IDisk disk, List<LogDirectory> present, Uuid unknownId)
+    {
+        byte[] line = Encoding.UTF8.GetBytes($"{unknownId} {UnknownPath}\n");
+        foreach (LogDirectory directory in present.Exists(static directory => directory.HasHistory) ? [] : present)
+        {
+            if (TryRead(disk, directory.Path) is { } content && !content.AsSpan().StartsWith(line))
+            {
+                directory.WriteFile(Name, [.. line, .. content]);
             }
         }
     }

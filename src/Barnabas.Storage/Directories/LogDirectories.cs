@@ -27,8 +27,12 @@ public sealed class LogDirectories
     /// <summary>The last paths of directories that this node has used, has not replaced, and lacks now.</summary>
     public IReadOnlyDictionary<Uuid, string> Absent { get; private init; } = new Dictionary<Uuid, string>();
 
-    /// <summary>True if the last process may have had more directories than <see cref="Absent"/> shows.</summary>
-    public bool MayLackUnknown => !All.Any(static directory => directory.HasHistory);
+    /// <summary>
+    /// True if software without a history may have used further directories. That holds until a start lacks no replica.
+    /// </summary>
+    public bool MayLackUnknown => Absent.ContainsKey(UnknownId)
+        || (!All.Any(static directory => directory.HasHistory)
+            && All.Any(static directory => !directory.WasUnused || directory.WasClosedByKafka));
 
     /// <summary>Stands for such a directory, also in the metadata. It is neither reserved nor a random id.</summary>
     public static Uuid UnknownId => new(1, 1);
@@ -85,6 +89,7 @@ public sealed class LogDirectories
                 }
             }
 
+            DirectoryHistory.MarkIfOutdated(services.Disk, directories, UnknownId);
             MovedFolders.MoveCheckpoints(services.Disk, directories.ConvertAll(static d => d.SideOfMove));
             return directories.Count > 0
                 ? new LogDirectories(clusterId, [.. directories], unusable, services)
@@ -190,11 +195,11 @@ public sealed class LogDirectories
     public void RecordUse(bool lacksUnknown)
     {
         Dictionary<Uuid, string> absent = new(Absent);
-        if (lacksUnknown)
+        if (lacksUnknown || (MayLackUnknown && Unusable.Count > 0))
         {
-            absent[UnknownId] = "(unknown)";
+            absent[UnknownId] = DirectoryHistory.UnknownPath;
         }
-        else if (Unusable.Count == 0)
+        else
         {
             absent.Remove(UnknownId);
         }

@@ -248,6 +248,7 @@ public sealed class UnmountedDiskTests
     [InlineData(false, false, true)]
     [InlineData(false, true, true)]
     [InlineData(false, true, false)]
+    [InlineData(true, false, true)]
     [InlineData(true, true, true)]
     public void Such_a_directory_is_also_awaited_in_a_migration(bool wasKRaft, bool isFirstKRaft, bool isSecondKRaft)
     {
@@ -276,6 +277,11 @@ public sealed class UnmountedDiskTests
             Assert.False(rig.Partition!.HasLeader);
             rig.Stop(1);
         }
+
+        broker.Directories = [both[1], "/typo"];
+        rig.Start(1, isSecondKRaft);
+        rig.Pause();
+        rig.Stop(1);
 
         broker.Directories = [both[1], both[0]];
         rig.Start(1, isSecondKRaft);
