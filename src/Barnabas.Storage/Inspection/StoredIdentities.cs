@@ -7,11 +7,7 @@ namespace Barnabas.Storage;
 public sealed class StoredIdentities(IDisk disk, string path)
 {
     /// <summary>Null if the directory has none.</summary>
-    public MetaProperties? ReadMeta()
-    {
-        string file = $"{path}/{MetaProperties.Name}";
-        return AtomicFile.TryRead(disk, file) is { } content ? MetaProperties.Parse(content, file) : null;
-    }
+    public MetaProperties? ReadMeta() => LogDirectories.ReadMeta(disk, path);
 
     /// <summary>Null if there is no such folder, or it has no id yet.</summary>
     public Uuid? ReadTopicId(TopicPartition partition)

@@ -33,7 +33,8 @@ public sealed class MigrationPlan
             path,
             "the znode was deleted, so a replica without the records could lead; make sure that the topic's znode "
             + "names the brokers that have the logs. If they or the controller are Apache Kafka, write the state as "
-            + "in 'Restore the ensemble' in the manual, above the logs' leader epoch. Then delete /controller")));
+            + "in 'Restore the ensemble' in the manual, above the logs' leader epoch. Then delete /controller, and "
+            + "restart Apache Kafka's brokers")));
         foreach (ConfigRecord config in _entities.OfType<ConfigRecord>())
         {
             Check(config, isTiered: copied.Contains(RemoteLogMetadata));
@@ -144,7 +145,10 @@ public sealed class MigrationPlan
             {
                 Blockers.Add(new Finding(
                     ZnodePaths.PartitionState(topic.Name, number),
-                    "the partition has no in-sync replica; start its brokers, or elect a leader"));
+                    partition.Isr.IsEmpty
+                        ? "the partition has no in-sync replica; start its brokers, and see their logs"
+                        : $"the partition has no in-sync replica, since broker {partition.Isr[0]} is not assigned any "
+                            + "more; add it to the replicas in the topic's znode, and delete /controller"));
             }
             else if (partition is { HasLeader: false, PartitionEpoch: >= 0 })
             {
