@@ -71,6 +71,18 @@ public sealed class DirectoryHistoryTests
         Assert.False(Open("/a", "/b").All[1].WasUnused);
     }
 
+    [Fact]
+    public void A_run_of_Apache_Kafka_is_remembered_until_a_start_has_found_all_replicas()
+    {
+        AtomicFile.Write(_disk, "/a", CleanShutdownMarker.Name, """{"version":0,"brokerEpoch":7}"""u8.ToArray());
+        _disk.EndProcess();
+        // This start fails before it compares the replicas.
+        LogDirectories.Open(new LogDirectoriesOptions(["/a"], TestLog.NodeId), TestLog.ServicesOf(_disk, 1));
+
+        Assert.True(Open("/a").MayLackUnknown);
+        Assert.False(Open("/a").MayLackUnknown);
+    }
+
     private void Format(string path, Uuid id) => LogDirectories.Format(_disk, path, "cluster", TestLog.NodeId, id);
 
     private LogDirectories Open(params string[] paths)

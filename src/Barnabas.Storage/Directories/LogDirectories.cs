@@ -34,8 +34,8 @@ public sealed class LogDirectories
         || (!All.Any(static directory => directory.HasHistory)
             && All.Any(static directory => !directory.WasUnused || directory.WasClosedByKafka));
 
-    /// <summary>Stands for such a directory, also in the metadata. It is neither reserved nor a random id.</summary>
-    public static Uuid UnknownId => new(1, 1);
+    /// <summary>Stands for such a directory, also in the metadata. It is "Barnabas unknown" in ASCII.</summary>
+    public static Uuid UnknownId => new(0x4261726E_61626173, 0x20756E6B_6E6F776E);
 
     /// <summary>
     /// Locks and reads the directories; opens no log. Removes the clean-shutdown markers: from here on the directories
