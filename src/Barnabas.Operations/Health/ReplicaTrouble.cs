@@ -193,7 +193,8 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
             RemedyKind.BackUpFiles,
             id,
             $"Back up the partition's folder on broker {id}: an unclean election ignores that log, even if it is the "
-            + "longest. In ZooKeeper mode, choose the leader yourself as in 'Restore the ensemble' in the manual"));
+            + "longest. To have it compared instead, start this release of Barnabas on that broker. "
+            + "In ZooKeeper mode, choose the leader yourself as in 'Restore the ensemble' in the manual"));
 
     private static ReplicaTrouble Lost(int id, string cause) => new(
         id,
