@@ -8,7 +8,10 @@ namespace Barnabas.Storage;
 /// The log directories that a node has used, with their last paths. Each directory has a copy. It distinguishes a new
 /// disk from one that is not mounted, and a disk that was replaced from one that was only taken out of <c>log.dirs</c>.
 /// </summary>
-/// <remarks>Text: one line <c>directoryId path</c> for each. Apache Kafka ignores the file.</remarks>
+/// <remarks>
+/// Text: one line <c>directoryId path</c> for each. A line with <see cref="UnknownPath"/> stands for directories that
+/// other software may have used. Apache Kafka ignores the file.
+/// </remarks>
 internal sealed class DirectoryHistory
 {
     public const string Name = ".barnabas-log-dirs";
