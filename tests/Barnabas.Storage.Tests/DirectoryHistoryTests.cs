@@ -74,13 +74,62 @@ public sealed class DirectoryHistoryTests
     [Fact]
     public void A_run_of_Apache_Kafka_is_remembered_until_a_start_has_found_all_replicas()
     {
-        AtomicFile.Write(_disk, "/a", CleanShutdownMarker.Name, """{"version":0,"brokerEpoch":7}"""u8.ToArray());
-        _disk.EndProcess();
+        RunKafka();
         // This start fails before it compares the replicas.
         LogDirectories.Open(new LogDirectoriesOptions(["/a"], TestLog.NodeId), TestLog.ServicesOf(_disk, 1));
 
         Assert.True(Open("/a").MayLackUnknown);
         Assert.False(Open("/a").MayLackUnknown);
+    }
+
+    [Fact]
+    public void It_is_remembered_on_a_full_disk()
+    {
+        RunKafka();
+        _disk.CapacityBytes = 0;
+        Assert.True(Open("/a").MayLackUnknown);
+        _disk.CapacityBytes = long.MaxValue;
+
+        LogDirectories directories = Open("/a");
+
+        Assert.True(directories.MayLackUnknown);
+        Assert.Equal("/b", directories.Absent[Second]);
+    }
+
+    [Fact]
+    public void It_is_remembered_wherever_the_start_loses_power()
+    {
+        Exception? crash;
+        int calls = 0;
+        do
+        {
+            RunKafka();
+            _disk.CrashAfter(calls++);
+            crash = Record.Exception(() =>
+                LogDirectories.Open(new LogDirectoriesOptions(["/a"], TestLog.NodeId), TestLog.ServicesOf(_disk, 1)));
+            _disk.CrashAfter(null);
+            _disk.LosePower();
+
+            Assert.True(Open("/a").MayLackUnknown, $"call {calls}");
+        }
+        while (crash is SimulatedCrashException);
+
+        Assert.Null(crash);
+    }
+
+    [Fact]
+    public void It_counts_beside_a_directory_that_Apache_Kafka_has_not_used()
+    {
+        RunKafka();
+
+        Assert.True(Open("/a", "/b").MayLackUnknown);
+        Assert.False(Open("/a", "/b").MayLackUnknown);
+    }
+
+    private void RunKafka()
+    {
+        AtomicFile.Write(_disk, "/a", CleanShutdownMarker.Name, """{"version":0,"brokerEpoch":7}"""u8.ToArray());
+        _disk.EndProcess();
     }
 
     private void Format(string path, Uuid id) => LogDirectories.Format(_disk, path, "cluster", TestLog.NodeId, id);

@@ -10,11 +10,13 @@ namespace Barnabas.Storage;
 /// </summary>
 /// <remarks>
 /// Text: one line <c>directoryId path</c> for each. A line with <see cref="UnknownPath"/> stands for directories that
-/// other software may have used. Apache Kafka ignores the file.
+/// other software may have used. Apache Kafka ignores the file, so after a run of it the copy has
+/// <see cref="OutdatedName"/> until it is replaced.
 /// </remarks>
 internal sealed class DirectoryHistory
 {
     public const string Name = ".barnabas-log-dirs";
+    public const string OutdatedName = ".barnabas-old-dirs";
     public const string UnknownPath = "(unknown)";
 
     private readonly SortedDictionary<Uuid, string> _paths = [];
@@ -25,7 +27,8 @@ internal sealed class DirectoryHistory
         DirectoryHistory history = new();
         foreach (string directory in directories)
         {
-            foreach (string line in Encoding.UTF8.GetString(TryRead(disk, directory) ?? []).Split('\n'))
+            byte[] content = TryRead(disk, $"{directory}/{Name}") ?? TryRead(disk, $"{directory}/{OutdatedName}") ?? [];
+            foreach (string line in Encoding.UTF8.GetString(content).Split('\n'))
             {
                 if (line.Split(' ', 2) is [string id, string path] && Uuid.TryParse(id, out Uuid parsed))
                 {
@@ -36,6 +39,12 @@ internal sealed class DirectoryHistory
 
         return history;
     }
+
+    /// <summary>The state of the copy in one directory. Blocks.</summary>
+    public static HistoryState StateOf(IDisk disk, string directory, bool kafkaRanLast) =>
+        disk.FileExists($"{directory}/{Name}") ? (kafkaRanLast ? HistoryState.Outdated : HistoryState.Current)
+        : disk.FileExists($"{directory}/{OutdatedName}") ? HistoryState.Outdated
+        : HistoryState.None;
 
     /// <summary>False if the node may have had a log directory at this path.</summary>
     public bool IsNewPath(string path) => _paths.Count > 0 && !_paths.ContainsValue(path);
@@ -56,31 +65,45 @@ internal sealed class DirectoryHistory
         byte[] content = Encoding.UTF8.GetBytes(string.Concat(lines.Order(StringComparer.Ordinal)));
         foreach (LogDirectory directory in present)
         {
-            if (!content.AsSpan().SequenceEqual(TryRead(disk, directory.Path)))
+            if (!content.AsSpan().SequenceEqual(TryRead(disk, $"{directory.Path}/{Name}"))
+                && directory.TryWriteFile(Name, content)
+                && directory.HasOutdatedHistory)
             {
-                directory.WriteFile(Name, content);
+                RemoveOutdated(disk, directory.Path);
             }
         }
     }
 
-    /// <summary>Adds an unknown directory after a run of Apache Kafka, which no later start can see. Blocks.</summary>
-    public static void MarkIfOutdated(IDisk disk, List<LogDirectory> present, Uuid unknownId)
+    /// <summary>
+    /// Records a run of Apache Kafka before its traces are removed. A rename also works on a full disk. Blocks; throws
+    /// <see cref="DiskException"/>.
+    /// </summary>
+    public static void MarkOutdated(IDisk disk, string directory)
     {
-        byte[] line = Encoding.UTF8.GetBytes($"{unknownId} {UnknownPath}\n");
-        foreach (LogDirectory directory in present.Exists(static directory => directory.HasHistory) ? [] : present)
+        if (disk.FileExists($"{directory}/{Name}"))
         {
-            if (TryRead(disk, directory.Path) is { } content && !content.AsSpan().StartsWith(line))
-            {
-                directory.WriteFile(Name, [.. line, .. content]);
-            }
+            disk.Rename($"{directory}/{Name}", $"{directory}/{OutdatedName}");
+            disk.SyncDirectory(directory);
         }
     }
 
-    private static byte[]? TryRead(IDisk disk, string directory)
+    private static void RemoveOutdated(IDisk disk, string directory)
     {
         try
         {
-            return AtomicFile.TryRead(disk, $"{directory}/{Name}");
+            disk.DeleteFile($"{directory}/{OutdatedName}");
+        }
+        catch (DiskException)
+        {
+            // It is ignored beside a current copy.
+        }
+    }
+
+    private static byte[]? TryRead(IDisk disk, string path)
+    {
+        try
+        {
+            return AtomicFile.TryRead(disk, path);
         }
         catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
         {

@@ -21,7 +21,7 @@ internal sealed record DirectoryState
     public long IntactBrokerEpoch { get; set; } = -1;
 
     /// <summary>See <see cref="DirectoryHistory"/>.</summary>
-    public bool HasHistory { get; init; }
+    public HistoryState History { get; init; }
 
     /// <summary>See <see cref="IncarnationFile"/>.</summary>
     public Uuid LastIncarnation { get; init; }
@@ -76,14 +76,14 @@ internal sealed record DirectoryState
             validated.ForgetSealedSegments();
         }
 
-        bool hasHistory = disk.FileExists($"{path}/{DirectoryHistory.Name}");
+        HistoryState history = DirectoryHistory.StateOf(disk, path, parsed?.Session.IsZero ?? checkpoints.KafkaRanLast);
         var state = new DirectoryState
         {
             Path = path,
             Meta = meta,
             Marker = parsed,
-            HasHistory = hasHistory,
-            Folders = checkpoints.ReadFolders(isClean: parsed is not null, hasHistory),
+            History = history,
+            Folders = checkpoints.ReadFolders(isClean: parsed is not null, hasHistory: history != HistoryState.None),
             IntactBrokerEpoch = parsed?.BrokerEpoch ?? BrokerEpochFile.Read(disk, path),
             LastIncarnation = IncarnationFile.Read(disk, path),
             RecoveryPoints = checkpoints.RecoveryPoints,

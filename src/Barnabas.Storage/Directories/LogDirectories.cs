@@ -31,6 +31,7 @@ public sealed class LogDirectories
     /// True if software without a history may have used further directories. That holds until a start lacks no replica.
     /// </summary>
     public bool MayLackUnknown => Absent.ContainsKey(UnknownId)
+        || All.Any(static directory => directory.HasOutdatedHistory)
         || (!All.Any(static directory => directory.HasHistory)
             && All.Any(static directory => !directory.WasUnused || directory.WasClosedByKafka));
 
@@ -89,7 +90,6 @@ public sealed class LogDirectories
                 }
             }
 
-            DirectoryHistory.MarkIfOutdated(services.Disk, directories, UnknownId);
             MovedFolders.MoveCheckpoints(services.Disk, directories.ConvertAll(static d => d.SideOfMove));
             return directories.Count > 0
                 ? new LogDirectories(clusterId, [.. directories], unusable, services)
@@ -341,6 +341,11 @@ public sealed class LogDirectories
             }
 
             DirectoryState state = DirectoryState.Read(services.Disk, path, meta);
+            if (state.History == HistoryState.Outdated)
+            {
+                DirectoryHistory.MarkOutdated(services.Disk, path);
+            }
+
             KeepEpoch(services.Disk, path, state);
             SaveFolders(state);
             services.Disk.DeleteFile($"{path}/{CleanShutdownMarker.Name}");

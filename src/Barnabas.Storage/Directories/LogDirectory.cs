@@ -39,7 +39,7 @@ public sealed class LogDirectory : IDisposable
         _identityVersion = found.Meta.Version;
         _lock = directoryLock;
         // Apache Kafka and earlier releases write no history.
-        WasUnused = found is { HasHistory: false, IntactBrokerEpoch: < 0 }
+        WasUnused = found is { History: HistoryState.None, IntactBrokerEpoch: < 0 }
             && found.Partitions.Concat(found.HighWatermarks.Keys)
                 .All(static partition => partition.Topic == PartitionDirectoryName.MetadataTopic);
         Uuid session = Uuid.Random(services.Entropy);
@@ -146,7 +146,9 @@ public sealed class LogDirectory : IDisposable
     public bool WasUnused { get; }
 
     /// <summary>False after Apache Kafka or an earlier release, which do not record their other directories.</summary>
-    public bool HasHistory => _found is { HasHistory: true, KafkaRanHere: false } && !WasClosedByKafka;
+    public bool HasHistory => _found.History == HistoryState.Current;
+
+    internal bool HasOutdatedHistory => _found.History == HistoryState.Outdated;
 
     /// <summary>The partitions that were here at startup, opened or not.</summary>
     public IReadOnlyCollection<TopicPartition> PartitionsAtStart => _found.Partitions;

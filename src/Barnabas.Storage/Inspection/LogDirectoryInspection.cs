@@ -243,7 +243,8 @@ public sealed class LogDirectoryInspection(IDisk disk, string path)
     {
         var found = new FoundCheckpoints(disk, path);
         (_recoveryPoints, _logStarts, _cleaned) = (found.RecoveryPoints, found.LogStartOffsets, found.CleanerPositions);
-        FolderRegistry folders = found.ReadFolders(_isClean, disk.FileExists($"{path}/{DirectoryHistory.Name}"));
+        bool hasHistory = DirectoryHistory.StateOf(disk, path, found.KafkaRanLast) != HistoryState.None;
+        FolderRegistry folders = found.ReadFolders(_isClean, hasHistory);
         _originOf = (partition, names) =>
             folders.OriginOf(partition, names, found.Contain(partition) || _validated.Logs.ContainsKey(partition));
         foreach (DamagedCheckpoint file in found.Damaged)
