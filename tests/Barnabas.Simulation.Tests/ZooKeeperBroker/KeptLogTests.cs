@@ -92,6 +92,29 @@ public sealed class KeptLogTests
     }
 
     [Fact]
+    public void A_reassignment_to_a_broker_that_only_an_edited_state_lists_is_refused()
+    {
+        BrokerRig rig = new BrokerRig(2).Start();
+        rig.CreateTopic(1, [1]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Tree.Put(
+            $"{Topic}/partitions/0/state",
+            """{"version":1,"controller_epoch":1,"leader":2,"leader_epoch":5,"isr":[2]}""");
+        rig.Tree.Delete(ZnodePaths.Controller);
+        rig.World.RunFor(TimeSpan.FromSeconds(5));
+        AlterPartitionReassignmentsRequest move = new() { TimeoutMs = 5000 };
+        move.Topics.Add(new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Replicas = [2] }] });
+
+        var response = rig.Ask<AlterPartitionReassignmentsResponse>(rig.Controller, move, 0);
+        rig.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(["t-0"], rig.FoldersOf(1));
+        Assert.Contains("lists broker 2 as in sync", response.Responses[0].Partitions[0].ErrorMessage);
+        rig.ElectUncleanly();
+        Assert.Equal(1, rig.Offset(1, -1));
+    }
+
+    [Fact]
     public void An_edit_that_only_the_copy_of_a_migration_reads_does_not_let_an_empty_replica_lead()
     {
         DualWriteRig rig = new();
