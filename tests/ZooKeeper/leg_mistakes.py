@@ -49,8 +49,11 @@ def findings_of_the_check(cluster, folder):
     broker, logs, properties = cluster.nodes[0], folder / "kafka-logs", folder / "kafka.properties"
     check = ["migration", "check", "--config", str(properties)]
     text = f"{pathlib.Path(broker.properties).read_text()}\nlog.dirs={logs}\n"
-    properties.write_text(f"{text}create.topic.policy.class.name=a.Policy\n")
-    refuse("load no Java plug-ins", *check)
+    for line, reason in (("create.topic.policy.class.name=a.Policy", "load no Java plug-ins"),
+                         ("authorizer.class.name=${env:AUTHORIZER}", "its variable was not resolved"),
+                         ("inter.broker.protocol.version=3.5", "a migration needs 3.6 to 3.9")):
+        properties.write_text(f"{text}{line}\n")
+        refuse(reason, *check)
 
     properties.write_text(f"{text}log.segment.bytes=50000\n")
     alter = ["configs", "--bootstrap-server", cluster.address, "--alter", "--broker", "1"]

@@ -1,20 +1,24 @@
 namespace Barnabas.Configuration;
 
 /// <summary>The values of <c>inter.broker.protocol.version</c>.</summary>
-internal static class ProtocolVersions
+public static class ProtocolVersions
 {
     /// <summary>The number of the last <c>-IV</c> of the releases from 3.3 on.</summary>
     private static readonly int[] LastSteps = [3, 0, 2, 2, 4, 0, 0];
 
     private static readonly Version Oldest = new(3, 3);
+    private static readonly Version OldestForMigration = new(3, 6);
+
+    public static bool IsTooOldForMigration(string text) =>
+        ReleaseOf(text) is { } release && release < OldestForMigration;
 
     /// <summary>The release of <c>3.6</c>, <c>3.6.2</c> or <c>3.6-IV1</c>; null for other text.</summary>
-    public static Version? ReleaseOf(string text) =>
+    internal static Version? ReleaseOf(string text) =>
         Version.TryParse(text.Split('-')[0], out Version? version) ? new Version(version.Major, version.Minor) : null;
 
-    public static bool IsTooOld(string text) => ReleaseOf(text) is { } release && release < Oldest;
+    internal static bool IsTooOld(string text) => ReleaseOf(text) is { } release && release < Oldest;
 
-    public static bool IsSupported(string text)
+    internal static bool IsSupported(string text)
     {
         if (ReleaseOf(text) is not { Major: 3, Minor: >= 3 and <= 9 } release)
         {
@@ -27,5 +31,5 @@ internal static class ProtocolVersions
     }
 
     /// <summary>The steps of 3.3 differ only in what KRaft stores, and only the last is a metadata version.</summary>
-    public static string Normalize(string text) => ReleaseOf(text) == Oldest ? "3.3" : text;
+    internal static string Normalize(string text) => ReleaseOf(text) == Oldest ? "3.3" : text;
 }

@@ -3,7 +3,6 @@ namespace Barnabas.Configuration;
 /// <summary>The rules for a broker in ZooKeeper mode and for a controller that migrates, as in Kafka 3.9.</summary>
 internal static class ZooKeeperRules
 {
-    private static readonly Version OldestForMigration = new(3, 6);
     private static readonly Version FirstWithVerification = new(3, 6);
 
     /// <summary>True for the file of a broker in ZooKeeper mode.</summary>
@@ -92,7 +91,7 @@ internal static class ZooKeeperRules
         {
             source.Refuse(key, $"Invalid value {text} for configuration {key.Name}, allowed: 3.3 to 3.9");
         }
-        else if (ZooKeeperKeys.MigrationEnable.In(values) && ProtocolVersions.ReleaseOf(text) < OldestForMigration)
+        else if (ZooKeeperKeys.MigrationEnable.In(values) && ProtocolVersions.IsTooOldForMigration(text))
         {
             source.Refuse(
                 key,

@@ -20,12 +20,23 @@ public static class ConfigDifferences
     /// <summary>The Java plug-ins of a broker of Apache Kafka that the controllers would have to run.</summary>
     public static IEnumerable<Finding> LostPlugIns(IReadOnlyDictionary<string, string> properties) =>
         from key in PlugIns
-        where properties.GetValueOrDefault(key, "")
-            is not ("" or AuthorizerKeys.AclAuthorizer or AuthorizerKeys.StandardAuthorizer)
+        let value = properties.GetValueOrDefault(key, "")
+        where value is not ("" or AuthorizerKeys.AclAuthorizer or AuthorizerKeys.StandardAuthorizer)
         select new Finding(
             key,
-            "from dual write on, the controllers decide on changes, and those of Barnabas load no Java plug-ins; "
-            + "replace it with ACLs first");
+            value.Contains("${", StringComparison.Ordinal)
+                ? "its variable was not resolved, and may name a Java plug-in; check a copy of the file with the value"
+                : "from dual write on, the controllers decide on changes, and those of Barnabas load no Java plug-ins; "
+                    + "replace it with ACLs first");
+
+    /// <summary>A finding if the broker could not join a migration with its protocol version.</summary>
+    public static IEnumerable<Finding> OldProtocol(IReadOnlyDictionary<string, string> properties)
+    {
+        string key = ZooKeeperKeys.InterBrokerProtocolVersion.Name;
+        return properties.TryGetValue(key, out string? version) && ProtocolVersions.IsTooOldForMigration(version)
+            ? [new Finding(key, "a migration needs 3.6 to 3.9; raise it on all brokers in a rolling restart")]
+            : [];
+    }
 
     /// <param name="file">The file of <paramref name="broker"/>, without the defaults of ZooKeeper mode.</param>
     public static IEnumerable<Finding> Of(NodeConfiguration broker, PropertiesFile file)

@@ -42,7 +42,9 @@ internal sealed class MigrationCommand
                 MigrationPlan plan = new(tree, contents);
                 plan.Notes.AddRange(RestoreFindings.BeforeMigrating(tree, contents));
                 plan.Notes.AddRange(_ensemble.ChangedValues(parsed));
-                plan.Blockers.AddRange(ConfigDifferences.LostPlugIns(_ensemble.Properties(parsed)));
+                Dictionary<string, string> properties = _ensemble.Properties(parsed);
+                plan.Blockers.AddRange(ConfigDifferences.LostPlugIns(properties));
+                plan.Blockers.AddRange(ConfigDifferences.OldProtocol(properties));
                 LocalLogCheck logs = new(HostSystem.CreateDisk(), contents, plan);
                 Array.ForEach(_ensemble.LogDirectories(parsed), logs.Run);
                 List<Finding> blockers = [.. BrokerReadiness.NotRunning(contents, plan), .. plan.Blockers];
