@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Simulation;
 
 namespace Barnabas.Storage.Tests;
 
@@ -39,6 +40,20 @@ public sealed class RoomForCopiesTests
         Assert.Equal(ErrorCode.None, Start().KeepCopy(Offset.Zero, TestLog.Now));
 
         Assert.Equal(_bytes, CopiedBytes);
+    }
+
+    [Fact]
+    public void A_copy_that_a_crash_interrupts_says_so()
+    {
+        PartitionLog log = Start();
+        // After the note, and before the last of the records.
+        _test.Simulated.CrashAfter(12);
+        Assert.Throws<SimulatedCrashException>(() => log.KeepCopy(Offset.Zero, TestLog.Now));
+        _test.Simulated.CrashAfter(null);
+        Start();
+
+        Assert.InRange(CopiedBytes, 1, _bytes - 1);
+        Assert.Contains("The copy is unfinished", new StrayFolders(_test.Disk, TestLog.Root).Explain(Stray));
     }
 
     [Fact]

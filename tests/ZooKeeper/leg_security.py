@@ -1,6 +1,7 @@
 """A broker on a secured ensemble: TLS with a client certificate, DIGEST-MD5, Kerberos and zookeeper.set.acl, and the
 likely mistakes with each. In the long form Apache Kafka 3.9.2 then takes over with the same settings."""
 
+import contextlib
 import os
 import pathlib
 import subprocess
@@ -69,6 +70,19 @@ def expect_message(broker, changes, message):
     pathlib.Path(broker.properties).write_text(before)
 
 
+@contextlib.contextmanager
+def root_client(cluster, **options):
+    """A client outside the cluster's chroot."""
+    from kazoo.client import KazooClient
+    client = KazooClient(f"127.0.0.1:{cluster.ensemble.members[0].port}", **options)
+    client.start(timeout=60)
+    try:
+        yield client
+    finally:
+        client.stop()
+        client.close()
+
+
 def check_protection(cluster, identities):
     """What a client without an identity can do with the znodes of the broker."""
     from kazoo.exceptions import NoAuthError
@@ -90,14 +104,11 @@ def check_protection(cluster, identities):
 
 def check_open_root(cluster, folder, port):
     """Without a chroot, another identity can own the folder of tokens before the broker starts."""
-    from kazoo.client import KazooClient
     from kazoo.security import make_acl
     (broker,) = cluster.nodes
     changes = {"zookeeper.connect": f"localhost:{port}", "log.dirs": os.path.join(folder, "other")}
-    other = KazooClient(f"127.0.0.1:{cluster.ensemble.members[0].port}", auth_data=[("digest", "other:secret")],
-                        default_acl=[make_acl("auth", "", all=True), make_acl("world", "anyone", read=True)])
-    other.start(timeout=60)
-    try:
+    owned = [make_acl("auth", "", all=True), make_acl("world", "anyone", read=True)]
+    with root_client(cluster, auth_data=[("digest", "other:secret")], default_acl=owned) as other:
         # In an open tree only the folders in use are created, as by Apache Kafka.
         other.ensure_path("/config/users", [make_acl("world", "anyone", all=True)])
         authorizer = {"authorizer.class.name": "kafka.security.authorizer.AclAuthorizer"}
@@ -107,16 +118,12 @@ def check_open_root(cluster, folder, port):
         other.delete("/config/users")
         other.ensure_path("/delegation_token/tokens")
         expect_message(broker, {**changes, **TOKENS}, "znodes cannot be created")
-    finally:
-        other.stop()
-        other.close()
     expect_message(broker, changes, "the owner of '/delegation_token', '/delegation_token/tokens'")
     expect_message(broker, changes, "can change '/', '/config'.")
 
 
 def check_open_tree_with_tokens(cluster, folder, port):
     """A broker with zookeeper.set.acl protects the tokens, and one without a login can still start."""
-    from kazoo.client import KazooClient
     (broker,), address = cluster.nodes, f"127.0.0.1:{cluster.ensemble.members[0].port}"
     changes = {**TOKENS, "zookeeper.connect": f"localhost:{port}/open", "log.dirs": os.path.join(folder, "open")}
     anonymous = {JAAS: None, "zookeeper.set.acl": None, "zookeeper.ssl.client.enable": "false",
@@ -124,15 +131,24 @@ def check_open_tree_with_tokens(cluster, folder, port):
     expect_message(broker, anonymous, "Registered in ZooKeeper")
     expect_message(broker, changes, "Registered in ZooKeeper")
     expect_message(broker, {**anonymous, **TOKENS}, "Registered in ZooKeeper")
-    other = KazooClient(address)
-    other.start(timeout=60)
-    try:
+    with root_client(cluster) as other:
         acl, _ = other.get_acls("/open/delegation_token/tokens")
-    finally:
-        other.stop()
-        other.close()
     if any(entry.id.scheme == "world" and entry.acl_list != ["READ"] for entry in acl):
         raise Wrong(f"anybody can add tokens: {acl}")
+
+
+def check_protected_tree_without_key(cluster, folder, port):
+    """A broker without zookeeper.set.acl creates no folder in which anybody could grant themselves access."""
+    from kazoo.security import make_acl
+    (broker,) = cluster.nodes
+    changes = {"zookeeper.connect": f"localhost:{port}/half", "log.dirs": os.path.join(folder, "half"),
+               "zookeeper.set.acl": None, "authorizer.class.name": "kafka.security.authorizer.AclAuthorizer"}
+    with root_client(cluster) as other:
+        other.ensure_path("/half/config")
+        other.create("/half/config/users", acl=[make_acl("sasl", "kafka", all=True)])
+        expect_message(broker, {**changes, **TOKENS}, "Registered in ZooKeeper")
+        if created := [name for name in other.get_children("/half") if "acl" in name or "token" in name]:
+            raise Wrong(f"a protected tree has got the open folders {created}")
 
 
 def browse(broker, connect):
@@ -178,6 +194,7 @@ def digest_and_tls(folder, with_kafka):
         expect_message(broker, {"zookeeper.set.acl": None}, "this node lacks zookeeper.set.acl=true")
         check_open_root(cluster, folder, port)
         check_open_tree_with_tokens(cluster, folder, port)
+        check_protected_tree_without_key(cluster, folder, port)
 
 
 def kerberos(folder):

@@ -250,7 +250,10 @@ public sealed class UnmountedDiskTests
     [InlineData(false, true, false)]
     [InlineData(true, false, true)]
     [InlineData(true, true, true)]
-    public void Such_a_directory_is_also_awaited_in_a_migration(bool wasKRaft, bool isFirstKRaft, bool isSecondKRaft)
+    [InlineData(false, false, true, true)]
+    [InlineData(false, true, false, true)]
+    public void Such_a_directory_is_also_awaited_in_a_migration(
+        bool wasKRaft, bool isFirstKRaft, bool isSecondKRaft, bool isKnown = false)
     {
         DualWriteRig rig = new(directories: 2);
         rig.Cluster.CreateTopic(1, [1, 2], [1, 2]);
@@ -265,8 +268,11 @@ public sealed class UnmountedDiskTests
         rig.Pause();
         Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
         rig.Stop(1);
-        both.ToList().ForEach(path => broker.Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
-        rig.Cluster.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+        if (!isKnown)
+        {
+            both.ToList().ForEach(path => broker.Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
+            rig.Cluster.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+        }
 
         broker.Directories = [both[1]];
         rig.Start(2);
