@@ -99,6 +99,30 @@ public sealed class RoomForCopiesTests
     }
 
     [Fact]
+    public void A_restored_folder_still_counts_as_one_after_a_move_to_another_directory()
+    {
+        FolderIdFile.Write(_test.Disk, Folder, new Uuid(7, 7));
+        _test.Simulated.EndProcess();
+        LogDirectories open = LogDirectories.Open(new([TestLog.Root, "/more"], TestLog.NodeId), _test.Services);
+        PartitionLog before = open.All[0].Open(TestLog.Partition, TestLog.TopicId, _test.Config, TestLog.Now).Log!;
+        PartitionLog future =
+            open.All[1].OpenFuture(TestLog.Partition, TestLog.TopicId, _test.Config, TestLog.Now).Log!;
+        foreach (string name in _test.Disk.List(Folder).Where(static name => Path.GetExtension(name) == ".log").Order())
+        {
+            byte[] batches = AtomicFile.Read(_test.Disk, $"{Folder}/{name}");
+            lock (future.Gate)
+            {
+                Assert.Equal(ErrorCode.None, future.AppendWithOffsets(batches, new LeaderEpoch(0), TestLog.Now).Error);
+            }
+        }
+
+        lock (before.Gate)
+        {
+            Assert.True(open.All[1].Promote(future, before, TestLog.Now)!.MayBeUnrelated);
+        }
+    }
+
+    [Fact]
     public void Other_records_with_the_same_offsets_and_epoch_get_their_own_copy()
     {
         PartitionLog log = Start();
