@@ -126,6 +126,17 @@ public sealed class DirectoryHistoryTests
         Assert.False(Open("/a", "/b").MayLackUnknown);
     }
 
+    [Fact]
+    public void The_history_of_a_mistyped_path_says_nothing_about_the_directories_of_Apache_Kafka()
+    {
+        _disk.DeleteFile($"/a/{DirectoryHistory.Name}");
+        RunKafka();
+        Format("/typo", new Uuid(3, 3));
+        Open("/typo");
+
+        Assert.True(Open("/a", "/typo").MayLackUnknown);
+    }
+
     private void RunKafka()
     {
         AtomicFile.Write(_disk, "/a", CleanShutdownMarker.Name, """{"version":0,"brokerEpoch":7}"""u8.ToArray());

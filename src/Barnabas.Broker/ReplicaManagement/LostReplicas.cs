@@ -19,9 +19,16 @@ namespace Barnabas.Broker;
 /// </remarks>
 internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
 {
-    private const string InUnknown = "log.dirs may lack a directory that Apache Kafka or an earlier release used";
+    /// <summary>The replicas whose directory a process in ZooKeeper mode was waiting for.</summary>
+    public const string AwaitedFile = ".barnabas-missing";
+
+    private const string InUnknown = "log.dirs may lack a directory that this broker has used";
 
     private readonly Dictionary<TopicIdPartition, LostReplica> _lost = [];
+    private readonly Lazy<HashSet<TopicPartition>> _awaited =
+        new(() => [.. PartitionLines.Parse(new MirroredFile(directories, AwaitedFile).Read())]);
+
+    private bool _continuesWait;
 
     /// <summary>Null if the replica is not lost.</summary>
     public LostReplica? Find(TopicIdPartition id) => _lost.GetValueOrDefault(id);
@@ -51,13 +58,17 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         }
 
         TopicIdPartition id = new(topicId, partition.Partition);
+        bool wasAwaited = isMigrating && home is null && _awaited.Value.Contains(partition);
+        bool mayBeInUnknown = directories.MayLackUnknown || wasAwaited;
+        _continuesWait |= wasAwaited;
         if (IsElsewhere(assigned))
         {
             _lost[id] = InAbsentDirectory(partition, assigned);
         }
         else if (directories.All.FirstOrDefault(d => (home is null || d == home) && Had(d, partition)) is { } last)
         {
-            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"the folder is gone from {last.Path}");
+            string place = home is null && directories.Absent.Count > 0 ? "log.dirs" : last.Path;
+            _lost[id] = new LostReplica(partition, ReplicaLogState.Lost, $"the folder is gone from {place}");
         }
         else if (FindUnused(home, isPlaceUnknown) is { } unused)
         {
@@ -71,14 +82,14 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
         {
             _lost[id] = InAbsentDirectory(partition, directories.Absent.Keys.Min());
         }
-        else if (isPlaceUnknown && home is null && directories.MayLackUnknown && state.Isr.Contains(self))
+        else if (isPlaceUnknown && home is null && mayBeInUnknown)
         {
             _lost[id] = InAbsentDirectory(partition, LogDirectories.UnknownId);
         }
 
         // A checkpoint may name it only because an earlier start has missed it, and a new directory may be a typo.
         if (home is null
-            && (directories.MayLackUnknown || (isMigrating && directories.Absent.Count > 0))
+            && (mayBeInUnknown || (isMigrating && directories.Absent.Count > 0))
             && Find(id) is { State: ReplicaLogState.Lost } lost)
         {
             string reason = $"{lost.Reason}, or log.dirs lacks a directory";
@@ -109,7 +120,7 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
             lost.Key?.RememberLost(lost.Select(static replica => replica.Partition));
         }
 
-        directories.RecordUse(lacksUnknown: _lost.Count > 0 && directories.MayLackUnknown);
+        directories.RecordUse(lacksUnknown: _continuesWait || (_lost.Count > 0 && directories.MayLackUnknown));
     }
 
     /// <summary>

@@ -31,9 +31,7 @@ public sealed class LogDirectories
     /// True if software without a history may have used further directories. That holds until a start lacks no replica.
     /// </summary>
     public bool MayLackUnknown => Absent.ContainsKey(UnknownId)
-        || All.Any(static directory => directory.HasOutdatedHistory)
-        || (!All.Any(static directory => directory.HasHistory)
-            && All.Any(static directory => !directory.WasUnused || directory.WasClosedByKafka));
+        || All.Any(static directory => !directory.HasHistory && (!directory.WasUnused || directory.WasClosedByKafka));
 
     /// <summary>Stands for such a directory, also in the metadata. It is "Barnabas unknown" in ASCII.</summary>
     public static Uuid UnknownId => new(0x4261726E_61626173, 0x20756E6B_6E6F776E);

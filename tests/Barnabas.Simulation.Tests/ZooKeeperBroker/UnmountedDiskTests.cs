@@ -294,6 +294,64 @@ public sealed class UnmountedDiskTests
         Assert.Equal(1, rig.AwaitInSync(2));
     }
 
+    [Fact]
+    public void A_log_that_was_out_of_sync_in_such_a_directory_is_not_replaced_by_an_empty_one()
+    {
+        BrokerRig rig = new BrokerRig(3, directories: 2).Start();
+        rig.CreateTopic(1, [1, 2], [1, 2]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Close(1, 2);
+        IReadOnlyList<string> both = rig[1].Directories;
+        both.ToList().ForEach(path => rig[1].Node.Disk.DeleteFile($"{path}/.barnabas-log-dirs"));
+        rig.Tree.Delete(ZnodePaths.BrokerDirectories(new BrokerId(1)));
+        rig[1].Directories = [both[1]];
+        rig.Start(1);
+        rig.Close(1);
+
+        rig[1].Directories = both;
+        rig.Start(1);
+        rig.ElectUncleanly();
+
+        Assert.Equal(1, rig.Offset(1, -1));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_disk_that_is_awaited_in_dual_write_is_still_awaited_in_KRaft_mode(bool isCreatedInDualWrite)
+    {
+        DualWriteRig rig = new();
+        if (isCreatedInDualWrite)
+        {
+            rig.Migrate().Cluster.CreateTopic(1, [1, 2]);
+        }
+        else
+        {
+            rig.Cluster.CreateTopic(1, [1, 2]);
+            rig.Migrate();
+        }
+
+        rig.AwaitInSync(2);
+        rig.Stop(2);
+        rig.Pause();
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(1));
+        rig.Stop(1);
+        SimulatedSnapshot? disk = Swap(rig.Cluster, SimulatedSnapshot.Empty);
+
+        rig.Start(2);
+        foreach (bool inKRaftMode in new[] { false, true, true })
+        {
+            rig.Start(1, inKRaftMode);
+            rig.Pause();
+            Assert.False(rig.Partition!.HasLeader);
+            rig.Stop(1);
+        }
+
+        Swap(rig.Cluster, disk);
+        rig.Start(1, inKRaftMode: true);
+        Assert.Equal(1, rig.AwaitInSync(2));
+    }
+
     private static BrokerRig WithLastReplicaOnBroker1(int directories, bool isOtherEmpty = false)
     {
         BrokerRig rig = new BrokerRig(2, directories: directories).Start();

@@ -18,7 +18,7 @@ internal sealed class MissingReplicas(
     BrokerId self, LogDirectories directories, StoredLogs logs, OwnZnode znode, IBrokerEvents events)
 {
     private readonly HashSet<TopicPartition> _all = [];
-    private readonly MirroredFile _file = new MirroredFile(directories, ".barnabas-missing").ResetAfterKafka();
+    private readonly MirroredFile _file = new MirroredFile(directories, LostReplicas.AwaitedFile).ResetAfterKafka();
     private Uuid[] _ids = [];
     private bool _hasChanged;
 
@@ -53,7 +53,7 @@ internal sealed class MissingReplicas(
             if (!logs.HasFiles(id))
             {
                 isMissing = wasMissing || isAnyGone || isAnyNew || listedIn.Contains(id)
-                    || (isInSync && directories.MayLackUnknown);
+                    || directories.MayLackUnknown;
                 if (isAnyGone && returned.Count > 0 && !hasFailed)
                 {
                     logs.RememberLost(id);

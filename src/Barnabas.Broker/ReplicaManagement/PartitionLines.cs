@@ -2,7 +2,7 @@ using System.Globalization;
 
 using Barnabas.Kernel;
 
-namespace Barnabas.Broker.ZooKeeperMode;
+namespace Barnabas.Broker;
 
 /// <summary>A set of partitions in a file, with one line <c>topic partition</c> for each.</summary>
 internal static class PartitionLines
