@@ -150,6 +150,21 @@ public sealed class EligibleReplicaTests
         Assert.Equal(new BrokerId(1), controller.Partition("t").Leader);
     }
 
+    [Fact]
+    public void A_sole_replica_that_was_down_when_the_feature_was_enabled_leads_after_a_crash()
+    {
+        ControllerContext controller = new(bootstrap: ControllerContext.AllFeatures(withElr: false));
+        long epoch = controller.AddBroker(0);
+        Assert.Equal(0, controller.CreateTopic("t", replicationFactor: 1).ErrorCode);
+        controller.Heartbeat(0, epoch, wantFence: true);
+        SetFeature(controller, level: 1);
+        controller.Pass(TimeSpan.FromMinutes(1));
+
+        controller.Heartbeat(0, controller.Register(0, previousEpoch: -1).Response.BrokerEpoch);
+
+        Assert.Equal(new BrokerId(0), controller.Partition("t").Leader);
+    }
+
     private static void SetFeature(ControllerContext controller, short level)
     {
         UpdateFeaturesRequest request = new();

@@ -115,6 +115,21 @@ public sealed class ReassignmentTests
         Assert.Equal("replicas=1,2,3 adding= removing= isr=1,2 leader=1", State());
     }
 
+    [Fact]
+    public void A_broker_that_an_ISR_from_ZooKeeper_still_lists_has_to_copy_like_any_other()
+    {
+        Assert.True(_controller.Image.Topics.TryGet("t", out TopicImage? topic));
+        PartitionChangeRecord stale = new() { TopicId = topic.Id, PartitionId = 0, Isr = [1, 4] };
+        _controller.Follower.Replay(stale, _controller.Follower.NextOffset, epoch: 1, timestampMs: 0);
+        _controller.Follower.Publish();
+        _controller.TakeOverAgain();
+
+        Assert.Equal(ErrorCode.None, Reassign([4]));
+
+        Assert.Equal("replicas=4,1,2,3 adding=4 removing=1,2,3 isr=1 leader=1", State());
+        Assert.Empty(_controller.Partition("t").Elr);
+    }
+
     private ErrorCode Reassign(List<int>? replicas, bool mayChangeFactor = true)
     {
         AlterPartitionReassignmentsRequest request = new() { AllowReplicationFactorChange = mayChangeFactor };

@@ -21,6 +21,9 @@ internal sealed class LeaderState
     private readonly Offset _epochStart;
     private FollowerProgress[] _followers = [];
     private PartitionLeadership _leadership;
+
+    /// <summary>The ISR without brokers that are not replicas, which one from ZooKeeper can list.</summary>
+    private ImmutableArray<BrokerId> _assignedIsr;
     private IsrProposal? _pending;
     private MonotonicTime _now;
     private MonotonicTime? _stalledAt;
@@ -113,7 +116,7 @@ internal sealed class LeaderState
     /// </summary>
     public Offset HighWatermark(Offset present, Offset leaderEnd, int minInSync)
     {
-        if (_leadership.InSyncReplicas.Length < minInSync)
+        if (_assignedIsr.Length < minInSync)
         {
             return present;
         }
@@ -146,7 +149,7 @@ internal sealed class LeaderState
             return null;
         }
 
-        return Propose(_leadership.InSyncReplicas.Add(replica));
+        return Propose(_assignedIsr.Add(replica));
     }
 
     /// <summary>The in-sync replicas without those that have fallen behind; null if there are none.</summary>
@@ -161,7 +164,7 @@ internal sealed class LeaderState
             return null;
         }
 
-        ImmutableArray<BrokerId> kept = _leadership.InSyncReplicas.RemoveAll(
+        ImmutableArray<BrokerId> kept = _assignedIsr.RemoveAll(
             id => Find(id) is { } follower && !follower.IsCaughtUp(leaderEnd, now, _brokers.LagMax));
         return kept.Length < _leadership.InSyncReplicas.Length ? Propose(kept) : null;
     }
@@ -250,7 +253,7 @@ internal sealed class LeaderState
 
         _pending = new IsrProposal(_leadership.Epoch, _leadership.PartitionEpoch, isr, epochs.MoveToImmutable())
         {
-            IsExpansion = isr.Length > _leadership.InSyncReplicas.Length,
+            IsExpansion = isr.Length > _assignedIsr.Length,
         };
         return _pending;
     }
@@ -273,5 +276,6 @@ internal sealed class LeaderState
         }
 
         _followers = [.. followers];
+        _assignedIsr = _leadership.InSyncReplicas.RemoveAll(id => id != _brokers.Self && Find(id) is null);
     }
 }

@@ -147,14 +147,14 @@ public sealed class AlterPartitionReassignmentsCommand(AlterPartitionReassignmen
 
         ImmutableArray<BrokerId> removing = image.Replicas.RemoveAll(target.Contains).Sort();
         ImmutableArray<BrokerId> adding = target.RemoveAll(image.Replicas.Contains).Sort();
-        if (step.Options.UsesZooKeeper && adding.Intersect(image.Isr).ToArray() is [BrokerId listed, ..])
+        if (!image.Isr.Any(image.Replicas.Contains) && adding.Intersect(image.Isr).ToArray() is [BrokerId listed, ..])
         {
             // The reassignment would complete without copying, and leave the partition without a leader.
             throw new ControllerException(
                 ErrorCode.InvalidReplicaAssignment,
                 $"The state of {topic.Name}-{requested.PartitionIndex} lists broker {listed} as in sync, although it "
-                + "is not a replica. If that broker has the log, add it to the replicas in the topic's znode and "
-                + "delete /controller. Otherwise elect a leader first.");
+                + "is not a replica. In ZooKeeper mode, if that broker has the log, add it to the replicas in the "
+                + "topic's znode and delete /controller. Otherwise elect a leader first.");
         }
 
         PartitionChange change = Elections.Change(step, topic, requested.PartitionIndex, image);

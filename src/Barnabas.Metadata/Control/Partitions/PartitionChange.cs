@@ -82,6 +82,7 @@ internal sealed class PartitionChange
     public MessageAndVersion? ToRecord()
     {
         var record = new PartitionChangeRecord { TopicId = _topicId, PartitionId = _partition };
+        RemoveUnassigned();
         RemoveUnwritable();
         CompleteReassignment();
         UpdateElr();
@@ -130,6 +131,18 @@ internal sealed class PartitionChange
         }
 
         return true;
+    }
+
+    /// <summary>
+    /// An ISR from ZooKeeper can list a broker that is no longer a replica (KAFKA-9672). If it has no other member,
+    /// it stays, because it shows where the log is.
+    /// </summary>
+    private void RemoveUnassigned()
+    {
+        if (!ContainsAll(_before.Replicas, Isr) && _before.Isr.Any(_before.Replicas.Contains))
+        {
+            Isr = Isr.RemoveAll(broker => !_before.Replicas.Contains(broker));
+        }
     }
 
     /// <summary>Replicas that cannot write stay in sync, and may lead, only while no other can (I-54).</summary>
@@ -187,6 +200,7 @@ internal sealed class PartitionChange
         foreach (BrokerId replica in Replicas)
         {
             if ((before.Contains(replica) || _before.Isr.Contains(replica))
+                && _before.Replicas.Contains(replica)
                 && !Isr.Contains(replica)
                 && replica != UncleanlyShutDown)
             {
@@ -270,10 +284,12 @@ internal sealed class PartitionChange
         (Isr.Contains(replica) || (Isr.IsEmpty && Elr.Contains(replica))) && MayLead(replica);
 
     // Apache Kafka's choice if ISR and ELR are empty. The last leader had the longest log, but may have lost it.
-    private BrokerId? LastKnownLeader() =>
-        UsesElr && Isr.IsEmpty && Elr.IsEmpty && _before.LastKnownElr.Length == 1 && MayLead(_before.LastKnownElr[0])
-            ? _before.LastKnownElr[0]
-            : null;
+    private BrokerId? LastKnownLeader()
+    {
+        // None is recorded if the partition had no leader when the feature was enabled.
+        ImmutableArray<BrokerId> known = _before.LastKnownElr.IsEmpty ? _before.Replicas : _before.LastKnownElr;
+        return UsesElr && Isr.IsEmpty && Elr.IsEmpty && known is [BrokerId last] && MayLead(last) ? last : null;
+    }
 
     /// <summary>
     /// A replica is copied again only when it is not eligible, and the ISR may never reach its minimum without it.
