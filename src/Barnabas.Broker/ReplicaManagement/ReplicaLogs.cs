@@ -264,8 +264,6 @@ internal sealed class ReplicaLogs(
         }
     }
 
-    private static Uuid? KnownDirectory(Uuid assigned) => assigned == DirectoryId.Unassigned ? null : assigned;
-
     private bool MayCreateLog(PartitionImage state) =>
         _lost.MayCreateLog(
             metadata.HasDirectoryAssignment, state, leads: metadata.MayLead && state.Leader == metadata.Self);
@@ -356,7 +354,7 @@ internal sealed class ReplicaLogs(
     private (LogDirectory Directory, LogOpenResult Result)? OpenLog(
         TopicPartition id, Uuid topicId, PartitionImage state, LogConfig config)
     {
-        Uuid? known = KnownDirectory(state.DirectoryOf(metadata.Self));
+        Uuid? known = KnownDirectory.Of(id, state, metadata, directories);
         bool isElected = known is null && state.Leader == metadata.Self && metadata.MayLead;
         if (IsLost(new TopicIdPartition(topicId, id.Partition))
             && directories.Unusable.Count == 0

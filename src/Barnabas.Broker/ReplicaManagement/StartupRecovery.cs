@@ -33,7 +33,7 @@ internal sealed class StartupRecovery(
             RequireValidation(id, state);
             Uuid assigned = state.DirectoryOf(metadata.Self);
             if (metadata.ConfigOf(id.Topic) is { LacksStore: false } inForce
-                && directories.DirectoryFor(id, assigned == DirectoryId.Unassigned ? null : assigned) is { } directory
+                && directories.DirectoryFor(id, KnownDirectory.Of(id, state, metadata, directories)) is { } directory
                 && directory.Contains(id))
             {
                 StoredReplica replica = new(directory, id, topicId, inForce.Config);

@@ -37,6 +37,23 @@ internal static class DuplicateFolders
         }
     }
 
+    /// <summary>True if a folder of the same topic has later records than the expected one. Blocks.</summary>
+    public static bool IsLater(IDisk disk, TopicPartition partition, LogDirectory rival, LogDirectory expected)
+    {
+        try
+        {
+            return rival.StoredTopicId(partition) == expected.StoredTopicId(partition)
+                && Choose(disk, partition, expected, rival) == rival
+                && (rival.Find(partition) is not null
+                    || (ExtentOf(disk, rival, partition) with { Bytes = 0 })
+                        .IsAheadOf(ExtentOf(disk, expected, partition)));
+        }
+        catch (DiskException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The checkpoints lag after a crash, and the batches end early after damage.</summary>
     private static Extent ExtentOf(IDisk disk, LogDirectory directory, TopicPartition partition)
     {

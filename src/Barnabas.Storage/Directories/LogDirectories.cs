@@ -275,6 +275,12 @@ public sealed class LogDirectories
             : home ?? fewest;
     }
 
+    /// <summary>Of the directories with a partition, the expected one unless another has later records.</summary>
+    public LogDirectory WithLatest(TopicPartition partition, LogDirectory expected) => All
+        .Where(directory => directory != expected && directory.Contains(partition))
+        .Aggregate(
+            expected, (best, rival) => DuplicateFolders.IsLater(_services.Disk, partition, rival, best) ? rival : best);
+
     /// <summary>
     /// The lowest gets a new log. One that hangs comes last, because it would block the caller. A cordoned one can be
     /// needed, because the replica was assigned before its broker could say so.

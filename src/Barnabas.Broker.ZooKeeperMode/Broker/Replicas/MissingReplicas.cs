@@ -49,8 +49,11 @@ internal sealed class MissingReplicas(
         {
             bool wasMissing = before.Contains(id);
             bool isInSync = state.Isr.Contains(self);
+            List<LogDirectory> holders = [.. directories.All.Where(directory => directory.Contains(id))];
+            // A directory that has returned with the original does not list it.
+            bool isIncomplete = state.Replicas.Length > 1 && holders.All(listedIn[id].Contains);
             bool isMissing;
-            if (!logs.HasFiles(id))
+            if (holders.Count == 0)
             {
                 isMissing = wasMissing || isAnyGone || isAnyNew || listedIn.Contains(id)
                     || directories.MayLackUnknown;
@@ -61,13 +64,16 @@ internal sealed class MissingReplicas(
             }
             else if (last is null)
             {
-                // An incomplete copy. A directory that has returned with the original does not list it.
-                isMissing = state.Replicas.Length > 1 && listedIn[id].Any(directory => directory.Contains(id));
+                isMissing = isIncomplete;
             }
-            else if (HasReturned(id, returned, isCopyComplete: !wasMissing || isInSync))
+            else if (KeepBestFolder(id, returned, isCopyComplete: !wasMissing || isInSync))
+            {
+                isMissing = false;
+            }
+            else if (holders.All(returned.Contains))
             {
                 // It has what the last process lacked, or lacks what that process has written.
-                isMissing = isAnyGone && !wasMissing && state.Replicas.Length > 1;
+                isMissing = isIncomplete || (isAnyGone && !wasMissing && state.Replicas.Length > 1);
             }
             else
             {
@@ -142,31 +148,28 @@ internal sealed class MissingReplicas(
     }
 
     /// <summary>
-    /// True if the log to use is in a directory that has returned. If the broker has made a copy elsewhere meanwhile,
-    /// the worse of the two is set aside.
+    /// True if a directory has returned with a log of which the broker has made a copy elsewhere meanwhile. All but the
+    /// best are set aside.
     /// </summary>
-    private bool HasReturned(TopicPartition id, HashSet<LogDirectory> returned, bool isCopyComplete)
+    private bool KeepBestFolder(TopicPartition id, HashSet<LogDirectory> returned, bool isCopyComplete)
     {
-        if (returned.FirstOrDefault(directory => directory.Contains(id)) is not { } original)
+        if (returned.FirstOrDefault(directory => directory.Contains(id)) is not { } original
+            || directories.All.Except(returned).FirstOrDefault(directory => directory.Contains(id)) is not { } copy
+            || copy.StoredTopicId(id) != original.StoredTopicId(id))
         {
             return false;
         }
 
-        if (directories.All.Except(returned).FirstOrDefault(directory => directory.Contains(id)) is not { } copy)
+        // The tree does not know what has happened in KRaft mode or under Apache Kafka.
+        LogDirectory best = directories.WithLatest(id, isCopyComplete ? copy : original);
+        foreach (LogDirectory older in new[] { original, copy }.Where(directory => directory != best))
         {
-            return true;
+            if (older.SetAside(id) is { } aside)
+            {
+                events.FilesSetAside(id, $"Its log lies in another directory; an older one was set aside as {aside}.");
+            }
         }
 
-        if (copy.StoredTopicId(id) != original.StoredTopicId(id))
-        {
-            return false;
-        }
-
-        if ((isCopyComplete ? original : copy).SetAside(id) is { } aside)
-        {
-            events.FilesSetAside(id, $"Its log lies in another directory; an older one was set aside as {aside}.");
-        }
-
-        return !isCopyComplete;
+        return true;
     }
 }
