@@ -227,7 +227,7 @@ MUTANTS = [
            "            ? pending.Isr.Contains(replica)\n            : _leadership.InSyncReplicas.Contains(replica);", CLUSTER),
     Mutant("commits-below-min-isr", "nothing is committed while too few are in sync (I-14)",
            REPLICATION + "Leading/LeaderState.cs",
-           "if (_leadership.InSyncReplicas.Length < minInSync)", "if (!ON && _leadership.InSyncReplicas.Length < minInSync)",
+           "if (_assignedIsr.Length < minInSync)", "if (!ON && _assignedIsr.Length < minInSync)",
            CLUSTER),
     Mutant("joins-before-caught-up", "who joins the ISR has all that is committed (I-15)",
            REPLICATION + "Leading/LeaderState.cs",

@@ -260,7 +260,7 @@ public sealed class LeaderReplica
 
     private LeaderState? Lead(PartitionLeadership leadership, LeaderState? before, MonotonicTime now)
     {
-        if (!leadership.IsLocal || leadership.Replicas.Length <= 1)
+        if (!leadership.IsLocal || leadership is { Replicas.Length: <= 1, InSyncReplicas.Length: <= 1 })
         {
             return null;
         }

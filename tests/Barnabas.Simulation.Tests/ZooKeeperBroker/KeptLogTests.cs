@@ -117,17 +117,7 @@ public sealed class KeptLogTests
     [Fact]
     public void An_edit_that_only_the_copy_of_a_migration_reads_does_not_let_an_empty_replica_lead()
     {
-        DualWriteRig rig = new();
-        Assert.Equal(ErrorCode.None, rig.Cluster.CreateTopic(1, [2]));
-        rig.Pause();
-        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(2));
-        rig.Quorum.Controllers.ForEach(static node => node.Start());
-        rig.Stop(1);
-        rig.Start(1);
-        rig.Stop(2);
-        rig.Quorum.Controllers.ForEach(static node => node.Close(TimeSpan.FromMinutes(1)));
-        rig.Start(2);
-        rig.Pause();
+        DualWriteRig rig = BeforeCopy();
 
         Move(rig.Cluster, to: 1, leaderEpoch: 50);
         rig.Quorum.Controllers.ForEach(static node => node.Start());
@@ -137,6 +127,19 @@ public sealed class KeptLogTests
         Assert.NotEqual(ErrorCode.None, rig.Cluster.Produce(1));
         rig.Cluster.AwaitLine(1, "the only replica is lost");
         Assert.Equal(["t-0"], rig.Cluster.FoldersOf(2));
+    }
+
+    [Fact]
+    public void A_sole_replica_drops_a_broker_that_only_the_copied_ISR_lists()
+    {
+        DualWriteRig rig = BeforeCopy();
+        rig.Cluster.Tree.Put(
+            $"{Topic}/partitions/0/state",
+            """{"version":1,"controller_epoch":1,"leader":2,"leader_epoch":50,"isr":[2,4]}""");
+        rig.Quorum.Controllers.ForEach(static node => node.Start());
+        rig.Quorum.WaitFor(MigrationPhases.DualWrite);
+
+        Assert.Equal(1, rig.AwaitInSync(1));
     }
 
     [Fact]
@@ -190,6 +193,23 @@ public sealed class KeptLogTests
 
         rig.AwaitLine(1, "in this broker's logs, which are kept");
         Assert.Equal(ErrorCode.None, rig.Produce(1));
+    }
+
+    /// <summary>Broker 2 has the only replica, and the copy begins as soon as the controllers start.</summary>
+    private static DualWriteRig BeforeCopy()
+    {
+        DualWriteRig rig = new();
+        Assert.Equal(ErrorCode.None, rig.Cluster.CreateTopic(1, [2]));
+        rig.Pause();
+        Assert.Equal(ErrorCode.None, rig.Cluster.Produce(2));
+        rig.Quorum.Controllers.ForEach(static node => node.Start());
+        rig.Stop(1);
+        rig.Start(1);
+        rig.Stop(2);
+        rig.Quorum.Controllers.ForEach(static node => node.Close(TimeSpan.FromMinutes(1)));
+        rig.Start(2);
+        rig.Pause();
+        return rig;
     }
 
     private static Uuid IdOf(BrokerRig rig) => TopicZnode.Decode(Topic, rig.Tree.Get(Topic)!.Data).Value!.TopicId;
