@@ -22,6 +22,23 @@ internal static class LeaderEpochCheckpoint
         return text.WrittenSpan.ToArray();
     }
 
+    /// <summary>The last epoch in a folder's file that begins before an offset; null if it is unknown.</summary>
+    public static EpochEntry? ReadLastBefore(IDisk disk, string folder, Offset end)
+    {
+        string path = $"{folder}/{Name}";
+        try
+        {
+            return AtomicFile.TryRead(disk, path) is { } text
+                && Parse(text, path).FindAll(entry => entry.StartOffset < end) is [.., var last]
+                    ? last
+                    : null;
+        }
+        catch (CheckpointFormatException)
+        {
+            return null;
+        }
+    }
+
     public static List<EpochEntry> Parse(ReadOnlySpan<byte> content, string name)
     {
         ReadOnlySpan<byte> lines = CheckpointText.Parse(content, name, out int count);

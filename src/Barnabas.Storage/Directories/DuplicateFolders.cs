@@ -3,8 +3,7 @@ using Barnabas.Kernel;
 namespace Barnabas.Storage;
 
 /// <summary>
-/// Chooses between two folders of a partition if the metadata name neither directory, as when a disk returns whose
-/// folder was rescued to another.
+/// Chooses between two folders of a partition, as when a disk returns whose folder was rescued or copied to another.
 /// </summary>
 internal static class DuplicateFolders
 {
@@ -26,10 +25,9 @@ internal static class DuplicateFolders
             }
 
             (LogDirectory known, LogDirectory rival) = first.Remembers(partition) ? (first, second) : (second, first);
-            (Extent own, Extent theirs) = (ExtentOf(disk, known, partition), ExtentOf(disk, rival, partition));
-            // Only a log that was in use here can have been truncated by a later leader.
-            bool mayReplace = rival.Remembers(partition) || theirs.End >= own.End;
-            return mayReplace && theirs.IsAheadOf(own) ? rival : known;
+            FolderExtent own = FolderExtent.Read(disk, known, partition);
+            FolderExtent theirs = FolderExtent.Read(disk, rival, partition);
+            return MayReplace(rival, partition, theirs.End, own.End) && theirs.IsAheadOf(own) ? rival : known;
         }
         catch (DiskException)
         {
@@ -37,16 +35,21 @@ internal static class DuplicateFolders
         }
     }
 
-    /// <summary>True if a folder of the same topic has later records than the expected one. Blocks.</summary>
+    /// <summary>True if a folder of the same topic is known to be later than the expected one. Blocks.</summary>
     public static bool IsLater(IDisk disk, TopicPartition partition, LogDirectory rival, LogDirectory expected)
     {
+        if (rival.Find(partition) is not null || expected.Find(partition) is not null)
+        {
+            return rival.Find(partition) is not null;
+        }
+
         try
         {
+            FolderExtent own = FolderExtent.Read(disk, expected, partition);
+            FolderExtent theirs = FolderExtent.Read(disk, rival, partition);
             return rival.StoredTopicId(partition) == expected.StoredTopicId(partition)
-                && Choose(disk, partition, expected, rival) == rival
-                && (rival.Find(partition) is not null
-                    || (ExtentOf(disk, rival, partition) with { Bytes = 0 })
-                        .IsAheadOf(ExtentOf(disk, expected, partition)));
+                && MayReplace(rival, partition, theirs.End, own.End)
+                && theirs.Supersedes(own);
         }
         catch (DiskException)
         {
@@ -54,35 +57,7 @@ internal static class DuplicateFolders
         }
     }
 
-    /// <summary>The checkpoints lag after a crash, and the batches end early after damage.</summary>
-    private static Extent ExtentOf(IDisk disk, LogDirectory directory, TopicPartition partition)
-    {
-        string folder = $"{directory.Path}/{PartitionDirectoryName.Of(partition)}";
-        List<Offset> segments = PartitionFiles.From(disk.List(folder)).Segments;
-        (LeaderEpoch? epoch, Offset end) = (null, segments.LastOrDefault());
-        var buffer = new byte[64 * 1024];
-        for (int i = segments.Count - 1; i >= 0 && epoch is null; i--)
-        {
-            using IDiskFile file =
-                disk.Open(SegmentFileNames.PathOf(folder, segments[i], SegmentFileNames.Log), FileOpening.Read);
-            var scanner = new BatchScanner(file, buffer, 0, file.Length);
-            while (scanner.MoveNext())
-            {
-                (epoch, end) = (scanner.Current.PartitionLeaderEpoch, Offset.Max(end, scanner.Current.NextOffset));
-            }
-        }
-
-        Offset known = directory.KnownEnd(partition);
-        return new Extent(known > end ? null : epoch, Offset.Max(known, end), TruncatedRecords.SizeOf(disk, folder));
-    }
-
-    /// <param name="Epoch">That of the last batch; null if it is unknown.</param>
-    private readonly record struct Extent(LeaderEpoch? Epoch, Offset End, long Bytes)
-    {
-        /// <summary>With equal ends, the smaller may be the remains of an interrupted copy or move.</summary>
-        public bool IsAheadOf(Extent other) =>
-            Epoch is { } own && other.Epoch is { } theirs && own != theirs ? own > theirs
-            : End != other.End ? End > other.End
-            : Bytes > other.Bytes;
-    }
+    /// <summary>Only a log that was in use here can have been truncated by a later leader.</summary>
+    private static bool MayReplace(LogDirectory rival, TopicPartition partition, Offset rivalEnd, Offset ownEnd) =>
+        rival.Remembers(partition) || rivalEnd >= ownEnd;
 }

@@ -10,17 +10,14 @@ public sealed record EmptiedLog(Offset LogEnd, EpochEntry LastEpoch)
     /// <summary>Null if the folder has records or cannot be read, or if its end is unknown. Blocks.</summary>
     internal static EmptiedLog? Find(IDisk disk, string folder, Offset knownEnd)
     {
-        string path = $"{folder}/{LeaderEpochCheckpoint.Name}";
         try
         {
             return TruncatedRecords.SizeOf(disk, folder) == 0
-                && AtomicFile.TryRead(disk, path) is { } text
-                && LeaderEpochCheckpoint.Parse(text, path).FindAll(entry => entry.StartOffset < knownEnd)
-                    is [.., var last]
+                && LeaderEpochCheckpoint.ReadLastBefore(disk, folder, knownEnd) is { } last
                     ? new EmptiedLog(knownEnd, last)
                     : null;
         }
-        catch (Exception failure) when (failure is DiskException or CheckpointFormatException)
+        catch (DiskException)
         {
             return null;
         }

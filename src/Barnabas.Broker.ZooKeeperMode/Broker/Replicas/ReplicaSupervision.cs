@@ -255,7 +255,10 @@ internal sealed class ReplicaSupervision
             return "the newest records may be in a log directory that this broker has lacked at a start. If a "
                 + "disk is not mounted, or was mounted over that directory, stop the broker and correct that. If it "
                 + "is gone for good, is back without this log, or its replicas were copied again since, "
-                + $"start the other replicas and run {Elect}";
+                + $"start the other replicas and run {Elect}"
+                + (_broker.Brokers.HasComparingController
+                    ? ""
+                    : ". A controller of Apache Kafka can elect an older log as soon as they run");
         }
 
         if (isLost && _outdated.Contains(id) && !state.HasLeader && _broker.Brokers.HasComparingController)
