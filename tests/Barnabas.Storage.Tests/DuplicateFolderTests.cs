@@ -6,7 +6,10 @@ namespace Barnabas.Storage.Tests;
 /// <summary>A disk returns after its log was given up, and a shorter one was written in a later epoch.</summary>
 public sealed class DuplicateFolderTests
 {
-    private readonly TestLog _test = new(disk: new SimulatedDisk(1, time: new TickingClock()));
+    private readonly TickingClock _clock = new();
+    private readonly TestLog _test;
+
+    public DuplicateFolderTests() => _test = new(disk: new SimulatedDisk(1, time: _clock));
 
     public enum Content
     {
@@ -18,6 +21,7 @@ public sealed class DuplicateFolderTests
     [Theory]
     [InlineData(Content.Intact, Content.Intact)]
     [InlineData(Content.Expired, Content.Intact)]
+    [InlineData(Content.Expired, Content.Torn)]
     [InlineData(Content.Torn, Content.Intact)]
     [InlineData(Content.Intact, Content.Torn)]
     public void The_later_epoch_is_used_whichever_folder_is_expected(Content old, Content live)
@@ -46,15 +50,29 @@ public sealed class DuplicateFolderTests
         Assert.Same(directories.All[used], directories.WithLatest(TestLog.Partition, directories.All[1]));
     }
 
-    [Fact]
-    public void Records_that_were_given_up_do_not_replace_the_expected_log_after_its_own_have_expired()
+    [Theory]
+    [InlineData(Content.Intact)]
+    [InlineData(Content.Expired)]
+    public void A_log_without_records_yields_to_a_longer_one_even_if_its_files_are_newer(Content live)
     {
         LogDirectories directories = Open();
-        Write(directories.All[0], Content.Intact, epoch: 1, records: 5);
-        Write(directories.All[1], Content.Expired, epoch: 2, records: 2);
+        Write(directories.All[0], live, epoch: 2, records: 5);
+        Write(directories.All[1], Content.Expired, epoch: 1, records: 2);
         directories = Open();
 
-        Assert.Same(directories.All[1], directories.WithLatest(TestLog.Partition, directories.All[1]));
+        Assert.Same(directories.All[0], directories.WithLatest(TestLog.Partition, directories.All[1]));
+    }
+
+    [Fact]
+    public void A_fresh_copy_of_old_records_does_not_replace_a_longer_log_that_has_expired()
+    {
+        _clock.NowMs = TestLog.Now + 1_000_000;
+        LogDirectories directories = Open();
+        Write(directories.All[0], Content.Expired, epoch: 2, records: 5);
+        Write(directories.All[1], Content.Intact, epoch: 1, records: 2);
+        directories = Open();
+
+        Assert.Same(directories.All[0], directories.WithLatest(TestLog.Partition, directories.All[0]));
     }
 
     private LogDirectories Open()
@@ -89,8 +107,8 @@ public sealed class DuplicateFolderTests
 
     private sealed class TickingClock : TimeProvider
     {
-        private long _nowMs = TestLog.Now;
+        public long NowMs { get; set; } = TestLog.Now - 1_000_000;
 
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(++_nowMs);
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(++NowMs);
     }
 }
