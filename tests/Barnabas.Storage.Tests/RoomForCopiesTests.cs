@@ -80,6 +80,7 @@ public sealed class RoomForCopiesTests
 
         Assert.InRange(CopiedBytes, 1, _bytes / 2);
         Assert.Contains($"The first {CopiedBytes} bytes", Assert.Single(_reports));
+        Assert.EndsWith("they may have been deleted.", _reports[0]);
     }
 
     [Theory]

@@ -506,7 +506,8 @@ public sealed partial class PartitionLog
     public ErrorCode KeepCopy(Offset from, long nowMs)
     {
         bool isDone = false;
-        Guarded(log => isDone = Host.Truncated.TryKeep(log._state, from, isRestored: MayBeUnrelated, nowMs));
+        bool mayHaveExpired = from <= LogStartOffset && (IsRetentionPaused || MayBeUnrelated);
+        Guarded(log => isDone = Host.Truncated.TryKeep(log._state, from, MayBeUnrelated, mayHaveExpired, nowMs));
         return isDone ? ErrorCode.None : ErrorCode.KafkaStorageError;
     }
 

@@ -39,20 +39,22 @@ internal sealed class TruncatedRecords(IDisk disk, string path)
     /// <see cref="DiskException"/>. Does not need the gate.
     /// </summary>
     /// <param name="isRestored">See <see cref="BytesMax"/>.</param>
+    /// <param name="mayHaveExpired">The leader may start after the records because it has deleted them.</param>
     /// <remarks>
     /// It never waits for room: meanwhile the diverged log could be elected, or come to look like the leader's.
     /// </remarks>
     /// <returns>False if retention or compaction has removed a segment meanwhile.</returns>
-    public bool TryKeep(LogState log, Offset from, bool isRestored, long nowMs)
+    public bool TryKeep(LogState log, Offset from, bool isRestored, bool mayHaveExpired, long nowMs)
     {
         try
         {
             string? report = Keep(log, from, isRestored, nowMs);
             Action<TopicPartition, string> tell =
-                from < log.Marks.HighWatermark ? log.Host.OnDamage : log.Host.OnPossibleLoss;
+                from < log.Marks.HighWatermark && !mayHaveExpired ? log.Host.OnDamage : log.Host.OnPossibleLoss;
             if (report is not null)
             {
-                tell(log.Identity.Partition, report);
+                string doubt = mayHaveExpired ? " If the leader starts after them, they may have been deleted." : "";
+                tell(log.Identity.Partition, report + doubt);
             }
 
             return true;
