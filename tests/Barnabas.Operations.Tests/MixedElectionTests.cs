@@ -22,4 +22,18 @@ public sealed class MixedElectionTests
 
         Assert.Equal(steps, finding.Remedies.Select(static remedy => remedy.Kind));
     }
+
+    [Fact]
+    public void An_awaited_replica_with_records_is_not_said_to_lack_its_files()
+    {
+        Dictionary<int, CandidateState> awaited = new() { [1] = CandidateState.Missing };
+        PartitionStatus partition = new("t", 0, null, 0, [new(1, false) { Bytes = 453 }])
+        {
+            Election = new PendingElection(ElectionRule.LastLeader, awaited) { Fallback = 1 },
+        };
+
+        HealthFinding finding = OfflinePartition.Explain(partition, Of([NewBroker(1)], partition), []);
+
+        Assert.Contains("broker 1 has a log", finding.Cause);
+    }
 }

@@ -37,7 +37,7 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
     {
         int id = broker.Id;
         return state is CandidateState.Missing or CandidateState.Lost && replica.Reason is null
-            ? Lost(id, $"broker {id} lacks its files")
+            ? (replica.Bytes > 0 ? Unproven(id) : Lost(id, $"broker {id} lacks its files"))
             : OfStorage(broker, replica) ?? OfProcess(broker) ?? state switch
             {
                 CandidateState.Offline => new(id, $"the log on broker {id} is offline", ReadLog(id)),
@@ -195,6 +195,11 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
             $"Back up the partition's folder on broker {id}: an unclean election ignores that log, even if it is the "
             + "longest. To have it compared instead, start this release of Barnabas on that broker. "
             + "In ZooKeeper mode, choose the leader yourself as in 'Restore the ensemble' in the manual"));
+
+    private static ReplicaTrouble Unproven(int id) => new(
+        id,
+        $"broker {id} has a log, but newer records may be in another directory or on a former replica",
+        ForNode(RemedyKind.RestoreFiles, id, $"If broker {id} lacks a directory, stop it and bring that back"));
 
     private static ReplicaTrouble Lost(int id, string cause) => new(
         id,

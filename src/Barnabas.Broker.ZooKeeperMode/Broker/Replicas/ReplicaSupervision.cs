@@ -121,8 +121,12 @@ internal sealed class ReplicaSupervision
             // report.
             return state.Replicas.Length == 1
                 && !state.Isr.Contains(_broker.Self)
-                && _broker.Topics.Find(id) is { IsOnline: true, Log.LeaderEpochs.Latest: var last }
-                    ? new ReplicaLog(state.LeaderEpoch, ReplicaLogState.Missing) { LastEpoch = last }
+                && _broker.Topics.Find(id) is { IsOnline: true, Log: var own }
+                    ? new ReplicaLog(state.LeaderEpoch, ReplicaLogState.Missing)
+                    {
+                        LastEpoch = own.LeaderEpochs.Latest,
+                        LogEnd = own.LogEndOffset,
+                    }
                     : null;
         }
 
