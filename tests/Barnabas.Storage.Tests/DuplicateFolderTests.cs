@@ -75,6 +75,27 @@ public sealed class DuplicateFolderTests
         Assert.Same(directories.All[0], directories.WithLatest(TestLog.Partition, directories.All[0]));
     }
 
+    [Theory]
+    [InlineData(Content.Expired, Content.Intact, 0)]
+    [InlineData(Content.Expired, Content.Expired, 0)]
+    [InlineData(Content.Expired, Content.Expired, 1)]
+    [InlineData(Content.Intact, Content.Expired, 1)]
+    public void Without_epochs_the_directory_that_ran_without_the_other_is_used(Content old, Content live, int expected)
+    {
+        // The records are older than all files.
+        _clock.NowMs = TestLog.Now + 1_000_000;
+        LogDirectories directories = Open();
+        directories.RecordUse();
+        Write(directories.All[0], old, epoch: 1, records: 5);
+        _test.Simulated.EndProcess();
+        directories = LogDirectories.Open(new(["/more"], TestLog.NodeId), _test.Services);
+        directories.RecordUse();
+        Write(directories.All[0], live, epoch: 2, records: 2);
+        directories = Open();
+
+        Assert.Same(directories.All[1], directories.WithLatest(TestLog.Partition, directories.All[expected]));
+    }
+
     private LogDirectories Open()
     {
         _test.Simulated.EndProcess();

@@ -11,7 +11,8 @@ namespace Barnabas.Storage;
 /// <remarks>
 /// Text: one line <c>directoryId path</c> for each. A line with <see cref="UnknownPath"/> stands for directories that
 /// other software may have used. Apache Kafka ignores the file, so after a run of it the copy has
-/// <see cref="OutdatedName"/> until it is replaced.
+/// <see cref="OutdatedName"/> until it is replaced. A line <c>absent directoryId</c> names one that the last start
+/// with this directory has lacked.
 /// </remarks>
 internal sealed class DirectoryHistory
 {
@@ -60,7 +61,7 @@ internal sealed class DirectoryHistory
     /// <summary>Updates the copies in the directories that are present. Blocks.</summary>
     public static void Write(IDisk disk, IReadOnlyList<LogDirectory> present, IReadOnlyDictionary<Uuid, string> absent)
     {
-        IEnumerable<string> lines = absent.Select(static known => $"{known.Key} {known.Value}\n")
+        IEnumerable<string> lines = absent.Select(static known => $"{known.Key} {known.Value}\n{Absence(known.Key)}")
             .Concat(present.Select(static directory => $"{directory.Id} {directory.Path}\n"));
         byte[] content = Encoding.UTF8.GetBytes(string.Concat(lines.Order(StringComparer.Ordinal)));
         foreach (LogDirectory directory in present)
@@ -86,6 +87,16 @@ internal sealed class DirectoryHistory
             disk.SyncDirectory(directory);
         }
     }
+
+    /// <summary>True if the last start with a directory has lacked another, and not the reverse. Blocks.</summary>
+    public static bool RanWithout(IDisk disk, LogDirectory used, LogDirectory other) =>
+        used.HasHistory && other.HasHistory && Lacked(disk, used, other) && !Lacked(disk, other, used);
+
+    private static bool Lacked(IDisk disk, LogDirectory used, LogDirectory other) => Encoding.UTF8
+        .GetString(TryRead(disk, $"{used.Path}/{Name}") ?? [])
+        .Contains(Absence(other.Id), StringComparison.Ordinal);
+
+    private static string Absence(Uuid id) => $"absent {id}\n";
 
     private static void RemoveOutdated(IDisk disk, string directory)
     {

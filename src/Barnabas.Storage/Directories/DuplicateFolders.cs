@@ -27,7 +27,10 @@ internal static class DuplicateFolders
             (LogDirectory known, LogDirectory rival) = first.Remembers(partition) ? (first, second) : (second, first);
             FolderExtent own = FolderExtent.Read(disk, known, partition);
             FolderExtent theirs = FolderExtent.Read(disk, rival, partition);
-            return MayReplace(rival, partition, theirs.End, own.End) && theirs.IsAheadOf(own) ? rival : known;
+            return IsSuccessor(disk, rival, theirs, known, own) ? rival
+                : IsSuccessor(disk, known, own, rival, theirs) ? known
+                : MayReplace(rival, partition, theirs.End, own.End) && theirs.IsAheadOf(own) ? rival
+                : known;
         }
         catch (DiskException)
         {
@@ -47,15 +50,30 @@ internal static class DuplicateFolders
         {
             FolderExtent own = FolderExtent.Read(disk, expected, partition);
             FolderExtent theirs = FolderExtent.Read(disk, rival, partition);
-            return rival.StoredTopicId(partition) == expected.StoredTopicId(partition)
-                && MayReplace(rival, partition, theirs.End, own.End)
-                && theirs.Supersedes(own);
+            if (rival.StoredTopicId(partition) != expected.StoredTopicId(partition))
+            {
+                return false;
+            }
+
+            // Without records the expected log has no epoch that could show it to be the later one.
+            if (own is { Bytes: 0, End.Value: > 0 } && DirectoryHistory.RanWithout(disk, expected, rival))
+            {
+                return false;
+            }
+
+            return IsSuccessor(disk, rival, theirs, expected, own)
+                || (MayReplace(rival, partition, theirs.End, own.End) && theirs.Supersedes(own));
         }
         catch (DiskException)
         {
             return false;
         }
     }
+
+    /// <summary>True if a log was in use while the directory of one without records was absent.</summary>
+    private static bool IsSuccessor(
+        IDisk disk, LogDirectory directory, FolderExtent log, LogDirectory other, FolderExtent otherLog) =>
+        otherLog.Bytes == 0 && log.End > Offset.Zero && DirectoryHistory.RanWithout(disk, directory, other);
 
     /// <summary>Only a log that was in use here can have been truncated by a later leader.</summary>
     private static bool MayReplace(LogDirectory rival, TopicPartition partition, Offset rivalEnd, Offset ownEnd) =>
