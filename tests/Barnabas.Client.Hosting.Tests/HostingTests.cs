@@ -48,7 +48,7 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
         IReadOnlyDictionary<string, string> kafka = builder.Configuration.GetSection("Kafka").ToProperties();
         builder.Services.AddSingleton<Inbox>();
         builder.Services.AddKafkaProducer<string, string>(new ProducerOptions(ClientOptions.From(kafka)));
-        builder.Services.AddKafkaConsumer<string, string, InboxHandler>(["letters"], ConsumerOptions.From(kafka), 4);
+        builder.Services.AddKafkaConsumer<string, string, InboxHandler>(["traced"], ConsumerOptions.From(kafka), 4);
         builder.Services.AddHealthChecks().AddKafka(ClientOptions.From(kafka));
         using IHost host = builder.Build();
         await host.StartAsync();
@@ -56,7 +56,7 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
         KafkaProducer<string, string> producer = host.Services.GetRequiredService<KafkaProducer<string, string>>();
         for (int i = 0; i < 10; i++)
         {
-            await producer.ProduceAsync("letters", $"{i % 3}", $"letter {i}");
+            await producer.ProduceAsync("traced", $"{i % 3}", $"letter {i}");
         }
 
         Inbox inbox = host.Services.GetRequiredService<Inbox>();
@@ -66,8 +66,8 @@ public sealed class HostingTests(PeerBroker broker) : IClassFixture<PeerBroker>
         await TestHost.UntilAsync(async () => (await checks.CheckHealthAsync()).Status == HealthStatus.Healthy);
         await host.StopAsync();
 
-        Activity sent = spans.First(span => span.OperationName == "send letters");
-        Assert.Contains(spans, span => span.OperationName == "process letters" && span.ParentId == sent.Id);
+        Activity sent = spans.First(span => span.OperationName == "send traced");
+        Assert.Contains(spans, span => span.OperationName == "process traced" && span.ParentId == sent.Id);
         Assert.True(counted >= 20, $"{counted} records were counted");
     }
 
