@@ -94,6 +94,12 @@ internal sealed class OwnThreadStream : Stream
                 done.SetException(error);
                 continue;
             }
+            catch (InvalidOperationException error)
+            {
+                // A stream that is disposed just then says that it does not support reading.
+                done.SetException(new IOException("The connection was closed.", error));
+                continue;
+            }
 
             done.SetResult(count);
         }
