@@ -267,19 +267,56 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(new BrokerId(3), Partition.Leader);
     }
 
-    [Fact]
-    public void Nor_does_a_later_replica_on_Apache_Kafka_prevent_the_comparison()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_target_on_Apache_Kafka_is_not_elected_over_another_log(bool isFirst)
     {
         Crash();
         _context.Heartbeat(3, _epochs[3], wantFence: true);
         Report(1, Log(epoch: 0, end: 5));
         Report(2, Log(epoch: 0, end: 25));
         _epochs[4] = _context.AddBroker(4);
-        Assert.Equal(ErrorCode.None, Reassign([1, 2, 4]));
+        Assert.Equal(ErrorCode.None, Reassign(isFirst ? [4, 1, 2] : [1, 2, 4]));
+        if (isFirst)
+        {
+            Assert.StartsWith("Broker 4 would be elected", ElectUncleanly());
+            _context.Heartbeat(4, _epochs[4], wantFence: true);
+        }
 
         ElectUncleanly();
 
         Assert.Equal(new BrokerId(2), Partition.Leader);
+    }
+
+    [Fact]
+    public void The_setting_does_not_pass_over_a_target_on_Apache_Kafka()
+    {
+        Crash();
+        Array.ForEach([1, 2, 3], id => _context.Heartbeat(id, _epochs[id], wantFence: true));
+        _epochs[4] = _context.AddBroker(4);
+        Assert.Equal(ErrorCode.None, Reassign([4, 1, 2]));
+        AllowUnclean();
+
+        _context.Heartbeat(1, _epochs[1]);
+        Assert.False(Partition.HasLeader);
+
+        _context.Heartbeat(4, _epochs[4], wantFence: true);
+        AwaitUncleanElection([new BrokerId(1)]);
+        Assert.Equal(new BrokerId(1), Partition.Leader);
+    }
+
+    [Fact]
+    public void A_last_in_sync_replica_that_returns_on_Apache_Kafka_is_not_passed_over()
+    {
+        Crash(withElr: false);
+        Restart(3, reports: false);
+        Report(1, Log(epoch: 0, end: 5));
+        Report(2, Log(epoch: 0, end: 5));
+
+        ElectUncleanly();
+
+        Assert.Equal(new BrokerId(3), Partition.Leader);
     }
 
     [Fact]

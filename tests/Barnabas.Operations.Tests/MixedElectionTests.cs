@@ -85,6 +85,25 @@ public sealed class MixedElectionTests
     }
 
     [Fact]
+    public void Nobody_is_told_to_move_the_folder_of_a_replica_that_cannot_report()
+    {
+        Dictionary<int, CandidateState> awaited = new() { [3] = CandidateState.Inactive };
+        ReplicaStatus[] replicas = [new(1, false) { Bytes = 1 }, new(2, false) { Bytes = 2 }, new(3, true)];
+        PartitionStatus partition = new("t", 0, null, 0, replicas)
+        {
+            Election = new PendingElection(ElectionRule.AnyComplete, awaited) { Incomparable = [1, 2] },
+        };
+        BrokerStatus[] brokers = [NewBroker(1), NewBroker(2), NewBroker(3) with { State = BrokerState.Down }];
+
+        HealthFinding finding = OfflinePartition.Explain(partition, Of(brokers, partition), []);
+
+        Assert.Equal(
+            [RemedyKind.StartNode, RemedyKind.Diagnose, RemedyKind.ElectUncleanly],
+            finding.Remedies.Select(static remedy => remedy.Kind));
+        Assert.Equal([1, 2], finding.Remedies[1].Nodes);
+    }
+
+    [Fact]
     public void An_awaited_replica_with_records_is_not_said_to_lack_its_files()
     {
         Dictionary<int, CandidateState> awaited = new() { [1] = CandidateState.Missing };

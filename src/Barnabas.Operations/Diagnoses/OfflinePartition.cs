@@ -122,20 +122,35 @@ internal static class OfflinePartition
             : [.. troubles.Select(static trouble => trouble.Broker)];
 
     /// <summary>How to get a leader without the awaited replicas.</summary>
-    private static Remedy[] GiveUp(PartitionStatus partition, int[] uncompared) =>
-        partition.Election is { Conflicting: [int one, int other] } conflict
-            ?
-            [
-                new(
-                    RemedyKind.BackUpFiles,
-                    $"If that is impossible: the logs on brokers {one} and {other} may conflict, so an election "
-                    + "is refused until you have chosen one. Copy the partition's folder on both")
-                {
-                    Nodes = [one, other],
-                },
-                .. ChooseLog(partition, conflict),
-            ]
-            : Unclean(partition, uncompared) is { } election ? [election] : [];
+    private static Remedy[] GiveUp(PartitionStatus partition, int[] uncompared) => partition.Election switch
+    {
+        { Conflicting: [int one, int other] } conflict =>
+        [
+            new(
+                RemedyKind.BackUpFiles,
+                $"If that is impossible: the logs on brokers {one} and {other} may conflict, so an election is refused "
+                + "until you have chosen one. Copy the partition's folder on both")
+            {
+                Nodes = [one, other],
+            },
+            .. ChooseLog(partition, conflict),
+        ],
+        { Incomparable: [int unknown, int other] } =>
+        [
+            new(
+                RemedyKind.Diagnose,
+                $"If that is impossible: broker {unknown} cannot report its log and broker {other} may have more, so "
+                + "an election is refused while both run. Find the longest log: barnabas dump-log --files SEGMENT")
+            {
+                Nodes = [unknown, other],
+            },
+            Election(
+                partition,
+                "Keep the brokers of the other replicas stopped, or run Barnabas on them all; then",
+                "the records that the elected log lacks"),
+        ],
+        _ => Unclean(partition, uncompared) is { } election ? [election] : [],
+    };
 
     /// <summary>Null if the election would fail.</summary>
     private static Remedy? Unclean(PartitionStatus partition, int[] uncompared)

@@ -197,8 +197,8 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
         ForNode(
             RemedyKind.BackUpFiles,
             id,
-            $"Back up the partition's folder on broker {id}: an unclean election ignores that log, even if it is the "
-            + "longest. To have it compared instead, start this release of Barnabas on that broker. "
+            $"Back up the partition's folder on broker {id}: an unclean election takes that log or gives it up "
+            + "without knowing its length. To have it compared, start this release of Barnabas on that broker. "
             + "In ZooKeeper mode, choose the leader yourself as in 'Restore the ensemble' in the manual"));
 
     private static ReplicaTrouble Unproven(int id) => new(

@@ -15,6 +15,9 @@ internal sealed record PendingElection(ElectionRule Rule, IReadOnlyDictionary<in
     /// <summary>Two running replicas whose logs conflict, also while others are awaited; else empty.</summary>
     public IReadOnlyList<int> Conflicting { get; init; } = [];
 
+    /// <summary>A running replica that cannot report its log, and one that may have more; else empty.</summary>
+    public IReadOnlyList<int> Incomparable { get; init; } = [];
+
     /// <summary>The fallback has no usable log, so the partition would continue with what is left of it.</summary>
     public bool IsFallbackUnusable { get; init; }
 
@@ -26,6 +29,7 @@ internal sealed record PendingElection(ElectionRule Rule, IReadOnlyDictionary<in
         Fallback = reported.FallbackId < 0 ? null : reported.FallbackId,
         FallbackLogEnd = reported.FallbackLogEnd < 0 ? null : reported.FallbackLogEnd,
         Conflicting = reported.Conflicting,
+        Incomparable = reported.Incomparable,
         IsFallbackUnusable = reported.FallbackLogEnd < 0 && (CandidateState)reported.FallbackState
             is CandidateState.Offline or CandidateState.Missing or CandidateState.Lost,
     };

@@ -57,52 +57,30 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
         }
     }
 
-    /// <summary>The replica that an unclean election would choose; null if it would fail. Changes nothing.</summary>
-    internal static BrokerId? FindUncleanLeader(
+    /// <summary>What an unclean election would do now. Changes nothing.</summary>
+    internal static UncleanChoice ChooseUncleanly(
         ControllerStep step, TopicImage topic, int partition, PartitionImage image)
     {
-        TopicIdPartition id = new(topic.Id, partition);
-        if (FindRefusal(step, topic, partition, image) is not null)
-        {
-            return null;
-        }
-
-        var change = Elections.Change(step, topic, partition, image, Election.Unclean, isRequested: true)
-            .ToRecord()?.Message as PartitionChangeRecord;
-        return change is { Leader: >= 0 } ? new BrokerId(change.Leader) : FindEmpty(step, id, image);
-    }
-
-    /// <summary>Two replicas that can lead, and whose logs conflict; empty if there are none.</summary>
-    internal static BrokerId[] FindConflict(ControllerStep step, TopicImage topic, int partition, PartitionImage image)
-    {
         Func<BrokerId, bool> mayLead = Elections.Change(step, topic, partition, image).MayLead;
-        LogComparison? logs = UncleanRecovery.CompareRunning(step, new(topic.Id, partition), image, mayLead);
-        return logs is { Rival: { } rival } ? [logs.Best, rival] : [];
+        return UncleanElection.OnRequest(
+            image, UncleanRecovery.Describe(step, new(topic.Id, partition), image, image.Replicas, mayLead));
     }
 
-    /// <summary>An unclean election on request does not guess which running replica to give up (I-49).</summary>
-    private static string? FindRefusal(ControllerStep step, TopicImage topic, int partition, PartitionImage image)
+    private static string? Refusal(UncleanChoice choice, string topic, int partition) => choice switch
     {
-        TopicIdPartition id = new(topic.Id, partition);
-        if (UncleanRecovery.FindRecovering(step, id, image) is { } recovering)
-        {
-            return $"Broker {recovering} is still recovering its log, which may be the best one. Try again later.";
-        }
-
-        if (UncleanRecovery.FindUnreported(step, id, image) is { } unreported)
-        {
-            return $"Broker {unreported} has not reported its log, which may be the best one. Try again later, or stop "
-                + "that broker to give the log up.";
-        }
-
-        return FindConflict(step, topic, partition, image) is [var one, var other]
-            ? $"The logs on brokers {one} and {other} may have different committed records. Choose one first: "
-                + $"barnabas why --topic {topic.Name} --partition {partition}"
-            : null;
-    }
-
-    private static BrokerId? FindEmpty(ControllerStep step, TopicIdPartition id, PartitionImage image) =>
-        UncleanRecovery.FindUnreadable(step, id, image) ?? UncleanRecovery.FindLost(step, id, image);
+        UncleanChoice.AwaitRecovery(var replica) =>
+            $"Broker {replica} is still recovering its log, which may be the best one. Try again later.",
+        UncleanChoice.AwaitReport(var replica) =>
+            $"Broker {replica} has not reported its log, which may be the best one. Try again later, or stop that "
+            + "broker to give the log up.",
+        UncleanChoice.Conflict(var one, var other) =>
+            $"The logs on brokers {one} and {other} may have different committed records. Choose one first: "
+            + $"barnabas why --topic {topic} --partition {partition}",
+        UncleanChoice.Incomparable(var unknown, var other) =>
+            $"Broker {unknown} would be elected, but it cannot report its log, and broker {other} may have more. "
+            + $"Choose one first: barnabas why --topic {topic} --partition {partition}",
+        _ => null,
+    };
 
     private void Elect(ControllerStep step, string name, IEnumerable<int> partitions, bool reportsNotNeeded)
     {
@@ -137,49 +115,49 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
             return (ErrorCode.ElectionNotNeeded, null);
         }
 
-        if (!isPreferred && FindRefusal(step, topic, partition, image) is { } refusal)
+        UncleanChoice? choice = isPreferred ? null : ChooseUncleanly(step, topic, partition, image);
+        PartitionChange? change = choice switch
         {
-            return (ErrorCode.EligibleLeadersNotAvailable, refusal);
-        }
-
-        Election election = isPreferred ? Election.Preferred : Election.Unclean;
-        if ((Elections.Change(step, topic, partition, image, election, isRequested: true).ToRecord()
-            ?? (isPreferred ? null : StartEmpty(step, topic, partition, image))) is { } record)
+            null => Elections.Change(step, topic, partition, image, Election.Preferred),
+            UncleanChoice.Elect(var leader) => With(Elections.Change(step, topic, partition, image), leader),
+            UncleanChoice.StartEmpty(var leader) => With(StartEmpty(step, topic, partition, image, leader), leader),
+            _ => null,
+        };
+        if (change?.ToRecord() is { } record)
         {
             step.Add(record);
             return (ErrorCode.None, null);
         }
 
-        return (
-            isPreferred ? ErrorCode.PreferredLeaderNotAvailable : ErrorCode.EligibleLeadersNotAvailable,
-            null);
+        return choice is null
+            ? (ErrorCode.PreferredLeaderNotAvailable, null)
+            : (ErrorCode.EligibleLeadersNotAvailable, Refusal(choice, topic.Name, partition));
+    }
+
+    private static PartitionChange With(PartitionChange change, BrokerId uncleanLeader)
+    {
+        change.ChooseUncleanly = _ => change.MayLead(uncleanLeader) ? uncleanLeader : null;
+        return change;
     }
 
     /// <summary>
-    /// Elects a replica that has lost its log or cannot read it, because no other one can lead. Only an administrator
-    /// can decide that. The directory of the replica is reset, which tells its broker to continue with what is left. In
-    /// ZooKeeper mode the recovery state signals that.
+    /// Lets a replica lead that has lost its log or cannot read it. Only an administrator can decide that. The
+    /// directory of the replica is reset, which tells its broker to continue with what is left. In ZooKeeper mode the
+    /// recovery state signals that.
     /// </summary>
-    private static MessageAndVersion? StartEmpty(
-        ControllerStep step, TopicImage topic, int partition, PartitionImage image)
+    private static PartitionChange StartEmpty(
+        ControllerStep step, TopicImage topic, int partition, PartitionImage image, BrokerId lost)
     {
-        TopicIdPartition id = new(topic.Id, partition);
-        if (FindEmpty(step, id, image) is not { } lost)
-        {
-            return null;
-        }
-
         bool isMigrating = MigratingReplicas.ReportsReplicas(step, lost);
         (BrokerId, Uuid)? directory = isMigrating ? null : (lost, DirectoryId.Unassigned);
-        PartitionChange change = Elections.Change(
-            step, topic, partition, image, Election.Unclean, directory: directory, isRequested: true);
+        PartitionChange change = Elections.Change(step, topic, partition, image, directory: directory);
         if (step.Options.UsesZooKeeper || isMigrating)
         {
-            new ReplicaEligibility(step, id, image).MarkOnline(lost);
+            new ReplicaEligibility(step, new(topic.Id, partition), image).MarkOnline(lost);
             change.MayLead = broker => broker == lost;
             change.Isr = [];
         }
 
-        return change.ToRecord();
+        return change;
     }
 }

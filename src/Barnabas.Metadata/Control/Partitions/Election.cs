@@ -10,7 +10,7 @@ internal enum Election
     Preferred,
 
     /// <summary>
-    /// As <see cref="Online"/>, and if there is no such replica, any live one: committed records may be lost.
+    /// As <see cref="Online"/>, or else <see cref="UncleanElection.BySetting"/>: committed records may be lost.
     /// </summary>
     Unclean,
 }

@@ -9,7 +9,6 @@ internal static class Elections
     // Limits the records of one step; the remaining elections follow in the next one.
     private const int ElectionsPerStepMax = 1_000;
 
-    /// <param name="isRequested">An administrator has asked for the election.</param>
     public static PartitionChange Change(
         ControllerStep step,
         TopicImage topic,
@@ -18,8 +17,7 @@ internal static class Elections
         Election election = Election.Online,
         Func<BrokerId, bool>? isAlive = null,
         BrokerId? uncleanlyShutDown = null,
-        (BrokerId Replica, Uuid Directory)? directory = null,
-        bool isRequested = false)
+        (BrokerId Replica, Uuid Directory)? directory = null)
     {
         TopicIdPartition id = new(topic.Id, partition);
         bool usesZooKeeper = step.Options.UsesZooKeeper;
@@ -28,27 +26,9 @@ internal static class Elections
             : broker => IsActive(step, broker);
         Uuid DirectoryOf(BrokerId broker) =>
             directory is { } now && now.Replica == broker ? now.Directory : image.DirectoryOf(broker);
-        // Otherwise merely moving a partition without a leader would give up its records.
-        bool omitsEmptyTargets = election == Election.Unclean && !isRequested && !image.HasLeader;
         Func<BrokerId, bool> mayLead = broker => isAlive(broker)
-            && !(omitsEmptyTargets && UncleanRecovery.MayBeEmptyTarget(step, id, image, broker))
             && HasOnline(step, broker, DirectoryOf(broker))
             && MigratingReplicas.MayLead(step, id, image, broker);
-
-        BrokerId? candidate = null;
-        if (election == Election.Unclean && !image.HasLeader)
-        {
-            // Apache Kafka would have a leader in both cases, so the topic's setting is no consent to a loss.
-            BrokerId? last = UncleanRecovery.FindUnreportedLastInSync(step, id, image);
-            if (!isRequested && (RecoveryEpochs.HasHadNoLeader(image) || (last is { } awaited && !mayLead(awaited))))
-            {
-                election = Election.Online;
-            }
-            else
-            {
-                candidate = last ?? UncleanRecovery.CompareRunning(step, id, image, mayLead)?.Fallback;
-            }
-        }
 
         return new PartitionChange(image, topic.Id, partition)
         {
@@ -58,8 +38,11 @@ internal static class Elections
             MayLead = mayLead,
             CanWrite = broker => Writability.OfReplica(step, broker, id, DirectoryOf(broker)),
             NewDirectory = broker => DefaultDirectory(step.Image, broker),
-            Election = election,
-            UncleanCandidate = candidate,
+            PrefersFirstReplica = election == Election.Preferred,
+            ChooseUncleanly = election == Election.Unclean
+                ? replicas => UncleanElection.BySetting(
+                    image, UncleanRecovery.Describe(step, id, image, replicas, mayLead))
+                : null,
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
             ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),

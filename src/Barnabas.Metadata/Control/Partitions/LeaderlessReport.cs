@@ -28,7 +28,6 @@ internal static class LeaderlessReport
     {
         TopicIdPartition id = new(topic.Id, number);
         (ElectionRule rule, ImmutableArray<BrokerId> awaited) = FindAwaited(step, id, partition);
-        BrokerId[] conflicting = ElectLeadersCommand.FindConflict(step, topic, number, partition);
         LeaderlessPartition described = new()
         {
             Topic = topic.Name,
@@ -42,14 +41,29 @@ internal static class LeaderlessReport
                     State = (sbyte)StateOf(step, id, partition, replica),
                 }),
             ],
-            Conflicting = [.. conflicting.Select(static replica => replica.Value)],
         };
-        if (ElectLeadersCommand.FindUncleanLeader(step, topic, number, partition) is { } fallback)
+        void SetFallback(BrokerId leader)
         {
-            described.FallbackId = fallback.Value;
-            described.FallbackState = (sbyte)StateOf(step, id, partition, fallback);
+            described.FallbackId = leader.Value;
+            described.FallbackState = (sbyte)StateOf(step, id, partition, leader);
             described.FallbackLogEnd =
-                UncleanRecovery.ReportOf(step, id, partition, fallback) is { IsOpen: true } log ? log.LogEnd.Value : -1;
+                UncleanRecovery.ReportOf(step, id, partition, leader) is { IsOpen: true } log ? log.LogEnd.Value : -1;
+        }
+
+        switch (ElectLeadersCommand.ChooseUncleanly(step, topic, number, partition))
+        {
+            case UncleanChoice.Elect(var leader):
+                SetFallback(leader);
+                break;
+            case UncleanChoice.StartEmpty(var leader):
+                SetFallback(leader);
+                break;
+            case UncleanChoice.Conflict(var best, var rival):
+                described.Conflicting = [best.Value, rival.Value];
+                break;
+            case UncleanChoice.Incomparable(var unknown, var other):
+                described.Incomparable = [unknown.Value, other.Value];
+                break;
         }
 
         return described;

@@ -18,6 +18,16 @@ internal sealed record LogComparison(BrokerId Best, BrokerId? Rival)
     /// </summary>
     public BrokerId Fallback { get; private init; } = Best;
 
+    /// <summary>Compares the open logs. Among equal ones, one that can lead now is the best.</summary>
+    public static LogComparison? Of(PartitionImage partition, List<ReplicaFacts> replicas) => Of(
+        partition,
+        [
+            .. from replica in replicas
+               where replica.Log is { IsOpen: true }
+               orderby !replica.IsRunning, replica.Log?.State != ReplicaLogState.Online
+               select (replica.Id, replica.Log.GetValueOrDefault()),
+        ]);
+
     /// <summary>Null if there is no log. Among equal ones the first is the best.</summary>
     public static LogComparison? Of(PartitionImage partition, List<(BrokerId Replica, ReplicaLog Log)> reports)
     {

@@ -48,7 +48,8 @@ internal sealed class PartitionChange
     /// <summary>The directory of a replica that has none yet.</summary>
     public Func<BrokerId, Uuid> NewDirectory { get; init; } = static _ => DirectoryId.Unassigned;
 
-    public Election Election { get; init; }
+    /// <summary>Elects the first replica if it is eligible, even if there is another leader.</summary>
+    public bool PrefersFirstReplica { get; init; }
 
     /// <summary>The wanted in-sync replicas.</summary>
     public ImmutableArray<BrokerId> Isr { get; set; }
@@ -71,8 +72,11 @@ internal sealed class PartitionChange
     /// <summary>See <see cref="UncleanRecovery.AppliesTo"/>.</summary>
     public bool ComparesLogs { get; init; }
 
-    /// <summary>The replica with the best log, which is elected if none is known to be complete.</summary>
-    public BrokerId? UncleanCandidate { get; set; }
+    /// <summary>Chooses among the wanted replicas if no complete one can lead. The others are given up.</summary>
+    public Func<ImmutableArray<BrokerId>, BrokerId?>? ChooseUncleanly { get; set; }
+
+    /// <summary>The replica with the best of all logs, which is elected if none is known to be complete.</summary>
+    public BrokerId? BestOfAll { get; set; }
 
     public LeaderEpochRule LeaderEpochRule { get; set; }
 
@@ -221,7 +225,7 @@ internal sealed class PartitionChange
 
     private void Elect(PartitionChangeRecord record)
     {
-        (BrokerId leader, bool isUnclean) = FindLeader();
+        (BrokerId leader, Basis basis) = FindLeader();
         if (leader == _before.Leader)
         {
             return;
@@ -235,60 +239,49 @@ internal sealed class PartitionChange
             Isr = [leader];
             Elr = MinIsr > 1 ? Elr.Remove(leader) : [];
         }
-        else if (isUnclean)
+        else if (basis != Basis.Clean)
         {
             // Records may be lost, so no other replica may join the ISR until the leader has recovered.
             record.Isr = [leader.Value];
             RecoveryState = LeaderRecoveryState.Recovering;
-            if (Election == Election.Unclean && Replicas.Length > 1)
+            if (basis == Basis.Consent && Replicas.Length > 1)
             {
                 record.UncleanEpoch = _before.LeaderEpoch.Value + 1;
             }
         }
     }
 
-    private (BrokerId Leader, bool IsUnclean) FindLeader()
+    private (BrokerId Leader, Basis Basis) FindLeader()
     {
-        if (Election == Election.Preferred && IsCleanCandidate(Replicas[0]))
+        if (PrefersFirstReplica && IsCleanCandidate(Replicas[0]))
         {
-            return (Replicas[0], false);
+            return (Replicas[0], Basis.Clean);
         }
 
         if (IsCleanCandidate(_before.Leader))
         {
-            return (_before.Leader, false);
+            return (_before.Leader, Basis.Clean);
         }
 
         foreach (BrokerId replica in Replicas)
         {
             if (IsCleanCandidate(replica))
             {
-                return (replica, false);
+                return (replica, Basis.Clean);
             }
         }
 
-        if (UncleanCandidate is { } best && Replicas.Contains(best) && MayLead(best))
+        if (ChooseUncleanly?.Invoke(Replicas) is { } chosen)
         {
-            return (best, true);
+            return (chosen, Basis.Consent);
         }
 
-        if ((!ComparesLogs || Election == Election.Unclean) && LastKnownLeader() is { } lastKnown)
+        if (BestOfAll is { } best && Replicas.Contains(best) && MayLead(best))
         {
-            return (lastKnown, true);
+            return (best, Basis.Recovery);
         }
 
-        if (Election == Election.Unclean)
-        {
-            foreach (BrokerId replica in Replicas)
-            {
-                if (MayLead(replica))
-                {
-                    return (replica, true);
-                }
-            }
-        }
-
-        return (BrokerId.None, false);
+        return !ComparesLogs && LastKnownLeader() is { } last ? (last, Basis.Recovery) : (BrokerId.None, Basis.Clean);
     }
 
     // A member of the ISR; or of the ELR if the ISR is empty.
@@ -401,5 +394,17 @@ internal sealed class PartitionChange
         }
 
         return directories;
+    }
+
+    private enum Basis
+    {
+        /// <summary>The leader has all committed records, or there is none.</summary>
+        Clean,
+
+        /// <summary>No replica is known to be complete, and this is the most likely one.</summary>
+        Recovery,
+
+        /// <summary>An administrator or the topic's setting gives up what the leader lacks.</summary>
+        Consent,
     }
 }

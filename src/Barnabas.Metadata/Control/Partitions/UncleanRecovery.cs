@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
@@ -87,7 +88,7 @@ public static class UncleanRecovery
             {
                 // Nothing changes while the best one is fenced.
                 PartitionChange change = Elections.Change(step, topic, id.Partition, partition);
-                change.UncleanCandidate = best;
+                change.BestOfAll = best;
                 if (change.ToRecord() is { } record)
                 {
                     step.AddUnbounded(record);
@@ -101,77 +102,33 @@ public static class UncleanRecovery
         CompareAll(step, id, partition) is { Rival: null } comparison ? comparison.Best : null;
 
     /// <summary>Null until all replicas have reported, and if none has a log.</summary>
-    internal static LogComparison? CompareAll(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        HaveAllReported(step, id, partition)
-            ? Compare(step, id, partition, broker => HasRecordsOrIsOld(step, id, partition, broker))
-            : null;
-
-    /// <summary>
-    /// The comparison for an unclean election. Null if the first replica that can lead is Apache Kafka's, whose log may
-    /// be the best, unless a last in-sync replica can lead too.
-    /// </summary>
-    internal static LogComparison? CompareRunning(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<BrokerId, bool> mayLead) =>
-        partition.Replicas.Where(mayLead).Take(1).Any(replica => !CanReport(step.Image, replica))
-        && !partition.LastInSync.Any(replica => mayLead(replica) && CanReport(step.Image, replica))
-            ? null
-            : Compare(step, id, partition, mayLead);
-
-    /// <summary>Among equal logs, one that can lead now is the best, in the order of preference.</summary>
-    private static LogComparison? Compare(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<BrokerId, bool> isCandidate)
+    internal static LogComparison? CompareAll(ControllerStep step, TopicIdPartition id, PartitionImage partition)
     {
-        List<(BrokerId Replica, ReplicaLog Log)> candidates = [];
-        foreach (BrokerId replica in partition.Replicas
-            .OrderBy(replica => !Elections.IsActive(step, replica))
-            .ThenBy(replica => ReportOf(step, id, partition, replica)?.State != ReplicaLogState.Online))
+        if (partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica)))
         {
-            if (isCandidate(replica) && ReportOf(step, id, partition, replica) is { IsOpen: true } report)
-            {
-                candidates.Add((replica, report));
-            }
+            return null;
         }
 
-        return LogComparison.Of(partition, candidates);
+        // A replica that a reassignment has just added is empty whatever the partition contained.
+        List<ReplicaFacts> replicas = Describe(step, id, partition, partition.Replicas, static _ => true);
+        replicas.RemoveAll(replica => partition.Adding.Contains(replica.Id) && !replica.MayHaveRecords);
+        return LogComparison.Of(partition, replicas);
     }
 
-    /// <summary>True for the target of a reassignment that is not known to have copied anything.</summary>
-    internal static bool MayBeEmptyTarget(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        !HasRecordsOrIsOld(step, id, partition, replica)
-        && !partition.LastInSync.Contains(replica)
-        && !partition.Elr.Contains(replica);
-
-    /// <summary>A running broker that has lost its replica; null if there is none.</summary>
-    internal static BrokerId? FindLost(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        FindRunning(step, id, partition, static state => state is ReplicaLogState.Lost or ReplicaLogState.Missing);
-
-    /// <summary>The running broker with the largest unreadable log; null if there is none.</summary>
-    internal static BrokerId? FindUnreadable(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        partition.Replicas
-            .Select(replica => (Id: (BrokerId?)replica, Log: ReportOf(step, id, partition, replica)))
-            .Where(item => item.Log?.State == ReplicaLogState.Unreadable && Elections.IsActive(step, item.Id!.Value))
-            .OrderByDescending(static item => item.Log!.Value.StoredBytes)
-            .FirstOrDefault().Id;
-
-    /// <summary>A running broker that does not know yet what its log contains; null if there is none.</summary>
-    internal static BrokerId? FindRecovering(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        FindRunning(step, id, partition, static state => state == ReplicaLogState.Recovering);
-
-    /// <summary>
-    /// One of several running replicas whose report is still to come, as at a new controller; null if there is none.
-    /// </summary>
-    internal static BrokerId? FindUnreported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        partition.Replicas.Count(replica => Elections.IsActive(step, replica)) > 1
-            ? Unreported(step, id, partition, partition.Replicas)
-            : null;
-
-    /// <summary>The same for a replica that has left the ISR last, and so may be the only complete one.</summary>
-    internal static BrokerId? FindUnreportedLastInSync(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        partition is { Isr.IsEmpty: true, Replicas.Length: > 1 }
-            ? Unreported(step, id, partition, partition.LastInSync.Where(partition.Replicas.Contains))
-            : null;
+    internal static List<ReplicaFacts> Describe(
+        ControllerStep step,
+        TopicIdPartition id,
+        PartitionImage partition,
+        ImmutableArray<BrokerId> replicas,
+        Func<BrokerId, bool> mayLead) =>
+    [
+        .. replicas.Select(replica => new ReplicaFacts(
+            replica,
+            Elections.IsActive(step, replica),
+            mayLead(replica),
+            CanReport(step.Image, replica),
+            ReportOf(step, id, partition, replica))),
+    ];
 
     /// <summary>
     /// What a broker has reported for the current leader epoch; null if nothing. A report of lost files, and any of the
@@ -198,14 +155,6 @@ public static class UncleanRecovery
         && !WasEmptiedBehind(step, id, partition, replica)
         && !HasFailedBehind(step, id, partition, replica);
 
-    private static BrokerId? Unreported(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, IEnumerable<BrokerId> replicas) => replicas
-        .Where(replica => Elections.IsActive(step, replica)
-            && CanReport(step.Image, replica)
-            && ReportOf(step, id, partition, replica) is null)
-        .Select(static replica => (BrokerId?)replica)
-        .FirstOrDefault();
-
     private static bool CanReport(MetadataImage image, BrokerId replica) =>
         !image.TryGetBroker(replica, out BrokerRegistration? broker) || broker.Features.ContainsKey(FeatureName);
 
@@ -217,30 +166,6 @@ public static class UncleanRecovery
         broker.Fenced
         && (step.Sessions.Find(broker.Id, broker.Epoch)!.IsDisconnected
             || !step.Sessions.IsValid(broker.Id, broker.Epoch, step.Now));
-
-    private static BrokerId? FindRunning(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, Func<ReplicaLogState, bool> matches)
-    {
-        foreach (BrokerId replica in partition.Replicas)
-        {
-            if (Elections.IsActive(step, replica)
-                && ReportOf(step, id, partition, replica) is { } report
-                && matches(report.State))
-            {
-                return replica;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>A replica that a reassignment has just added is empty whatever the partition contained.</summary>
-    private static bool HasRecordsOrIsOld(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        !partition.Adding.Contains(replica) || ReportOf(step, id, partition, replica)?.LogEnd > Offset.Zero;
-
-    private static bool HaveAllReported(ControllerStep step, TopicIdPartition id, PartitionImage partition) =>
-        !partition.Replicas.Any(replica => IsAwaited(step, id, partition, replica));
 
     /// <summary>
     /// True if a log has no segments, and another one reaches as far as it did. Otherwise the segments are needed, and
@@ -326,12 +251,16 @@ public static class UncleanRecovery
 
     /// <summary>
     /// In KRaft mode only the operator removes a registration. In ZooKeeper mode it ends with the broker's session, and
-    /// the broker that returns may be Apache Kafka's. That one cannot report, and is not needed if no log is lost: the
-    /// last in-sync replica is among the others.
+    /// the broker that returns may be Apache Kafka's. That one cannot report, and is not needed if no log is lost and
+    /// the last in-sync replicas are among the others.
     /// </summary>
     private static bool IsNotAwaited(
         ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        step.Image.TryGetBroker(replica, out BrokerRegistration? broker)
-            ? !broker.Features.ContainsKey(FeatureName) && FindLost(step, id, partition) is null
+        step.Image.TryGetBroker(replica, out _)
+            ? !CanReport(step.Image, replica)
+                && !partition.LastInSync.Contains(replica)
+                && partition.LastInSync.Any(partition.Replicas.Contains)
+                && !partition.Replicas.Any(other => Elections.IsActive(step, other)
+                    && ReportOf(step, id, partition, other)?.State is ReplicaLogState.Lost or ReplicaLogState.Missing)
             : !step.Options.UsesZooKeeper;
 }

@@ -92,7 +92,7 @@ internal sealed class PartitionRepair(ControllerStep step)
         if (partition is { HasLeader: false, Isr.IsEmpty: true }
             && (!RecoveryEpochs.AwaitsComparison(partition) || UncleanRecovery.AppliesTo(step.Image, partition)))
         {
-            change.UncleanCandidate ??= UncleanRecovery.FindComplete(step, id, partition);
+            change.BestOfAll = UncleanRecovery.FindComplete(step, id, partition);
         }
 
         bool isLeaderRestarted = partition.HasLeader && Restart(partition.Leader) != BrokerRestart.None;

@@ -1,0 +1,28 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Metadata;
+
+/// <summary>The result of <see cref="UncleanElection"/>.</summary>
+internal abstract record UncleanChoice
+{
+    private UncleanChoice()
+    {
+    }
+
+    public sealed record Elect(BrokerId Leader) : UncleanChoice;
+
+    /// <summary>No replica can lead, and this one has lost its log or cannot read it.</summary>
+    public sealed record StartEmpty(BrokerId Leader) : UncleanChoice;
+
+    public sealed record NoCandidate : UncleanChoice;
+
+    public sealed record AwaitRecovery(BrokerId Replica) : UncleanChoice;
+
+    public sealed record AwaitReport(BrokerId Replica) : UncleanChoice;
+
+    /// <inheritdoc cref="LogComparison.Rival"/>
+    public sealed record Conflict(BrokerId Best, BrokerId Rival) : UncleanChoice;
+
+    /// <summary>Apache Kafka would take a log that cannot be reported, but the other is likely to have more.</summary>
+    public sealed record Incomparable(BrokerId Unknown, BrokerId Other) : UncleanChoice;
+}

@@ -1,0 +1,129 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Metadata;
+
+/// <summary>
+/// Chooses among the running replicas when no complete one can lead (I-49). The result has all that the choice of
+/// Apache Kafka has, or there is none. Pure.
+/// </summary>
+/// <remarks>
+/// A reassignment copies nothing while its partition waits, although Apache Kafka may have had a leader meanwhile. So
+/// its target is not preferred merely because it is first.
+/// </remarks>
+internal static class UncleanElection
+{
+    /// <summary>An administrator's election. It does not guess which running replica to give up.</summary>
+    /// <param name="replicas">In the order of the assignment.</param>
+    public static UncleanChoice OnRequest(PartitionImage partition, List<ReplicaFacts> replicas)
+    {
+        List<ReplicaFacts> running = replicas.FindAll(static replica => replica.IsRunning);
+        if (Find(running, static replica => replica.Log?.State == ReplicaLogState.Recovering) is { } recovering)
+        {
+            return new UncleanChoice.AwaitRecovery(recovering.Id);
+        }
+
+        if (running.Count > 1 && Find(running, static replica => replica.IsReportDue) is { } unreported)
+        {
+            return new UncleanChoice.AwaitReport(unreported.Id);
+        }
+
+        List<ReplicaFacts> eligible = replicas.FindAll(static replica => replica.MayLead);
+        if (ChoiceOfKafka(partition, eligible) is { Log: null } unknown)
+        {
+            return FindLikelyBetter(partition, unknown, eligible) is { } other
+                ? new UncleanChoice.Incomparable(unknown.Id, other.Id)
+                : new UncleanChoice.Elect(unknown.Id);
+        }
+
+        return LogComparison.Of(partition, eligible) switch
+        {
+            { Best: var best, Rival: { } rival } => new UncleanChoice.Conflict(best, rival),
+            { Best: var best } => new UncleanChoice.Elect(best),
+            null when eligible.Count > 0 => new UncleanChoice.Elect(eligible[0].Id),
+            null when FindDamaged(running) is { } damaged => new UncleanChoice.StartEmpty(damaged.Id),
+            null => new UncleanChoice.NoCandidate(),
+        };
+    }
+
+    /// <summary>The election by <c>unclean.leader.election.enable</c>; null if the partition waits.</summary>
+    /// <param name="replicas">In the order of the assignment.</param>
+    public static BrokerId? BySetting(PartitionImage partition, List<ReplicaFacts> replicas)
+    {
+        if (partition.HasLeader)
+        {
+            // The leader is lost in this step, so nothing is reported yet.
+            return Find(replicas, static replica => replica.MayLead)?.Id;
+        }
+
+        if (RecoveryEpochs.HasHadNoLeader(partition))
+        {
+            // Apache Kafka would have the backup's leader, so the setting is no consent to a loss.
+            return null;
+        }
+
+        List<ReplicaFacts> candidates = replicas.FindAll(replica =>
+            (replica.MayLead || replica.IsReportDue) && !IsEmptyInReassignment(partition, replica));
+        ReplicaFacts? expected = ChoiceOfKafka(partition, candidates);
+        if (!(expected is { } last && WouldLead(partition, last))
+            && candidates.Exists(replica => replica.Log is null && IsTarget(partition, replica)))
+        {
+            // That log may be empty, or the longest.
+            return null;
+        }
+
+        if (expected is { Log: null } unknown)
+        {
+            return unknown.MayLead ? unknown.Id : null;
+        }
+
+        List<ReplicaFacts> eligible = candidates.FindAll(static replica => replica.MayLead);
+        return LogComparison.Of(partition, eligible)?.Fallback ?? Find(eligible, static _ => true)?.Id;
+    }
+
+    /// <summary>
+    /// The last in-sync replica, or else the first; without those that are known to have nothing to lose. Of several
+    /// last in-sync replicas, one whose report is due must not be passed over, and one that can be compared is next.
+    /// </summary>
+    private static ReplicaFacts? ChoiceOfKafka(PartitionImage partition, List<ReplicaFacts> candidates)
+    {
+        List<ReplicaFacts> last =
+            candidates.FindAll(replica => replica.MayHaveRecords && WouldLead(partition, replica));
+        return Find(last, static replica => replica.IsReportDue)
+            ?? Find(last, static replica => replica.CanReport)
+            ?? Find(last.Count > 0 ? last : candidates, static replica => replica.MayHaveRecords);
+    }
+
+    /// <summary>True if Apache Kafka would elect the replica without anyone's consent.</summary>
+    private static bool WouldLead(PartitionImage partition, ReplicaFacts replica) =>
+        partition is { Isr.IsEmpty: true, Elr.IsEmpty: true } && partition.LastInSync.Contains(replica.Id);
+
+    /// <summary>A last in-sync replica on Barnabas; or any other if the unknown log is still being copied.</summary>
+    private static ReplicaFacts? FindLikelyBetter(
+        PartitionImage partition, ReplicaFacts unknown, List<ReplicaFacts> eligible) => Find(
+        eligible,
+        other => other.Id != unknown.Id
+            && other.MayHaveRecords
+            && (IsTarget(partition, unknown)
+                ? other.CanReport || !IsTarget(partition, other)
+                : other.CanReport && WasInSync(partition, other) && !WasInSync(partition, unknown)));
+
+    /// <summary>The largest unreadable log, or else a lost one.</summary>
+    private static ReplicaFacts? FindDamaged(List<ReplicaFacts> running) =>
+        Find(
+            running.OrderByDescending(static replica => replica.Log?.StoredBytes),
+            static replica => replica.Log?.State == ReplicaLogState.Unreadable)
+        ?? Find(running, static replica => replica.Log?.State is ReplicaLogState.Lost or ReplicaLogState.Missing);
+
+    /// <summary>Not only targets count: a second reassignment lists those of the first as ordinary replicas.</summary>
+    private static bool IsEmptyInReassignment(PartitionImage partition, ReplicaFacts replica) =>
+        partition.IsReassigning && replica.Log is { LogEnd.Value: <= 0 } && !WasInSync(partition, replica);
+
+    private static bool IsTarget(PartitionImage partition, ReplicaFacts replica) =>
+        partition.Adding.Contains(replica.Id) && !WasInSync(partition, replica);
+
+    private static bool WasInSync(PartitionImage partition, ReplicaFacts replica) =>
+        partition.LastInSync.Contains(replica.Id) || partition.Elr.Contains(replica.Id);
+
+    private static ReplicaFacts? Find(IEnumerable<ReplicaFacts> replicas, Func<ReplicaFacts, bool> matches) =>
+        replicas.Where(matches).Select(static replica => (ReplicaFacts?)replica).FirstOrDefault();
+}
