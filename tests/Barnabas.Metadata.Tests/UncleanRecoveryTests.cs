@@ -371,13 +371,29 @@ public sealed class UncleanRecoveryTests
     public void An_unregistered_broker_is_not_waited_for()
     {
         Crash();
-        _context.Heartbeat(3, _epochs[3], wantFence: true);
-        _context.Run(new UnregisterBrokerCommand(new UnregisterBrokerRequest { BrokerId = 3 }));
+        Unregister(1);
 
-        Report(1, Log(epoch: 0, end: 100));
+        Report(3, Log(epoch: 0, end: 100));
         Report(2, Log(epoch: 0, end: 200));
 
         Assert.Equal(new BrokerId(2), Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Unless_it_was_the_last_in_sync(bool withElr)
+    {
+        Crash(withElr);
+        Unregister(3);
+        Report(1, Log(epoch: 0, end: 100));
+        Report(2, Log(epoch: 0, end: 200));
+        Assert.False(Partition.HasLeader);
+
+        Restart(3);
+        Report(3, Log(epoch: 0, end: 300));
+
+        Assert.Equal(new BrokerId(3), Partition.Leader);
     }
 
     [Fact]
@@ -454,6 +470,12 @@ public sealed class UncleanRecoveryTests
             WantFence = wantFence,
             ReplicaLogs = [log.ToMessage(new TopicIdPartition(topic.Id, 0))],
         }));
+    }
+
+    private void Unregister(int id)
+    {
+        _context.Heartbeat(id, _epochs[id], wantFence: true);
+        _context.Run(new UnregisterBrokerCommand(new UnregisterBrokerRequest { BrokerId = id }));
     }
 
     private void AllowUnclean()

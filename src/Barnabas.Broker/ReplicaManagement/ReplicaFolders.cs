@@ -110,10 +110,10 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
         && directories.All.All(directory => directory.Id != id);
 
     private string DescribeOutdated(LogDirectory holder, Uuid later) =>
-        $"Its folder in {holder.Path} is outdated: the replica was last in the log directory "
+        $"Its folder in {holder.Path} may be outdated: the replica was last in the log directory "
         + (directories.Absent.TryGetValue(later, out string? path)
             ? $"{path}, which this broker lacks"
-            : $"with id {later}, which was replaced, is hidden by a mount, or is not in log.dirs")
+            : $"with id {later}, which was replaced, has a new id, is hidden by a mount, or is not in log.dirs")
         + ". Stop the broker, and start it with both directories. If the other is gone for good, an unclean election "
         + "of this replica continues with this folder";
 }

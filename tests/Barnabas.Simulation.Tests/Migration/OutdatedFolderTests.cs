@@ -128,7 +128,7 @@ public sealed class OutdatedFolderTests
 
         rig.Start(1, Kept, Home);
 
-        Assert.Equal(isUsed, rig[1].Events.Exists(static line => line.Contains("is outdated")));
+        Assert.Equal(isUsed, rig[1].Events.Exists(static line => line.Contains("may be outdated")));
     }
 
     [Theory]

@@ -11,8 +11,9 @@ namespace Barnabas.Metadata;
 /// </summary>
 /// <remarks>
 /// There is no timeout. A replica that has not reported may be the only one with the records, and would have to
-/// truncate them when it returns. The operator ends the wait with an unclean election, or by unregistering the broker.
-/// A replica is not awaited if a reported log is known to have all its committed records (I-53).
+/// truncate them when it returns. The operator ends the wait with an unclean election, or by unregistering a broker
+/// that was not the last in sync. A replica is not awaited if a reported log is known to have all its committed records
+/// (I-53).
 /// </remarks>
 public static class UncleanRecovery
 {
@@ -251,16 +252,20 @@ public static class UncleanRecovery
 
     /// <summary>
     /// In KRaft mode only the operator removes a registration. In ZooKeeper mode it ends with the broker's session, and
-    /// the broker that returns may be Apache Kafka's. That one cannot report, and is not needed if no log is lost and
-    /// the last in-sync replicas are among the others.
+    /// the broker that returns may be Apache Kafka's. That one cannot report, and is not needed if no log is lost. A
+    /// last in-sync replica is always needed, because Apache Kafka would wait for it and keep its records.
     /// </summary>
     private static bool IsNotAwaited(
-        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica) =>
-        step.Image.TryGetBroker(replica, out _)
-            ? !CanReport(step.Image, replica)
-                && !partition.LastInSync.Contains(replica)
-                && partition.LastInSync.Any(partition.Replicas.Contains)
-                && !partition.Replicas.Any(other => Elections.IsActive(step, other)
-                    && ReportOf(step, id, partition, other)?.State is ReplicaLogState.Lost or ReplicaLogState.Missing)
+        ControllerStep step, TopicIdPartition id, PartitionImage partition, BrokerId replica)
+    {
+        if (partition.LastInSync.Contains(replica) || !partition.LastInSync.Any(partition.Replicas.Contains))
+        {
+            return false;
+        }
+
+        return step.Image.TryGetBroker(replica, out _)
+            ? !CanReport(step.Image, replica) && !partition.Replicas.Any(other => Elections.IsActive(step, other)
+                && ReportOf(step, id, partition, other)?.State is ReplicaLogState.Lost or ReplicaLogState.Missing)
             : !step.Options.UsesZooKeeper;
+    }
 }
