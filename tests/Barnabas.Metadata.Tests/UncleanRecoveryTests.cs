@@ -327,7 +327,9 @@ public sealed class UncleanRecoveryTests
         _context.Heartbeat(3, _epochs[3], wantFence: true);
         Restart(replicas[0], reports: false);
         Report(replicas[1], Log(epoch: 0, end: 5));
+        Assert.Contains("cannot report its log", ElectUncleanly());
 
+        _context.Heartbeat(replicas[1], _epochs[replicas[1]], wantFence: true);
         ElectUncleanly();
 
         Assert.Equal(new BrokerId(replicas[0]), Partition.Leader);

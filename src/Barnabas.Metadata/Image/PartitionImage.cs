@@ -33,7 +33,10 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
     /// <summary>The last known leader, or ELR members that were lost by unclean shutdowns.</summary>
     public ImmutableArray<BrokerId> LastKnownElr { get; init; } = [];
 
-    /// <summary>The last members of an ISR that is empty now, unless <see cref="LastKnownElr"/> names them.</summary>
+    /// <summary>
+    /// The replicas that have left the ISR since the leader was lost, in that order, unless <see cref="LastKnownElr"/>
+    /// names them. They have all committed records, unless a crash has taken some.
+    /// </summary>
     public ImmutableArray<BrokerId> LastIsr { get; init; } = [];
 
     /// <summary>
@@ -59,9 +62,12 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
     public bool IsReassigning => !Removing.IsEmpty || !Adding.IsEmpty;
 
     /// <summary>
-    /// The ISR, or its last members. <see cref="LastKnownElr"/> comes last, because it stays when the feature is off.
+    /// The ISR under the last leader. <see cref="LastKnownElr"/> comes last, because it stays when the feature is off.
     /// </summary>
-    internal ImmutableArray<BrokerId> LastInSync => !Isr.IsEmpty ? Isr : !LastIsr.IsEmpty ? LastIsr : LastKnownElr;
+    internal ImmutableArray<BrokerId> LastInSync =>
+        Isr.IsEmpty ? (LastIsr.IsEmpty ? LastKnownElr : LastIsr)
+        : HasLeader || LastIsr.IsEmpty ? Isr
+        : [.. LastIsr.Union(Isr)];
 
     public static PartitionImage FromRecord(PartitionRecord record)
     {
@@ -93,6 +99,7 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
         bool namesLeader = change.Leader != LeaderUnchanged;
         ImmutableArray<BrokerId> isr = change.Isr is null ? Isr : ToIsr(change.Isr, replicas);
         ImmutableArray<BrokerId> lastKnown = change.LastKnownElr is null ? LastKnownElr : ToIds(change.LastKnownElr);
+        BrokerId leader = namesLeader ? new BrokerId(change.Leader) : Leader;
         LeaderEpoch unclean = change.UncleanEpoch < 0 ? UncleanEpoch : new LeaderEpoch(change.UncleanEpoch);
         return new PartitionImage
         {
@@ -105,9 +112,9 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
             Adding = change.AddingReplicas is null ? Adding : ToIds(change.AddingReplicas),
             Elr = change.EligibleLeaderReplicas is null ? Elr : ToIds(change.EligibleLeaderReplicas),
             LastKnownElr = lastKnown,
-            LastIsr = !isr.IsEmpty || LastInSync.SequenceEqual(lastKnown) ? [] : LastInSync,
+            LastIsr = leader != BrokerId.None && !isr.IsEmpty ? [] : FormerMembers(isr, lastKnown),
             UncleanEpoch = unclean == LeaderEpoch.None || replicas.All(isr.Contains) ? LeaderEpoch.None : unclean,
-            Leader = namesLeader ? new BrokerId(change.Leader) : Leader,
+            Leader = leader,
             LeaderRecoveryState = change.LeaderRecoveryState < 0
                 ? LeaderRecoveryState
                 : ToRecoveryState(change.LeaderRecoveryState),
@@ -222,6 +229,13 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
     }
 
     /// <summary>Usually all replicas are in sync; sharing the array saves memory with many partitions.</summary>
+    /// <summary>Of those that leave together the leader is first, because Apache Kafka would keep it.</summary>
+    private ImmutableArray<BrokerId> FormerMembers(ImmutableArray<BrokerId> isr, ImmutableArray<BrokerId> lastKnown)
+    {
+        ImmutableArray<BrokerId> former = [.. LastInSync.Except(isr).OrderBy(member => member != Leader)];
+        return isr.IsEmpty && former.SequenceEqual(lastKnown) ? [] : former;
+    }
+
     private static ImmutableArray<BrokerId> ToIsr(List<int> isr, ImmutableArray<BrokerId> replicas)
     {
         bool isSame = isr.Count == replicas.Length;

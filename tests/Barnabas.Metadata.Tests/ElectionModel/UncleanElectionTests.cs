@@ -25,6 +25,9 @@ public sealed class UncleanElectionTests
         ForIsr,
         ForElr,
         ForComparison,
+
+        /// <summary>In ZooKeeper mode: the last leader has returned in doubt, and another member has not.</summary>
+        ForRestOfIsr,
     }
 
     [Fact]
@@ -35,6 +38,12 @@ public sealed class UncleanElectionTests
     public void No_log_is_given_up_for_a_shorter_one_that_is_still_being_copied() => Check(static state =>
         state.Elected.Where(static leader => leader.IsTarget).All(leader => state.Running.All(other =>
             other.IsTarget || other.Kind != Kind.Reported || other.Records <= leader.Records)));
+
+    [Fact]
+    public void A_request_gives_up_reported_records_only_for_a_longer_log_or_the_last_leader() => Check(static state =>
+        state.OnRequest is not { } leader
+        || leader == state.LastLeader
+        || state.Running.All(other => other.Kind != Kind.Reported || other.Records <= leader.Records));
 
     [Fact]
     public void The_setting_never_elects_a_target_that_may_be_empty() => Check(static state =>
@@ -109,7 +118,7 @@ public sealed class UncleanElectionTests
         public Replica[] Running => [.. Replicas.Where(static replica => replica.Kind != Kind.Down)];
 
         public Replica? ChoiceOfKafka =>
-            Wait == Wait.ForComparison && LastLeader.Kind != Kind.Down ? LastLeader : Running.FirstOrDefault();
+            Wait != Wait.ForElr && LastLeader.Kind != Kind.Down ? LastLeader : Running.FirstOrDefault();
 
         public Replica? OnRequest =>
             UncleanElection.OnRequest(Partition, Facts) is UncleanChoice.Elect(var id) ? Replicas[id.Value] : null;
@@ -124,7 +133,7 @@ public sealed class UncleanElectionTests
         {
             Replicas = Ids(static _ => true).Add(Eligible),
             Adding = Ids(static replica => replica.IsTarget),
-            Isr = Wait == Wait.ForIsr ? [LastLeader.Id] : [],
+            Isr = Wait == Wait.ForIsr ? [LastLeader.Id] : Wait == Wait.ForRestOfIsr ? [Eligible] : [],
             Elr = Wait == Wait.ForElr ? [Eligible] : [],
             LastIsr = [LastLeader.Id],
             Leader = BrokerId.None,

@@ -100,6 +100,12 @@ internal sealed class BrokerRig
         World.RunFor(TimeSpan.FromSeconds(5));
     }
 
+    /// <summary>A broker of Apache Kafka, which answers nothing.</summary>
+    public void RegisterKafka(int broker) => Tree.Put($"/brokers/ids/{broker}", """
+        {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
+        "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
+        """);
+
     /// <summary>The broker epoch; -1 if the broker is not registered.</summary>
     public long EpochOf(int broker) => Tree.Get($"/brokers/ids/{broker}")?.Stat.Czxid ?? -1;
 

@@ -86,10 +86,7 @@ public sealed class RestoreAlarmTests
     {
         if (isApacheKafka)
         {
-            _rig.Tree.Put("/brokers/ids/9", """
-                {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
-                "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
-                """);
+            _rig.RegisterKafka(9);
             _rig.World.RunFor(TimeSpan.FromSeconds(3));
         }
 

@@ -31,7 +31,7 @@ public sealed class ReturnedToKafkaTests
     public void The_last_in_sync_replica_is_not_passed_over()
     {
         _rig.Close(2);
-        RegisterKafka(2);
+        _rig.RegisterKafka(2);
         _rig.Start(3);
 
         Assert.False(_rig.World.RunUntil(() => _rig.Leader >= 0, TimeSpan.FromSeconds(20)));
@@ -43,13 +43,8 @@ public sealed class ReturnedToKafkaTests
     [Fact]
     public void Another_replica_is_not_awaited()
     {
-        RegisterKafka(3);
+        _rig.RegisterKafka(3);
 
         _rig.Await(() => _rig.Leader == 2);
     }
-
-    private void RegisterKafka(int id) => _rig.Tree.Put($"/brokers/ids/{id}", """
-        {"version":5,"endpoints":["PLAINTEXT://10.9.9.9:9092"],"timestamp":"1","features":{},
-        "listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"} }
-        """);
 }

@@ -78,6 +78,9 @@ internal sealed class PartitionChange
     /// <summary>The replica with the best of all logs, which is elected if none is known to be complete.</summary>
     public BrokerId? BestOfAll { get; set; }
 
+    /// <summary>Otherwise the last member stays in the ISR, unless the ELR feature is on.</summary>
+    public bool MayEmptyIsr { get; set; }
+
     public LeaderEpochRule LeaderEpochRule { get; set; }
 
     public bool MayEndReassignment { get; set; } = true;
@@ -101,8 +104,8 @@ internal sealed class PartitionChange
 
         RemoveLostFromElr(record);
         SetElr(record);
-        // Without the ELR feature the last member stays in the ISR, unless its log is in doubt and can be compared.
-        bool mayBeEmpty = UsesElr || (ComparesLogs && _before.Isr.Contains(UncleanlyShutDown));
+        // The last member also leaves if its log is in doubt and can be compared.
+        bool mayBeEmpty = UsesElr || MayEmptyIsr || (ComparesLogs && _before.Isr.Contains(UncleanlyShutDown));
         if (record.Isr is null && (!Isr.IsEmpty || mayBeEmpty) && !Same(Isr, _before.Isr))
         {
             record.Isr = PartitionImage.ToInts(Isr);

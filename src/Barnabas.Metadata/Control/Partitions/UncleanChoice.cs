@@ -23,6 +23,6 @@ internal abstract record UncleanChoice
     /// <inheritdoc cref="LogComparison.Rival"/>
     public sealed record Conflict(BrokerId Best, BrokerId Rival) : UncleanChoice;
 
-    /// <summary>Apache Kafka would take a log that cannot be reported, but the other is likely to have more.</summary>
+    /// <summary>Apache Kafka would take a log that cannot be reported, and the other may have more.</summary>
     public sealed record Incomparable(BrokerId Unknown, BrokerId Other) : UncleanChoice;
 }

@@ -30,7 +30,7 @@ internal static class UncleanElection
         List<ReplicaFacts> eligible = replicas.FindAll(static replica => replica.MayLead);
         if (ChoiceOfKafka(partition, eligible) is { Log: null } unknown)
         {
-            return FindLikelyBetter(partition, unknown, eligible) is { } other
+            return FindRival(partition, unknown, eligible) is { } other
                 ? new UncleanChoice.Incomparable(unknown.Id, other.Id)
                 : new UncleanChoice.Elect(unknown.Id);
         }
@@ -81,31 +81,36 @@ internal static class UncleanElection
     }
 
     /// <summary>
-    /// The last in-sync replica, or else the first; without those that are known to have nothing to lose. Of several
-    /// last in-sync replicas, one whose report is due must not be passed over, and one that can be compared is next.
+    /// The last in-sync replica that has returned first, or else the first replica; without those that are known to
+    /// have nothing to lose. A last in-sync replica whose report is due is not passed over for a reported one.
     /// </summary>
     private static ReplicaFacts? ChoiceOfKafka(PartitionImage partition, List<ReplicaFacts> candidates)
     {
         List<ReplicaFacts> last =
-            candidates.FindAll(replica => replica.MayHaveRecords && WouldLead(partition, replica));
-        return Find(last, static replica => replica.IsReportDue)
-            ?? Find(last, static replica => replica.CanReport)
-            ?? Find(last.Count > 0 ? last : candidates, static replica => replica.MayHaveRecords);
+        [
+            .. candidates.Where(replica => replica.MayHaveRecords && WouldLead(partition, replica))
+                .OrderBy(replica => partition.LastInSync.IndexOf(replica.Id)),
+        ];
+        return last switch
+        {
+            [] => Find(candidates, static replica => replica.MayHaveRecords),
+            [{ Log: not null } first, ..] => Find(last, static replica => replica.IsReportDue) ?? first,
+            [var first, ..] => first,
+        };
     }
 
     /// <summary>True if Apache Kafka would elect the replica without anyone's consent.</summary>
     private static bool WouldLead(PartitionImage partition, ReplicaFacts replica) =>
-        partition is { Isr.IsEmpty: true, Elr.IsEmpty: true } && partition.LastInSync.Contains(replica.Id);
+        partition.Elr.IsEmpty && partition.LastInSync.Contains(replica.Id);
 
-    /// <summary>A last in-sync replica on Barnabas; or any other if the unknown log is still being copied.</summary>
-    private static ReplicaFacts? FindLikelyBetter(
-        PartitionImage partition, ReplicaFacts unknown, List<ReplicaFacts> eligible) => Find(
-        eligible,
-        other => other.Id != unknown.Id
-            && other.MayHaveRecords
-            && (IsTarget(partition, unknown)
-                ? other.CanReport || !IsTarget(partition, other)
-                : other.CanReport && WasInSync(partition, other) && !WasInSync(partition, unknown)));
+    /// <summary>A replica that must not lose to an unknown log which was out of sync, and so may be empty.</summary>
+    private static ReplicaFacts? FindRival(PartitionImage partition, ReplicaFacts unknown, List<ReplicaFacts> eligible)
+    {
+        bool IsRival(ReplicaFacts other) => other.Log is null
+            ? IsTarget(partition, unknown) && !IsTarget(partition, other)
+            : other.MayHaveRecords;
+        return WouldLead(partition, unknown) ? null : Find(eligible, IsRival);
+    }
 
     /// <summary>The largest unreadable log, or else a lost one.</summary>
     private static ReplicaFacts? FindDamaged(List<ReplicaFacts> running) =>

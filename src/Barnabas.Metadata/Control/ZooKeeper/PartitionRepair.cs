@@ -75,19 +75,16 @@ internal sealed class PartitionRepair(ControllerStep step)
         BrokerRestart Restart(BrokerId replica) =>
             partition.PartitionEpoch < 0 ? BrokerRestart.None : RestartOf(id, replica);
 
-        ImmutableArray<BrokerId> trusted = partition.Isr.RemoveAll(broker => Restart(broker) == BrokerRestart.InDoubt);
-        if (trusted.IsEmpty && !UncleanRecovery.AppliesTo(step.Image, partition))
-        {
-            // There is no other log to compare with, or a broker of Apache Kafka cannot report its own.
-            trusted = partition.Isr;
-        }
-
+        ImmutableArray<BrokerId> trusted = Trusted(partition, Restart);
         bool MayLead(BrokerId replica) =>
             (trusted.Contains(replica) || Restart(replica) != BrokerRestart.InDoubt) && eligibility.MayLead(replica);
 
-        BrokerId? dropped = trusted.IsEmpty && !partition.Isr.IsEmpty ? partition.Isr[0] : null;
-        PartitionChange change = Elections.Change(step, topic, number, partition, election, MayLead, dropped);
+        // A member that is in doubt runs, and probably has the best log. Its report brings the next repair.
+        bool awaitsReport = partition.Isr.Except(trusted).Any(member => Restart(member) == BrokerRestart.InDoubt);
+        PartitionChange change = Elections.Change(
+            step, topic, number, partition, awaitsReport ? Election.Online : election, MayLead);
         change.Isr = InSync(trusted, partition.Leader, MayLead, Restart);
+        change.MayEmptyIsr = trusted.IsEmpty;
         // After a restore, a broker of Apache Kafka, which reports nothing, may have the best log.
         if (partition is { HasLeader: false, Isr.IsEmpty: true }
             && (!RecoveryEpochs.AwaitsComparison(partition) || UncleanRecovery.AppliesTo(step.Image, partition)))
@@ -112,6 +109,25 @@ internal sealed class PartitionRepair(ControllerStep step)
         }
 
         return change;
+    }
+
+    /// <summary>
+    /// The members of the ISR that may lead without a comparison. A restarted broker of Apache Kafka may have lost
+    /// records too. It is trusted only where Kafka would elect it: no other member has returned before it.
+    /// </summary>
+    private ImmutableArray<BrokerId> Trusted(PartitionImage partition, Func<BrokerId, BrokerRestart> restart)
+    {
+        ImmutableArray<BrokerId> trusted = partition.Isr.RemoveAll(member => restart(member) == BrokerRestart.InDoubt);
+        bool hasLostMember = partition.LastInSync.Length > partition.Isr.Length;
+        if (trusted.IsEmpty && !hasLostMember && !UncleanRecovery.AppliesTo(step.Image, partition))
+        {
+            // There is no other log to compare with, or a broker of Apache Kafka cannot report its own.
+            return partition.Isr;
+        }
+
+        return hasLostMember || trusted.Length < partition.Isr.Length
+            ? trusted.RemoveAll(member => member != partition.Leader && restart(member) == BrokerRestart.Unknown)
+            : trusted;
     }
 
     /// <summary>After a restore the next epoch must be one of the <see cref="RecoveryEpochs"/> again.</summary>
