@@ -278,11 +278,8 @@ public sealed class UncleanRecoveryTests
         Report(2, Log(epoch: 0, end: 25));
         _epochs[4] = _context.AddBroker(4);
         Assert.Equal(ErrorCode.None, Reassign(isFirst ? [4, 1, 2] : [1, 2, 4]));
-        if (isFirst)
-        {
-            Assert.StartsWith("Broker 4 would be elected", ElectUncleanly());
-            _context.Heartbeat(4, _epochs[4], wantFence: true);
-        }
+        Assert.StartsWith("Broker 4 cannot report its log", ElectUncleanly());
+        _context.Heartbeat(4, _epochs[4], wantFence: true);
 
         ElectUncleanly();
 

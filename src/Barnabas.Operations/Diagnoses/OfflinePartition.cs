@@ -139,8 +139,8 @@ internal static class OfflinePartition
         [
             new(
                 RemedyKind.Diagnose,
-                $"If that is impossible: broker {unknown} cannot report its log and broker {other} may have more, so "
-                + "an election is refused while both run. Find the longest log: barnabas dump-log --files SEGMENT")
+                $"If that is impossible: the log of broker {unknown} cannot be compared with that of broker {other}, "
+                + "so an election is refused while both run. Choose one: barnabas dump-log --files SEGMENT")
             {
                 Nodes = [unknown, other],
             },
@@ -178,7 +178,7 @@ internal static class OfflinePartition
         new(
             RemedyKind.CopyReplica,
             "For each other replica in turn, stop its broker, move the partition's folder out of the log directory, "
-            + "and start the broker"),
+            + "and start the broker unless it runs Apache Kafka"),
         Election(
             partition,
             "If it has no leader then",

@@ -197,8 +197,8 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
         ForNode(
             RemedyKind.BackUpFiles,
             id,
-            $"Back up the partition's folder on broker {id}: an unclean election takes that log or gives it up "
-            + "without knowing its length. To have it compared, start this release of Barnabas on that broker. "
+            $"Back up the partition's folder on broker {id}: an unclean election does not know the length of "
+            + "that log. To have it compared, start this release of Barnabas on that broker. "
             + "In ZooKeeper mode, choose the leader yourself as in 'Restore the ensemble' in the manual"));
 
     private static ReplicaTrouble Unproven(int id) => new(

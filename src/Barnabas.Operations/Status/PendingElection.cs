@@ -15,7 +15,7 @@ internal sealed record PendingElection(ElectionRule Rule, IReadOnlyDictionary<in
     /// <summary>Two running replicas whose logs conflict, also while others are awaited; else empty.</summary>
     public IReadOnlyList<int> Conflicting { get; init; } = [];
 
-    /// <summary>A running replica that cannot report its log, and one that may have more; else empty.</summary>
+    /// <summary>A running replica that cannot report its log, and another one with records; else empty.</summary>
     public IReadOnlyList<int> Incomparable { get; init; } = [];
 
     /// <summary>The fallback has no usable log, so the partition would continue with what is left of it.</summary>

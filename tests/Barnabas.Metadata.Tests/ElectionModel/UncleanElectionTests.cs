@@ -40,10 +40,11 @@ public sealed class UncleanElectionTests
             other.IsTarget || other.Kind != Kind.Reported || other.Records <= leader.Records)));
 
     [Fact]
-    public void A_request_gives_up_reported_records_only_for_a_longer_log_or_the_last_leader() => Check(static state =>
-        state.OnRequest is not { } leader
-        || leader == state.LastLeader
-        || state.Running.All(other => other.Kind != Kind.Reported || other.Records <= leader.Records));
+    public void Without_the_last_leader_a_request_gives_up_no_longer_log_unless_both_are_unknown() =>
+        Check(static state => state.OnRequest is not { } leader
+            || (state.LastLeader.Kind != Kind.Down && state.Wait != Wait.ForElr)
+            || state.Running.All(other =>
+                other.Records <= leader.Records || (other.Kind, leader.Kind) is (Kind.Kafka, Kind.Kafka)));
 
     [Fact]
     public void The_setting_never_elects_a_target_that_may_be_empty() => Check(static state =>

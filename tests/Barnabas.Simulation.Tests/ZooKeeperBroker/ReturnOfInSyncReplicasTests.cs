@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
@@ -20,6 +21,11 @@ public sealed class ReturnOfInSyncReplicasTests
 
         Assert.False(_rig.World.RunUntil(() => _rig.Leader >= 0, Long));
 
+        _rig.ElectUncleanly();
+        Assert.Equal(-1, _rig.Leader);
+
+        _rig.Tree.Delete("/brokers/ids/3");
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
         _rig.ElectUncleanly();
         Assert.Equal(2, _rig.Leader);
     }
@@ -79,6 +85,45 @@ public sealed class ReturnOfInSyncReplicasTests
 
         _rig.Await(() => _rig.Leader >= 0 && _rig.State.LeaderEpoch.Value > epoch);
         Assert.Equal(2, _rig.Leader);
+    }
+
+    [Fact]
+    public void A_reassignment_does_not_remove_a_member_while_the_others_are_down()
+    {
+        Create([2, 3]);
+        KillAll();
+        _rig.Start(2);
+        Assert.Equal(ErrorCode.None, Reassign([3]));
+        _rig[3].Node.Disk.Restore(SimulatedBroker.FirstDirectory, null);
+
+        _rig.Start(3);
+        _rig.ElectUncleanly();
+
+        _rig.Await(() => _rig.Leader == 3);
+        Assert.Equal(1, _rig.Offset(3, -1));
+    }
+
+    [Fact]
+    public void Nor_does_its_cancellation()
+    {
+        Create([3]);
+        _rig.Close(4);
+        _rig.Tree.Put(
+            "/admin/reassign_partitions",
+            """{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[3,2,4]}]}""");
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        KillAll();
+        _rig.Start(2);
+
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign(null));
+    }
+
+    private ErrorCode Reassign(List<int>? replicas)
+    {
+        AlterPartitionReassignmentsRequest request = new() { TimeoutMs = 5000 };
+        request.Topics.Add(new() { Name = BrokerRig.Topic, Partitions = [new() { Replicas = replicas }] });
+        return (ErrorCode)_rig.Ask<AlterPartitionReassignmentsResponse>(_rig.Controller, request, 0)
+            .Responses[0].Partitions[0].ErrorCode;
     }
 
     private void Create(List<int> replicas, int? stale = null)

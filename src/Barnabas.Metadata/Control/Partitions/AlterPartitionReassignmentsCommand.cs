@@ -90,6 +90,14 @@ public sealed class AlterPartitionReassignmentsCommand(AlterPartitionReassignmen
                 "unclean leader election.");
         }
 
+        if (!image.HasLeader && image.Adding.Any(image.LastIsr.Contains))
+        {
+            throw new ControllerException(
+                ErrorCode.InvalidReplicaAssignment,
+                $"Unable to revert partition assignment for {topic.Name}:{number} because it has no leader, and an "
+                + "added replica may have the only complete log. Start the other replicas, or elect a leader first.");
+        }
+
         PartitionChange change = Elections.Change(
             step, topic, number, image, isUnclean ? Election.Unclean : Election.Online);
         if (!isUnclean

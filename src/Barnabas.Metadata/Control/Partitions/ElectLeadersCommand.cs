@@ -77,7 +77,7 @@ public sealed class ElectLeadersCommand(ElectLeadersRequest request)
             $"The logs on brokers {one} and {other} may have different committed records. Choose one first: "
             + $"barnabas why --topic {topic} --partition {partition}",
         UncleanChoice.Incomparable(var unknown, var other) =>
-            $"Broker {unknown} would be elected, but it cannot report its log, and broker {other} may have more. "
+            $"Broker {unknown} cannot report its log, so it may have more or less than broker {other}. "
             + $"Choose one first: barnabas why --topic {topic} --partition {partition}",
         _ => null,
     };

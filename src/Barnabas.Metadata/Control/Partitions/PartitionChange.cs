@@ -183,8 +183,8 @@ internal sealed class PartitionChange
             return;
         }
 
-        // An unclean election makes a replica the ISR without the records, even if its broker has just failed.
-        if (!MayEndReassignment || ((_before.IsReassigning || !Adding.IsEmpty) && !isr.Any(MayLead)))
+        // A member that is down may have lost records, or was elected uncleanly without them.
+        if (!MayEndReassignment || !isr.Any(MayLead))
         {
             return;
         }

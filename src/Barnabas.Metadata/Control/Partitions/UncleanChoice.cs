@@ -23,6 +23,6 @@ internal abstract record UncleanChoice
     /// <inheritdoc cref="LogComparison.Rival"/>
     public sealed record Conflict(BrokerId Best, BrokerId Rival) : UncleanChoice;
 
-    /// <summary>Apache Kafka would take a log that cannot be reported, and the other may have more.</summary>
+    /// <summary>One log cannot be reported, and either may have more.</summary>
     public sealed record Incomparable(BrokerId Unknown, BrokerId Other) : UncleanChoice;
 }

@@ -28,11 +28,14 @@ internal static class UncleanElection
         }
 
         List<ReplicaFacts> eligible = replicas.FindAll(static replica => replica.MayLead);
+        if (FindIncomparable(partition, eligible) is { } incomparable)
+        {
+            return incomparable;
+        }
+
         if (ChoiceOfKafka(partition, eligible) is { Log: null } unknown)
         {
-            return FindRival(partition, unknown, eligible) is { } other
-                ? new UncleanChoice.Incomparable(unknown.Id, other.Id)
-                : new UncleanChoice.Elect(unknown.Id);
+            return new UncleanChoice.Elect(unknown.Id);
         }
 
         return LogComparison.Of(partition, eligible) switch
@@ -84,6 +87,7 @@ internal static class UncleanElection
     /// The last in-sync replica that has returned first, or else the first replica; without those that are known to
     /// have nothing to lose. A last in-sync replica whose report is due is not passed over for a reported one.
     /// </summary>
+    /// <remarks>Of several that were in sync, Apache Kafka elects that one or waits for an arbitrary one.</remarks>
     private static ReplicaFacts? ChoiceOfKafka(PartitionImage partition, List<ReplicaFacts> candidates)
     {
         List<ReplicaFacts> last =
@@ -103,13 +107,21 @@ internal static class UncleanElection
     private static bool WouldLead(PartitionImage partition, ReplicaFacts replica) =>
         partition.Elr.IsEmpty && partition.LastInSync.Contains(replica.Id);
 
-    /// <summary>A replica that must not lose to an unknown log which was out of sync, and so may be empty.</summary>
-    private static ReplicaFacts? FindRival(PartitionImage partition, ReplicaFacts unknown, List<ReplicaFacts> eligible)
+    /// <summary>
+    /// An unknown log and a reported one, unless only one kind was last in sync. Among unknown logs the order decides,
+    /// except in favor of a target.
+    /// </summary>
+    private static UncleanChoice.Incomparable? FindIncomparable(PartitionImage partition, List<ReplicaFacts> eligible)
     {
-        bool IsRival(ReplicaFacts other) => other.Log is null
-            ? IsTarget(partition, unknown) && !IsTarget(partition, other)
-            : other.MayHaveRecords;
-        return WouldLead(partition, unknown) ? null : Find(eligible, IsRival);
+        List<ReplicaFacts> all = eligible.FindAll(static replica => replica.MayHaveRecords);
+        List<ReplicaFacts> last = all.FindAll(replica => WouldLead(partition, replica));
+        List<ReplicaFacts> rivals = last.Count > 0 ? last : all;
+        bool IsRival(ReplicaFacts unknown, ReplicaFacts other) =>
+            other.Log is not null || (IsTarget(partition, unknown) && !IsTarget(partition, other));
+        return Find(rivals, static replica => replica.Log is null) is { } unknown
+            && Find(rivals, replica => IsRival(unknown, replica)) is { } other
+            ? new(unknown.Id, other.Id)
+            : null;
     }
 
     /// <summary>The largest unreadable log, or else a lost one.</summary>

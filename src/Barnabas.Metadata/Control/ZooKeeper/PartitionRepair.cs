@@ -113,12 +113,12 @@ internal sealed class PartitionRepair(ControllerStep step)
 
     /// <summary>
     /// The members of the ISR that may lead without a comparison. A restarted broker of Apache Kafka may have lost
-    /// records too. It is trusted only where Kafka would elect it: no other member has returned before it.
+    /// records too. It is not trusted if another member has returned before it, which Kafka may have elected.
     /// </summary>
     private ImmutableArray<BrokerId> Trusted(PartitionImage partition, Func<BrokerId, BrokerRestart> restart)
     {
         ImmutableArray<BrokerId> trusted = partition.Isr.RemoveAll(member => restart(member) == BrokerRestart.InDoubt);
-        bool hasLostMember = partition.LastInSync.Length > partition.Isr.Length;
+        bool hasLostMember = partition.LastInSync.Except(partition.Isr).Any(partition.Replicas.Contains);
         if (trusted.IsEmpty && !hasLostMember && !UncleanRecovery.AppliesTo(step.Image, partition))
         {
             // There is no other log to compare with, or a broker of Apache Kafka cannot report its own.
