@@ -101,7 +101,9 @@ internal sealed class LostReplicas(LogDirectories directories, BrokerId self)
     public void AddNeverCopied(TopicPartition partition, Uuid topicId)
     {
         _lost[new TopicIdPartition(topicId, partition.Partition)] = new LostReplica(
-            partition, ReplicaLogState.Missing, "ZooKeeper was edited or restored; a new partition can look the same");
+            partition,
+            ReplicaLogState.Missing,
+            "a disk is missing, or ZooKeeper was edited or restored; a new partition can look the same");
         directories.All[0].RememberLost([partition]);
     }
 

@@ -76,7 +76,7 @@ public static class DrainPlanner
     private static string? WhyNotNow(PartitionStatus status) => status switch
     {
         { IsReassigning: true } => "a reassignment is running; repeat the command when it has ended, or cancel it "
-            + "first with reassign-partitions",
+            + "first with reassign-partitions. If it has nothing left to copy, execute it again with --additional",
         { Leader: null } => "there is no leader to copy from; see barnabas why",
         _ => null,
     };

@@ -118,6 +118,20 @@ public sealed class ReturnOfInSyncReplicasTests
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign(null));
     }
 
+    [Fact]
+    public void A_replica_that_was_out_of_sync_is_removed_at_once_and_not_awaited()
+    {
+        Create([2, 3], stale: 3);
+        KillAll();
+        _rig.Start(1);
+        Assert.Equal(ErrorCode.None, Reassign([2]));
+
+        _rig.Start(2);
+
+        _rig.Await(() => _rig.Leader == 2);
+        Assert.Equal(2, _rig.Offset(2, -1));
+    }
+
     private ErrorCode Reassign(List<int>? replicas)
     {
         AlterPartitionReassignmentsRequest request = new() { TimeoutMs = 5000 };

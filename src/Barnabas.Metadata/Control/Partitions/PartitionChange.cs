@@ -184,7 +184,10 @@ internal sealed class PartitionChange
         }
 
         // A member that is down may have lost records, or was elected uncleanly without them.
-        if (!MayEndReassignment || !isr.Any(MayLead))
+        bool onlyDropsStale = !_before.IsReassigning
+            && Adding.IsEmpty
+            && !Removing.Any(replica => _before.LastInSync.Contains(replica) || _before.Elr.Contains(replica));
+        if (!MayEndReassignment || !(onlyDropsStale || isr.Any(MayLead)))
         {
             return;
         }
