@@ -103,8 +103,10 @@ public sealed class ReturnOfInSyncReplicasTests
         Assert.Equal(1, _rig.Offset(3, -1));
     }
 
-    [Fact]
-    public void Nor_does_its_cancellation()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Nor_does_its_cancellation(int returning)
     {
         Create([3]);
         _rig.Close(4);
@@ -113,7 +115,7 @@ public sealed class ReturnOfInSyncReplicasTests
             """{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[3,2,4]}]}""");
         _rig.Await(() => _rig.State.Isr.Length == 2);
         KillAll();
-        _rig.Start(2);
+        _rig.Start(returning);
 
         Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign(null));
     }

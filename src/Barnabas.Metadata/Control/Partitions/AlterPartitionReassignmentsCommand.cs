@@ -90,7 +90,7 @@ public sealed class AlterPartitionReassignmentsCommand(AlterPartitionReassignmen
                 "unclean leader election.");
         }
 
-        if (!image.HasLeader && image.Adding.Any(image.LastIsr.Contains))
+        if (!image.HasLeader && image.Adding.Any(image.LastInSync.Contains))
         {
             throw new ControllerException(
                 ErrorCode.InvalidReplicaAssignment,
