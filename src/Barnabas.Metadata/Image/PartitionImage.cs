@@ -228,7 +228,6 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
         return ImmutableCollectionsMarshal.AsImmutableArray(ids);
     }
 
-    /// <summary>Usually all replicas are in sync; sharing the array saves memory with many partitions.</summary>
     /// <summary>Of those that leave together the leader is first, because Apache Kafka would keep it.</summary>
     private ImmutableArray<BrokerId> FormerMembers(ImmutableArray<BrokerId> isr, ImmutableArray<BrokerId> lastKnown)
     {
@@ -236,6 +235,7 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
         return isr.IsEmpty && former.SequenceEqual(lastKnown) ? [] : former;
     }
 
+    /// <summary>Usually all replicas are in sync; sharing the array saves memory with many partitions.</summary>
     private static ImmutableArray<BrokerId> ToIsr(List<int> isr, ImmutableArray<BrokerId> replicas)
     {
         bool isSame = isr.Count == replicas.Length;
