@@ -4,7 +4,7 @@ namespace Barnabas.Metadata;
 
 /// <summary>
 /// Chooses among the running replicas when no complete one can lead (I-49). The result has all that the choice of
-/// Apache Kafka has, or there is none. Pure.
+/// Apache Kafka has, or there is none; but of several last in-sync replicas Kafka may take another. Pure.
 /// </summary>
 /// <remarks>
 /// A reassignment copies nothing while its partition waits, although Apache Kafka may have had a leader meanwhile. So
