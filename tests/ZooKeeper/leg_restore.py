@@ -39,6 +39,8 @@ def run(folder, _options):
         config = ["--config", stale.properties]
         if "/admin/delete_topics/old" not in succeed("zookeeper", "mark-restored", *config):
             raise Wrong("the removed request was not named")
+        if json.loads(succeed("zookeeper", "mark-restored", *config, "--output", "json")) != {"removedRequests": []}:
+            raise Wrong("the second run has found requests")
         stale.start("barnabas")
         if cluster.leader("old") or cluster.leader("new"):
             raise Wrong("the stale replica leads")

@@ -26,12 +26,16 @@ public static class RestoreMark
             ? [ZnodeOperation.Check(epoch.Path, epoch.Version)]
             : [];
         WritePlan changes = new(tree);
+        // First, so that retention is paused wherever the command is interrupted.
+        changes.Put(ZnodePaths.RetentionPaused, null);
         AdminZnodes.In(tree).ForEach(request => changes.Delete(request.Subject));
         SkipProducerIds(changes, tree, unixMilliseconds);
         DiscardStates(changes, tree, contents);
-        changes.Delete(ZnodePaths.Extensions);
+        tree.ChildPaths(ZnodePaths.Extensions).Except([ZnodePaths.RetentionPaused]).ToList()
+            .ForEach(path => changes.Delete(path));
 
         WritePlan mark = new(tree);
+        mark.Delete(ZnodePaths.RetentionPaused);
         mark.Put(ZnodePaths.RetentionPaused, null);
         mark.Put(ZnodePaths.Restored, null);
         mark.Put(ZnodePaths.MarkedRestored, null);

@@ -118,6 +118,39 @@ public sealed class RestoreMarkTests
         Assert.Equal(hasStamp, _rig.Tree.Get(ZnodePaths.RetentionPaused) is null);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Retention_is_paused_wherever_the_command_is_interrupted(bool wasPaused)
+    {
+        _rig.CreateTopic(1, [1, 2]);
+        _rig.Close(2, 1);
+        if (wasPaused)
+        {
+            RestoreCommand.Mark(_rig.World, _rig.Tree);
+        }
+
+        Assert.All(RestoreCommand.Plan(_rig.World, _rig.Tree), multi =>
+        {
+            Assert.True(_rig.Tree.Write(0, multi)[^1].IsOk);
+            Assert.NotNull(_rig.Tree.Get(ZnodePaths.RetentionPaused));
+        });
+        Assert.True(RestoreMark.IsInForce(_rig.Tree.ToTree()));
+    }
+
+    [Fact]
+    public void The_producer_ids_since_the_backup_are_skipped()
+    {
+        _rig.Close(2, 1);
+        _rig.Tree.Put(ZnodePaths.ProducerIdBlock, """{"version":1,"broker":1,"block_start":"0","block_end":"999"}""");
+        long unused = ProducerIdBlockZnode.UnusedAt(_rig.NowMs);
+
+        RestoreCommand.Mark(_rig.World, _rig.Tree);
+
+        byte[]? block = _rig.Tree.Get(ZnodePaths.ProducerIdBlock)!.Data;
+        Assert.InRange(ProducerIdBlockZnode.Decode(block).Value!.NextProducerId, Math.Max(unused, 1001), long.MaxValue);
+    }
+
     [Fact]
     public void Nothing_is_written_after_a_broker_has_become_the_controller()
     {
