@@ -41,13 +41,15 @@ internal sealed class LeftoverLogs
     {
         foreach ((LogDirectory directory, TopicPartition id) in _unrecovered)
         {
-            bool hasFailed = directory.Contains(id)
-                && directory.Open(id, directory.StoredTopicId(id), KeepingAll, nowMs).Log is null;
-            if (hasFailed || directory.HasUnopenedFuture(id))
+            string? failure = directory.Contains(id)
+                ? directory.Open(id, directory.StoredTopicId(id), KeepingAll, nowMs).Message
+                : null;
+            if (failure is not null || directory.HasUnopenedFuture(id))
             {
                 events.ClusterImpaired($"This shutdown counts as a crash, because a folder of {id} in {directory.Path} "
-                    + "is damaged or an unfinished copy. ZooKeeper did not assign it to this broker at the start. "
-                    + "If it is not needed, move it out of the log directory");
+                    + (failure is null ? "is an unfinished copy" : $"cannot be recovered: {failure.TrimEnd('.')}")
+                    + ". ZooKeeper did not assign it to this broker at the start. If it is not needed, move it out of "
+                    + "the log directory");
             }
         }
     }
