@@ -125,7 +125,7 @@ public sealed class PartitionImage : IEquatable<PartitionImage>
             LeaderRecoveryState = change.LeaderRecoveryState < 0
                 ? LeaderRecoveryState
                 : ToRecoveryState(change.LeaderRecoveryState),
-            LeaderEpoch = namesLeader ? new LeaderEpoch(LeaderEpoch.Value + 1) : LeaderEpoch,
+            LeaderEpoch = namesLeader ? new(Math.Max(LeaderEpoch.Value + 1, change.LeaderEpoch)) : LeaderEpoch,
             PartitionEpoch = PartitionEpoch + 1,
         };
     }

@@ -115,11 +115,11 @@ internal sealed class BrokerRig
 
     public long LogBytes(int broker) => Log(broker).Length;
 
-    /// <summary>The first segment of the first partition.</summary>
-    public byte[] Log(int broker)
+    /// <summary>The first segment of a partition.</summary>
+    public byte[] Log(int broker, int partition = 0)
     {
         using IDiskFile file = this[broker].Node.Disk.Open(
-            $"{SimulatedBroker.FirstDirectory}/{Topic}-0/00000000000000000000.log", FileOpening.Read);
+            $"{SimulatedBroker.FirstDirectory}/{Topic}-{partition}/00000000000000000000.log", FileOpening.Read);
         byte[] bytes = new byte[file.Length];
         file.Read(bytes, 0);
         return bytes;

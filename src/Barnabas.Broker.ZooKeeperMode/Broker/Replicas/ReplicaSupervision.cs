@@ -98,7 +98,7 @@ internal sealed class ReplicaSupervision
     public bool IsReplaceable(TopicPartition id) =>
         _orders.Given.GetValueOrDefault(id) is { State.Replicas.Length: 1 } order
         && _broker.Local.IsLost(new TopicIdPartition(order.TopicId, id.Partition))
-        && _broker.AllowsUncleanElections(id.Topic);
+        && AllowsEmptyStart(id);
 
     /// <summary>True if the replica is offline, and not only because it lets another one lead.</summary>
     public bool IsUnusable(TopicPartition id) => _broker.Topics.Find(id) is not { IsOnline: true } && IsOffline(id);
@@ -414,7 +414,11 @@ internal sealed class ReplicaSupervision
                 && before.Isr.Contains(_broker.Self)));
 
     private bool MayBeginEmpty(TopicPartition id, PartitionImage state) =>
-        IsElectedUncleanly(id, state) || (state.Replicas.Length == 1 && _broker.AllowsUncleanElections(id.Topic));
+        IsElectedUncleanly(id, state) || (state.Replicas.Length == 1 && AllowsEmptyStart(id));
+
+    /// <summary>After a restore the log may be on another broker, and only an election skips its epochs.</summary>
+    private bool AllowsEmptyStart(TopicPartition id) =>
+        _broker.AllowsUncleanElections(id.Topic) && !(_outdated.Contains(id) && _broker.Brokers.HasComparingController);
 
     /// <summary>Whether the controller is to take the replica as offline in this state.</summary>
     private bool IsOffline(TopicPartition id, PartitionImage state)
@@ -438,7 +442,7 @@ internal sealed class ReplicaSupervision
         // first replica that is online, which must not be an empty one. Ours needs a partition without a leader.
         bool takesReports = _broker.Brokers.HasComparingController || _broker.Brokers.Controller.IsKRaft;
         return state.Isr.Contains(_broker.Self)
-            ? state.Replicas.Length > 1 || (takesReports && !_broker.AllowsUncleanElections(id.Topic))
+            ? state.Replicas.Length > 1 || (takesReports && !AllowsEmptyStart(id))
             : !state.HasLeader && !_broker.Brokers.HasComparingController && !_broker.AllowsUncleanElections(id.Topic);
     }
 

@@ -43,6 +43,7 @@ internal static class Elections
                 ? replicas => UncleanElection.BySetting(
                     image, UncleanRecovery.Describe(step, id, image, replicas, mayLead))
                 : null,
+            UncleanEpochMin = step.Options.UncleanEpochMin,
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
             ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),

@@ -75,6 +75,9 @@ internal sealed class PartitionChange
     /// <summary>Chooses among the wanted replicas if no complete one can lead. The others are given up.</summary>
     public Func<ImmutableArray<BrokerId>, BrokerId?>? ChooseUncleanly { get; set; }
 
+    /// <inheritdoc cref="ControllerOptions.UncleanEpochMin"/>
+    public Func<LeaderEpoch> UncleanEpochMin { get; init; } = static () => LeaderEpoch.None;
+
     /// <summary>The replica with the best of all logs, which is elected if none is known to be complete.</summary>
     public BrokerId? BestOfAll { get; set; }
 
@@ -250,10 +253,24 @@ internal sealed class PartitionChange
             // Records may be lost, so no other replica may join the ISR until the leader has recovered.
             record.Isr = [leader.Value];
             RecoveryState = LeaderRecoveryState.Recovering;
-            if (basis == Basis.Consent && Replicas.Length > 1)
+            if (basis == Basis.Consent)
             {
-                record.UncleanEpoch = _before.LeaderEpoch.Value + 1;
+                SetUncleanEpoch(record);
             }
+        }
+    }
+
+    private void SetUncleanEpoch(PartitionChangeRecord record)
+    {
+        int epoch = _before.LeaderEpoch.Value + 1;
+        if (UncleanEpochMin().Value is var min && min > epoch)
+        {
+            record.LeaderEpoch = epoch = min;
+        }
+
+        if (Replicas.Length > 1)
+        {
+            record.UncleanEpoch = epoch;
         }
     }
 

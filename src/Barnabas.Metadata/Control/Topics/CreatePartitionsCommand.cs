@@ -114,9 +114,15 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
         }
 
         step.ChargeMutations(additional);
+        // KRaft mode sets the logs aside that a restored tree has forgotten.
+        int epoch = step.Options.UsesZooKeeper || step.Image.Migration.IsUnfinished
+            ? RecoveryEpochs.Unused([topic]).Value
+            : 0;
         for (int index = 0; index < partitions.Count; index++)
         {
-            step.Add(partitions[index].ToRecord(topic.Id, topic.PartitionLimit + index, step.Version));
+            MessageAndVersion record = partitions[index].ToRecord(topic.Id, topic.PartitionLimit + index, step.Version);
+            ((PartitionRecord)record.Message).LeaderEpoch = epoch;
+            step.Add(record);
         }
     }
 

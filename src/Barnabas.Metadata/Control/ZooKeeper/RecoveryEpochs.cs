@@ -21,6 +21,28 @@ public static class RecoveryEpochs
     public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
 
     /// <summary>
+    /// The first leader epoch for a log that begins without a comparison: that of an added partition, or after an
+    /// unclean election. A broker that the tree has forgotten may have other records of the partition under the lower
+    /// epochs, and would keep them as a follower. It is 0 if nothing shows a restore.
+    /// </summary>
+    public static LeaderEpoch Unused(IEnumerable<TopicImage> topics, bool mayBeRestored = false)
+    {
+        int highest = mayBeRestored ? Step : 0;
+        foreach (TopicImage topic in topics)
+        {
+            for (int number = 0; number < topic.PartitionLimit; number++)
+            {
+                if (topic.TryGetPartition(number, out PartitionImage? partition))
+                {
+                    highest = Math.Max(highest, partition.LeaderEpoch.Value);
+                }
+            }
+        }
+
+        return new(UpTo(new LeaderEpoch(highest))?.Value + 1 ?? 0);
+    }
+
+    /// <summary>
     /// True for the first state of a partition that was added to a restored tree, and may have records already. A
     /// replica with a log refuses it, which leads to one of these epochs.
     /// </summary>

@@ -34,6 +34,7 @@ public sealed partial class ControlledTree
     private MonotonicTime _now;
     private MetadataImage _configs = MetadataImage.Empty;
     private ImmutableSortedSet<(TopicIdPartition, BrokerId)> _offline = [];
+    private LeaderEpoch? _unusedEpoch;
     private bool _isLoaded;
     private bool _isRetentionPaused;
     private bool _mayLackConfigs;
@@ -52,6 +53,7 @@ public sealed partial class ControlledTree
             IgnoresUncleanSetting = () => _isRetentionPaused || _mayLackConfigs,
             MayHaveLostStates = id =>
                 _adoption!.HasDeletedStates(id) || (_isRetentionPaused && !_adoption.HasGenerated(id)),
+            UncleanEpochMin = () => _unusedEpoch ??= RecoveryEpochs.Unused(Image.Topics.All, _isRetentionPaused),
         };
         _observer = new TreeObserver(controller, options.Configs, options.Entropy, now);
         _brokers = new RegisteredBrokers(tree, memory);
@@ -112,7 +114,7 @@ public sealed partial class ControlledTree
     /// </param>
     public void Begin(TreeChanges changes, IEnumerable<string> removable, MonotonicTime now)
     {
-        (_now, _writes) = (now, new TreeWrites(_tree, _passwords));
+        (_now, _writes, _unusedEpoch) = (now, new TreeWrites(_tree, _passwords), null);
         // Before the configurations are copied: a pause ends only when the broker has the corrected ones.
         bool isPaused = _options.IsRetentionPaused();
         // The states have no watches, and a tool may have been writing them until the operator ended the pause.
@@ -251,6 +253,11 @@ public sealed partial class ControlledTree
         // The ids that were handed out are unknown, and two producers must never have the same.
         AllocateProducerIdsCommand when ProducerIdBlock().Problem is { } problem =>
             (ErrorCode.UnknownServerError, problem.ToString()),
+        // Its first replica would lead, whichever broker has the records.
+        CreatePartitionsCommand when _isRetentionPaused => (ErrorCode.PolicyViolation,
+            "No partitions can be added while retention is paused, because brokers may have partitions that ZooKeeper "
+            + "has lost. See step 2 of 'Restore the ensemble' in the manual, and then run 'barnabas zookeeper "
+            + "resume-retention'."),
         UpdateFeaturesCommand => (ErrorCode.InvalidRequest, "There are no features to update in ZooKeeper mode."),
         UnregisterBrokerCommand or UnregisterControllerCommand =>
             (ErrorCode.UnsupportedVersion, "In ZooKeeper mode a registration ends with the session of its broker."),

@@ -1,0 +1,180 @@
+using Barnabas.Kernel;
+using Barnabas.Protocol;
+using Barnabas.ZooKeeper;
+
+namespace Barnabas.Simulation.Tests;
+
+/// <summary>
+/// A restored tree has forgotten a log of broker 3, and the operator goes on without it. The records that are written
+/// then must survive when broker 3 becomes a replica again (I-78).
+/// </summary>
+public sealed class GivenUpLogTests
+{
+    private readonly BrokerRig _rig = new BrokerRig(3).Start();
+
+    public enum Obstacle
+    {
+        None,
+        TargetIsDown,
+        LeaderIsDown,
+        TargetHasRunKafka,
+    }
+
+    [Theory]
+    [InlineData(Obstacle.None, false)]
+    [InlineData(Obstacle.TargetIsDown, false)]
+    [InlineData(Obstacle.TargetIsDown, true)]
+    [InlineData(Obstacle.LeaderIsDown, false)]
+    [InlineData(Obstacle.LeaderIsDown, true)]
+    [InlineData(Obstacle.TargetHasRunKafka, true)]
+    public void A_reassignment_does_not_bring_it_back(Obstacle obstacle, bool isResumed)
+    {
+        ForgetMove();
+        _rig.ElectUncleanly();
+        byte[] written = Write(2, records: 8);
+        if (isResumed)
+        {
+            Resume();
+        }
+
+        if (obstacle == Obstacle.TargetHasRunKafka)
+        {
+            _rig.Close(3);
+            AsApacheKafka.Disguise(_rig[3]);
+            _rig.Start(3);
+        }
+
+        int[] down = obstacle switch { Obstacle.TargetIsDown => [3], Obstacle.LeaderIsDown => [2], _ => [] };
+        _rig.Close(down);
+        Reassign([3]);
+        Array.ForEach(down, _rig.Start);
+
+        _rig.Await(() => _rig.Leader == 3);
+        Assert.Equal(written, _rig.Log(3));
+    }
+
+    [Fact]
+    public void Nor_does_it_if_the_replica_of_the_backup_is_gone()
+    {
+        ForgetMove(running: [1, 3]);
+        Reassign([1]);
+        _rig.ElectUncleanly();
+        byte[] written = Write(1, records: 8);
+
+        _rig.Close(3);
+        Reassign([1, 3]);
+        _rig.Start(3);
+
+        _rig.Await(() => _rig.State.Isr.Length == 2);
+        Assert.Equal(written, _rig.Log(3));
+    }
+
+    [Fact]
+    public void The_setting_for_unclean_elections_does_not_give_it_up()
+    {
+        ForgetMove();
+        _rig.Configure("""{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        Resume();
+
+        Assert.NotEqual(ErrorCode.None, _rig.Produce(2));
+        _rig.ElectUncleanly();
+        Assert.Equal(ErrorCode.None, _rig.Produce(2));
+    }
+
+    [Fact]
+    public void No_partition_is_added_during_the_pause()
+    {
+        ForgetPartition();
+
+        Assert.Equal(ErrorCode.PolicyViolation, AddPartition(2));
+    }
+
+    [Fact]
+    public void An_added_partition_does_not_continue_it()
+    {
+        ForgetPartition();
+        Resume();
+
+        Assert.Equal(ErrorCode.None, AddPartition(2));
+        byte[] written = Write(2, records: 3, partition: 1);
+        _rig.Close(3);
+        Reassign([2, 3], partition: 1);
+        _rig.Start(3);
+
+        Assert.Equal(written, _rig.Log(2, partition: 1));
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+    }
+
+    [Fact]
+    public void Without_a_restore_an_added_partition_begins_with_the_first_epoch()
+    {
+        _rig.CreateTopic(1, [1]);
+
+        Assert.Equal(ErrorCode.None, AddPartition(2));
+
+        byte[]? state = _rig.Tree.Get(ZnodePaths.PartitionState(BrokerRig.Topic, 1))!.Data;
+        Assert.Equal(0, PartitionStateZnode.Decode("state", state).Value!.LeaderEpoch.Value);
+    }
+
+    /// <summary>The backup has the partition on broker 2, from where it has moved to broker 3.</summary>
+    private void ForgetMove(int[]? running = null)
+    {
+        _rig.CreateTopic(1, [2]);
+        Write(2, records: 2);
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Reassign([3]);
+        Write(3, records: 12);
+        Restore(backup, running ?? [1, 2, 3]);
+    }
+
+    private void ForgetPartition()
+    {
+        _rig.CreateTopic(1, [1]);
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Assert.Equal(ErrorCode.None, AddPartition(3));
+        Write(3, records: 6, partition: 1);
+        Restore(backup, [1, 2, 3]);
+    }
+
+    private void Restore(EnsembleBackup backup, int[] running)
+    {
+        _rig.Restore(backup, [3, 2, 1]);
+        RestoreCommand.Mark(_rig.World, _rig.Tree);
+        Array.ForEach(running, _rig.Start);
+        _rig.AwaitLine(3, "does not assign them to this broker");
+    }
+
+    private void Resume()
+    {
+        _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+    }
+
+    private byte[] Write(int broker, int records, int partition = 0)
+    {
+        for (int record = 0; record < records; record++)
+        {
+            Assert.Equal(ErrorCode.None, _rig.Produce(broker, partition));
+        }
+
+        return _rig.Log(broker, partition);
+    }
+
+    private void Reassign(int[] replicas, int partition = 0)
+    {
+        string ids = string.Join(',', replicas);
+        _rig.Tree.Put(ZnodePaths.ReassignPartitions, $$"""
+            {"version":1,"partitions":[{"topic":"t","partition":{{partition}},"replicas":[{{ids}}]}]}
+            """);
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+    }
+
+    private ErrorCode AddPartition(int broker)
+    {
+        CreatePartitionsRequest request = new() { TimeoutMs = 5000 };
+        request.Topics.Add(new() { Name = BrokerRig.Topic, Count = 2, Assignments = [new() { BrokerIds = [broker] }] });
+        short error = _rig.Ask<CreatePartitionsResponse>(_rig.Controller, request, 3).Results[0].ErrorCode;
+        _rig.World.RunFor(TimeSpan.FromSeconds(1));
+        return (ErrorCode)error;
+    }
+}
