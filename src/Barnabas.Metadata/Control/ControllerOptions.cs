@@ -41,10 +41,8 @@ public sealed record ControllerOptions
     /// <summary>Whether a topic's partitions without a state znode may have lost it in a restore.</summary>
     public Func<Uuid, bool> MayHaveLostStates { get; init; } = static _ => false;
 
-    /// <summary>
-    /// In ZooKeeper mode: the lowest leader epoch for an unclean election. See <see cref="RecoveryEpochs.Unused"/>.
-    /// </summary>
-    public Func<LeaderEpoch> UncleanEpochMin { get; init; } = static () => LeaderEpoch.None;
+    /// <summary>In ZooKeeper mode: see <see cref="RecoveryEpochs.Unused"/>.</summary>
+    public Func<LeaderEpoch> UnusedEpoch { get; init; } = static () => LeaderEpoch.None;
 
     /// <summary><c>zookeeper.metadata.migration.enable</c> on a KRaft controller.</summary>
     public bool MigratesFromZooKeeper { get; init; }

@@ -48,6 +48,8 @@ public sealed class TopicImage
     public bool HasEligibleLeaders => _partitions.Any(
         static partition => partition is { Elr.IsEmpty: false } or { LastKnownElr.IsEmpty: false });
 
+    public IEnumerable<PartitionImage> Partitions => _partitions.OfType<PartitionImage>();
+
     internal PartitionSummary Summary { get; }
 
     public bool TryGetPartition(int partition, [NotNullWhen(true)] out PartitionImage? image)

@@ -1,3 +1,4 @@
+using Barnabas.Kernel;
 using Barnabas.Metadata;
 
 namespace Barnabas.ZooKeeper;
@@ -59,6 +60,7 @@ public static class RestoreMark
     /// </summary>
     private static void DiscardStates(WritePlan plan, ZnodeTree tree, TreeContents contents)
     {
+        LeaderEpoch epoch = RecoveryEpochs.After(contents.Topics.Values.SelectMany(static topic => topic.Partitions));
         foreach (TreeTopic topic in contents.Topics.Values)
         {
             foreach ((int number, PartitionImage state) in topic.Partitions.Index())
@@ -66,7 +68,8 @@ public static class RestoreMark
                 string path = ZnodePaths.PartitionState(topic.Name, number);
                 if (state.Replicas.Length > 1 && tree.Contains(path))
                 {
-                    plan.Put(path, PartitionStateZnode.Discarding(state, contents.ControllerEpoch).Encode());
+                    PartitionStateZnode next = PartitionStateZnode.Discarding(state, contents.ControllerEpoch);
+                    plan.Put(path, (next.LeaderEpoch < epoch ? next with { LeaderEpoch = epoch } : next).Encode());
                 }
             }
         }

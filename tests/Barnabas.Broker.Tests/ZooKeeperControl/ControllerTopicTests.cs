@@ -35,6 +35,26 @@ public sealed class ControllerTopicTests
         Assert.Empty(rig.Warnings);
     }
 
+    /// <summary>Beside a failed log directory, Apache Kafka creates only the logs that are flagged as new.</summary>
+    [Theory]
+    [InlineData(200_007, 200_001)]
+    [InlineData(2_000_000_000, 0)]
+    public void A_partition_that_is_added_after_a_restore_is_new_and_skips_the_lost_epochs(int epoch, int expected)
+    {
+        ControlRig rig = new();
+        rig.Create("t", [1]);
+        rig.Store.Put(
+            ZnodePaths.PartitionState("t", 0),
+            $$"""{"controller_epoch":1,"leader":1,"version":1,"leader_epoch":{{epoch}},"isr":[1]}""");
+        rig.ForceElection();
+
+        rig.Execute(new CreatePartitionsCommand(
+            new() { Topics = [new() { Name = "t", Count = 2, Assignments = [new() { BrokerIds = [2] }] }] }));
+
+        rig.Settle();
+        Assert.Equal((expected, true), (rig[2].Roles["t-1"].LeaderEpoch, rig[2].Roles["t-1"].IsNew));
+    }
+
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 1)]

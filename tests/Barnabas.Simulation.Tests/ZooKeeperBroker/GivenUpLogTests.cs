@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
@@ -56,7 +57,7 @@ public sealed class GivenUpLogTests
     [Fact]
     public void Nor_does_it_if_the_replica_of_the_backup_is_gone()
     {
-        ForgetMove(running: [1, 3]);
+        ForgetMove(started: [1, 3]);
         Reassign([1]);
         _rig.ElectUncleanly();
         byte[] written = Write(1, records: 8);
@@ -67,6 +68,48 @@ public sealed class GivenUpLogTests
 
         _rig.Await(() => _rig.State.Isr.Length == 2);
         Assert.Equal(written, _rig.Log(3));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restore_passes_the_epoch_to_which_an_election_has_skipped_since_the_backup(bool isReplicated)
+    {
+        int[] replicas = isReplicated ? [2, 1] : [2];
+        _rig.CreateTopic(1, [.. replicas]);
+        RestoreAnotherTopicEarlier();
+        Write(2, records: 2);
+        EnsembleBackup backup = _rig.Tree.Backup();
+        _rig.Close(replicas);
+        Reassign([.. replicas, 3]);
+        _rig.ElectUncleanly();
+        Write(3, records: 12);
+        LeaderEpoch skipped = _rig.State.LeaderEpoch;
+
+        Restore(backup, stopped: isReplicated ? [3] : [3, 1]);
+
+        Assert.True(_rig.State.LeaderEpoch > RecoveryEpochs.After(skipped));
+        byte[] written = Write(2, records: 8);
+        _rig.Close(3);
+        Reassign([2, 3]);
+        _rig.Start(3);
+        Assert.Equal(written, _rig.Log(3));
+    }
+
+    [Fact]
+    public void An_unreadable_log_needs_only_one_election_although_that_skips_epochs()
+    {
+        _rig.CreateTopic(1, [2]);
+        RestoreAnotherTopicEarlier();
+        Write(2, records: 2);
+        _rig.Close(2);
+        _rig[2].Node.Disk.DeleteFile($"{SimulatedBroker.FirstDirectory}/t-0/{0:D20}.log");
+        _rig.Start(2);
+
+        _rig.ElectUncleanly();
+
+        Assert.Equal((2, 100_001), (_rig.Leader, _rig.State.LeaderEpoch.Value));
+        Assert.Equal(ErrorCode.None, _rig.Produce(2));
     }
 
     [Fact]
@@ -117,14 +160,14 @@ public sealed class GivenUpLogTests
     }
 
     /// <summary>The backup has the partition on broker 2, from where it has moved to broker 3.</summary>
-    private void ForgetMove(int[]? running = null)
+    private void ForgetMove(int[]? started = null)
     {
         _rig.CreateTopic(1, [2]);
         Write(2, records: 2);
         EnsembleBackup backup = _rig.Tree.Backup();
         Reassign([3]);
         Write(3, records: 12);
-        Restore(backup, running ?? [1, 2, 3]);
+        Restore(backup, started: started);
     }
 
     private void ForgetPartition()
@@ -133,14 +176,25 @@ public sealed class GivenUpLogTests
         EnsembleBackup backup = _rig.Tree.Backup();
         Assert.Equal(ErrorCode.None, AddPartition(3));
         Write(3, records: 6, partition: 1);
-        Restore(backup, [1, 2, 3]);
+        Restore(backup);
     }
 
-    private void Restore(EnsembleBackup backup, int[] running)
+    private void RestoreAnotherTopicEarlier()
     {
-        _rig.Restore(backup, [3, 2, 1]);
+        _rig.Tree.Put(ZnodePaths.Topic("other"), """{"version":1,"partitions":{"0":[3]}}""");
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        _rig.Tree.Put(
+            ZnodePaths.PartitionState("other", 0),
+            """{"controller_epoch":1,"leader":3,"version":1,"leader_epoch":100001,"isr":[3]}""");
+        _rig.Tree.Delete(ZnodePaths.Controller);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+    }
+
+    private void Restore(EnsembleBackup backup, int[]? stopped = null, int[]? started = null)
+    {
+        _rig.Restore(backup, stopped ?? [3, 2, 1]);
         RestoreCommand.Mark(_rig.World, _rig.Tree);
-        Array.ForEach(running, _rig.Start);
+        Array.ForEach(started ?? [1, 2, 3], _rig.Start);
         _rig.AwaitLine(3, "does not assign them to this broker");
     }
 

@@ -42,7 +42,7 @@ internal sealed class UnreadableReplicas(BrokerId self, LocalReplicas local)
         && state.LeaderRecoveryState == LeaderRecoveryState.Recovering
         && _leaderless.TryGetValue(partition.Id, out (LeaderEpoch Epoch, Partition? Unreadable) known)
         && known.Unreadable == partition
-        && known.Epoch.Value + 1 == state.LeaderEpoch.Value;
+        && RecoveryEpochs.MayFollow(known.Epoch, state.LeaderEpoch);
 
     public void Remove(TopicPartition id) => _leaderless.Remove(id);
 }

@@ -43,7 +43,11 @@ internal static class Elections
                 ? replicas => UncleanElection.BySetting(
                     image, UncleanRecovery.Describe(step, id, image, replicas, mayLead))
                 : null,
-            UncleanEpochMin = step.Options.UncleanEpochMin,
+            // After a restore, a replica with records has refused the epochs of the lost tree.
+            UncleanEpochMin = leader => UncleanRecovery.ReportOf(step, id, image, leader) is { IsOpen: true } log
+                && log.LogEnd > Offset.Zero
+                    ? LeaderEpoch.None
+                    : step.Options.UnusedEpoch(),
             UncleanlyShutDown = uncleanlyShutDown ?? BrokerId.None,
             Directory = directory,
             ComparesLogs = UncleanRecovery.AppliesTo(step.Image, image),

@@ -75,8 +75,8 @@ internal sealed class PartitionChange
     /// <summary>Chooses among the wanted replicas if no complete one can lead. The others are given up.</summary>
     public Func<ImmutableArray<BrokerId>, BrokerId?>? ChooseUncleanly { get; set; }
 
-    /// <inheritdoc cref="ControllerOptions.UncleanEpochMin"/>
-    public Func<LeaderEpoch> UncleanEpochMin { get; init; } = static () => LeaderEpoch.None;
+    /// <summary>The lowest leader epoch with which a replica may be elected uncleanly.</summary>
+    public Func<BrokerId, LeaderEpoch> UncleanEpochMin { get; init; } = static _ => LeaderEpoch.None;
 
     /// <summary>The replica with the best of all logs, which is elected if none is known to be complete.</summary>
     public BrokerId? BestOfAll { get; set; }
@@ -263,7 +263,7 @@ internal sealed class PartitionChange
     private void SetUncleanEpoch(PartitionChangeRecord record)
     {
         int epoch = _before.LeaderEpoch.Value + 1;
-        if (UncleanEpochMin().Value is var min && min > epoch)
+        if (UncleanEpochMin(new BrokerId(record.Leader)).Value is var min && min > epoch)
         {
             record.LeaderEpoch = epoch = min;
         }

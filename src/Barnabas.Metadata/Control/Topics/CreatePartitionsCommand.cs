@@ -116,7 +116,7 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
         step.ChargeMutations(additional);
         // KRaft mode sets the logs aside that a restored tree has forgotten.
         int epoch = step.Options.UsesZooKeeper || step.Image.Migration.IsUnfinished
-            ? RecoveryEpochs.Unused([topic]).Value
+            ? RecoveryEpochs.Unused(topic.Partitions).Value
             : 0;
         for (int index = 0; index < partitions.Count; index++)
         {

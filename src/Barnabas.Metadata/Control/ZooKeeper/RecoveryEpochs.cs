@@ -21,26 +21,24 @@ public static class RecoveryEpochs
     public static bool Contains(LeaderEpoch epoch) => epoch.Value > 0 && epoch.Value % Step == 0;
 
     /// <summary>
-    /// The first leader epoch for a log that begins without a comparison: that of an added partition, or after an
-    /// unclean election. A broker that the tree has forgotten may have other records of the partition under the lower
-    /// epochs, and would keep them as a follower. It is 0 if nothing shows a restore.
+    /// The one for a restored tree. Since the backup, any partition may have skipped to the <see cref="Unused"/> epoch.
     /// </summary>
-    public static LeaderEpoch Unused(IEnumerable<TopicImage> topics, bool mayBeRestored = false)
-    {
-        int highest = mayBeRestored ? Step : 0;
-        foreach (TopicImage topic in topics)
-        {
-            for (int number = 0; number < topic.PartitionLimit; number++)
-            {
-                if (topic.TryGetPartition(number, out PartitionImage? partition))
-                {
-                    highest = Math.Max(highest, partition.LeaderEpoch.Value);
-                }
-            }
-        }
+    public static LeaderEpoch After(IEnumerable<PartitionImage> restored) => After(Highest(restored));
 
-        return new(UpTo(new LeaderEpoch(highest))?.Value + 1 ?? 0);
-    }
+    /// <summary>
+    /// The first leader epoch for a log that begins empty. A broker that a restored tree has forgotten may have other
+    /// records under the lower epochs, and would keep them as a follower. It is 0 if no partition shows a restore.
+    /// </summary>
+    public static LeaderEpoch Unused(IEnumerable<PartitionImage> partitions) =>
+        new(UpTo(Highest(partitions))?.Value + 1 ?? 0);
+
+    /// <summary>True if a partition has had no other leader epoch.</summary>
+    public static bool IsFirstState(PartitionImage state) =>
+        state.LeaderEpoch.Value == 0 || (state.PartitionEpoch == 0 && MayBeUnused(state.LeaderEpoch));
+
+    /// <summary>True if a single election can lead from one epoch to the other.</summary>
+    public static bool MayFollow(LeaderEpoch before, LeaderEpoch after) =>
+        after.Value == before.Value + 1 || (after > before && MayBeUnused(after));
 
     /// <summary>
     /// True for the first state of a partition that was added to a restored tree, and may have records already. A
@@ -56,4 +54,13 @@ public static class RecoveryEpochs
     /// <summary>True if the logs are to be compared because the tree has lost the partition's state.</summary>
     public static bool AwaitsComparison(PartitionImage state) =>
         HasUnknownHistory(state) || (state.Isr.IsEmpty && Contains(state.LeaderEpoch));
+
+    private static bool MayBeUnused(LeaderEpoch epoch) => Contains(new LeaderEpoch(epoch.Value - 1));
+
+    /// <summary>One epoch that was edited by hand must not use up those of all partitions.</summary>
+    private static LeaderEpoch Highest(IEnumerable<PartitionImage> partitions) => new(partitions
+        .Select(static partition => partition.LeaderEpoch.Value)
+        .Where(static epoch => epoch < int.MaxValue / 2)
+        .DefaultIfEmpty()
+        .Max());
 }

@@ -152,7 +152,8 @@ public sealed class ControlRequests
                 || (_sender.IsKRaft ? isChanged : before!.LeaderEpoch != partition.LeaderEpoch);
             if (hasNewRole)
             {
-                bool isNew = !hosted && (partition.LeaderEpoch.Value == 0 || partition.Adding.Contains(_recipient.Id));
+                bool isNew =
+                    !hosted && (RecoveryEpochs.IsFirstState(partition) || partition.Adding.Contains(_recipient.Id));
                 _messages.Add(_roles, topic, number, partition, isNew && !ReferenceEquals(_known, ControlState.Empty));
             }
 

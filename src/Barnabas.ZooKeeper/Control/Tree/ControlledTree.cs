@@ -53,7 +53,7 @@ public sealed partial class ControlledTree
             IgnoresUncleanSetting = () => _isRetentionPaused || _mayLackConfigs,
             MayHaveLostStates = id =>
                 _adoption!.HasDeletedStates(id) || (_isRetentionPaused && !_adoption.HasGenerated(id)),
-            UncleanEpochMin = () => _unusedEpoch ??= RecoveryEpochs.Unused(Image.Topics.All, _isRetentionPaused),
+            UnusedEpoch = () => _unusedEpoch ??= _outdated!.UnusedEpoch(Image, _isRetentionPaused),
         };
         _observer = new TreeObserver(controller, options.Configs, options.Entropy, now);
         _brokers = new RegisteredBrokers(tree, memory);
@@ -144,9 +144,9 @@ public sealed partial class ControlledTree
         _needsRepair |= _observer.SetSilent(isPaused ? [] : _memory.Silent);
         AdoptTopics(changes);
         PauseIfOverwritten();
-        if (!_isLoaded && _isRetentionPaused)
+        if (!_isLoaded)
         {
-            _outdated.Loaded = Image;
+            _outdated.OnLoaded(Image, _isRetentionPaused);
         }
 
         AdoptProducerIds(changes);

@@ -17,7 +17,20 @@ internal sealed class OutdatedStates(TermMemory memory)
     /// The states as they were loaded from a tree that may be restored. The controller changes them for the brokers
     /// that are down before any replica can refuse them.
     /// </summary>
-    public MetadataImage Loaded { get; set; } = MetadataImage.Empty;
+    private MetadataImage _loaded = MetadataImage.Empty;
+
+    /// <summary>The lowest epoch for a reset.</summary>
+    private LeaderEpoch _recoveryEpoch;
+
+    public void OnLoaded(MetadataImage image, bool isPaused)
+    {
+        _loaded = isPaused ? image : MetadataImage.Empty;
+        _recoveryEpoch = RecoveryEpochs.After(PartitionsOf(image));
+    }
+
+    /// <summary>See <see cref="RecoveryEpochs.Unused"/>. During a pause, no state may have been reset yet.</summary>
+    public LeaderEpoch UnusedEpoch(MetadataImage image, bool isPaused) =>
+        new(Math.Max(RecoveryEpochs.Unused(PartitionsOf(image)).Value, isPaused ? _recoveryEpoch.Value + 1 : 0));
 
     /// <summary>Of these, not even an only replica is known to be complete.</summary>
     public void AddLackingReplicas(IEnumerable<TopicIdPartition> ids) => _lackingReplicas.UnionWith(ids);
@@ -65,6 +78,9 @@ internal sealed class OutdatedStates(TermMemory memory)
         return changed.ConvertAll(static topic => topic.Name);
     }
 
+    private static IEnumerable<PartitionImage> PartitionsOf(MetadataImage image) =>
+        image.Topics.All.SelectMany(static topic => topic.Partitions);
+
     private static MessageAndVersion Removal(Uuid topicId) => new(new RemoveTopicRecord { TopicId = topicId }, 0);
 
     private bool IsOutdated(TopicIdPartition id, PartitionImage state) =>
@@ -74,7 +90,7 @@ internal sealed class OutdatedStates(TermMemory memory)
     {
         TopicIdPartition id = new(topic.Id, number);
         // Not a state that an earlier reset has discarded.
-        PartitionImage stored = Loaded.FindPartition(id) is { PartitionEpoch: >= 0 } loaded
+        PartitionImage stored = _loaded.FindPartition(id) is { PartitionEpoch: >= 0 } loaded
             && RecoveryEpochs.UpTo(loaded.LeaderEpoch) == RecoveryEpochs.UpTo(state.LeaderEpoch)
             ? loaded
             : state;
@@ -87,7 +103,7 @@ internal sealed class OutdatedStates(TermMemory memory)
             Isr = state.Replicas.Length == 1 && !_lackingReplicas.Contains(id) ? state.Replicas : [],
             Outdated = OutdatedState.Of(stored),
             Leader = BrokerId.None,
-            LeaderEpoch = _needed[id],
+            LeaderEpoch = _needed[id] > _recoveryEpoch ? _needed[id] : _recoveryEpoch,
             PartitionEpoch = state.PartitionEpoch + 1,
         };
         writes.Put(
