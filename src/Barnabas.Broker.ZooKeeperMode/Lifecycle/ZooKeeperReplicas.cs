@@ -119,7 +119,8 @@ internal sealed class ZooKeeperReplicas
             new(Services.Directories, source.Images, topic => Services.Local.ConfigOf(topic).Config);
         string path = ZnodePaths.RestoreReport(node.Self);
         OwnZnode znode = new(source.Session, path, "what a restore has lost", source.Problems, source.Mailbox);
-        return new RestoreReporter(Forgotten, retention, znode, source.Mailbox, node.Seams.Scheduler)
+        UnassignedReplicas unassigned = new(node.Self, source.Session, Orders);
+        return new RestoreReporter(Forgotten, unassigned, retention, znode, source.Mailbox, node.Seams.Scheduler)
         {
             DistrustsTree = () => source.LocalController.IsRetentionPaused || source.HasLostTree,
         };

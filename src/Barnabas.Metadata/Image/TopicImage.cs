@@ -48,7 +48,7 @@ public sealed class TopicImage
     public bool HasEligibleLeaders => _partitions.Any(
         static partition => partition is { Elr.IsEmpty: false } or { LastKnownElr.IsEmpty: false });
 
-    public IEnumerable<PartitionImage> Partitions => _partitions.OfType<PartitionImage>();
+    internal IEnumerable<PartitionImage> Partitions => _partitions.OfType<PartitionImage>();
 
     internal PartitionSummary Summary { get; }
 

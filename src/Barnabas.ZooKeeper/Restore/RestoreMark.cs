@@ -54,10 +54,7 @@ public static class RestoreMark
         }
     }
 
-    /// <summary>
-    /// Without in-sync replicas, Apache Kafka's controller makes no clean election either. An only replica keeps its
-    /// state and refuses it, so that it is elected if it has a log.
-    /// </summary>
+    /// <summary>Without in-sync replicas, Apache Kafka's controller makes no clean election either.</summary>
     private static void DiscardStates(WritePlan plan, ZnodeTree tree, TreeContents contents)
     {
         LeaderEpoch epoch = RecoveryEpochs.After(contents.Topics.Values.SelectMany(static topic => topic.Partitions));
@@ -66,7 +63,7 @@ public static class RestoreMark
             foreach ((int number, PartitionImage state) in topic.Partitions.Index())
             {
                 string path = ZnodePaths.PartitionState(topic.Name, number);
-                if (state.Replicas.Length > 1 && tree.Contains(path))
+                if (tree.Contains(path))
                 {
                     PartitionStateZnode next = PartitionStateZnode.Discarding(state, contents.ControllerEpoch);
                     plan.Put(path, (next.LeaderEpoch < epoch ? next with { LeaderEpoch = epoch } : next).Encode());

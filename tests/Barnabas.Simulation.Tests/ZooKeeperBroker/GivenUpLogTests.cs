@@ -112,16 +112,26 @@ public sealed class GivenUpLogTests
         Assert.Equal(ErrorCode.None, _rig.Produce(2));
     }
 
-    [Fact]
-    public void The_setting_for_unclean_elections_does_not_give_it_up()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_setting_for_unclean_elections_does_not_give_it_up(bool hasNewDisk)
     {
-        ForgetMove();
+        ForgetMove(started: [1, 3]);
+        if (hasNewDisk)
+        {
+            _rig[2].Node.Disk.Restore(SimulatedBroker.FirstDirectory, null);
+        }
+
+        _rig.Start(2);
         _rig.Configure("""{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
         Resume();
 
         Assert.NotEqual(ErrorCode.None, _rig.Produce(2));
+        Assert.DoesNotContain(_rig[2].Events, static line => line.Contains("set unclean.leader.election.enable"));
         _rig.ElectUncleanly();
         Assert.Equal(ErrorCode.None, _rig.Produce(2));
+        Assert.True(_rig.State.LeaderEpoch.Value > 100_000);
     }
 
     [Fact]
@@ -132,10 +142,12 @@ public sealed class GivenUpLogTests
         Assert.Equal(ErrorCode.PolicyViolation, AddPartition(2));
     }
 
-    [Fact]
-    public void An_added_partition_does_not_continue_it()
+    [Theory]
+    [InlineData(new[] { 1, 2, 3 })]
+    [InlineData(new[] { 2, 3 })]
+    public void An_added_partition_does_not_continue_it(int[] started)
     {
-        ForgetPartition();
+        ForgetPartition(started);
         Resume();
 
         Assert.Equal(ErrorCode.None, AddPartition(2));
@@ -146,6 +158,21 @@ public sealed class GivenUpLogTests
 
         Assert.Equal(written, _rig.Log(2, partition: 1));
         Assert.Equal(written, _rig.Log(3, partition: 1));
+    }
+
+    [Fact]
+    public void An_added_partition_is_not_lost_if_its_broker_fails_before_it_has_a_folder()
+    {
+        ForgetPartition();
+        Resume();
+        SimulatedSnapshot? disk = _rig[2].Node.Disk.TakeSnapshot(SimulatedBroker.FirstDirectory);
+        Assert.Equal(ErrorCode.None, AddPartition(2));
+        _rig.Crash(2, SimulatedEnd.Kill);
+        _rig[2].Node.Disk.Restore(SimulatedBroker.FirstDirectory, disk);
+
+        _rig.Start(2);
+
+        Assert.Equal(ErrorCode.None, _rig.Produce(2, partition: 1));
     }
 
     [Fact]
@@ -170,13 +197,13 @@ public sealed class GivenUpLogTests
         Restore(backup, started: started);
     }
 
-    private void ForgetPartition()
+    private void ForgetPartition(int[]? started = null)
     {
         _rig.CreateTopic(1, [1]);
         EnsembleBackup backup = _rig.Tree.Backup();
         Assert.Equal(ErrorCode.None, AddPartition(3));
         Write(3, records: 6, partition: 1);
-        Restore(backup);
+        Restore(backup, started: started);
     }
 
     private void RestoreAnotherTopicEarlier()

@@ -35,12 +35,19 @@ public sealed class RestoreMarkTests
         Assert.NotNull(_rig.Tree.Get(ZnodePaths.RetentionPaused));
     }
 
-    [Fact]
-    public void An_only_replica_leads_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_only_replica_leads_again(bool isResumed)
     {
         _rig.CreateTopic(1, [2]);
         Produce(2);
         Restore(_rig.Tree.Backup(), running: [2, 1]);
+        if (isResumed)
+        {
+            _rig.Start(1);
+            _rig.Tree.Delete(ZnodePaths.RetentionPaused);
+        }
 
         _rig.Start(2);
 

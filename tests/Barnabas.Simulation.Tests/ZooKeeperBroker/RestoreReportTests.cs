@@ -65,6 +65,28 @@ public sealed class RestoreReportTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void A_partition_that_a_tool_has_removed_under_a_running_broker_is_named(bool isWholeTopic)
+    {
+        _rig.CreateTopic(1, [1], [2]);
+        byte[] assignment = _rig.Tree.Get(TopicPath)!.Data!;
+        TopicZnode topic = TopicZnode.Decode(TopicPath, assignment).Value!;
+        _rig.Tree.Put(ZnodePaths.RetentionPaused, "");
+        _rig.Tree.Delete(isWholeTopic ? TopicPath : $"{TopicPath}/partitions/1");
+        if (!isWholeTopic)
+        {
+            _rig.Tree.Put(TopicPath, (topic with { Assignments = [topic.Assignments[0]] }).Encode(), default);
+        }
+
+        Assert.Contains(Findings(), static found => found.StartsWith("broker 2: it has logs of t-1", default));
+        _rig.Tree.Put(TopicPath, assignment, default);
+        _rig.Tree.Delete(ZnodePaths.Controller);
+        _rig.World.RunFor(TimeSpan.FromSeconds(3));
+        Assert.DoesNotContain(Findings(), static found => found.Contains("has logs"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void A_stopped_broker_is_named_if_it_has_replicas_or_has_reported_logs(bool isInBackup)
     {
         EnsembleBackup backup = _rig.Tree.Backup();

@@ -1,6 +1,7 @@
 using System.Globalization;
 
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 using Barnabas.Storage;
 using Barnabas.ZooKeeper;
 
@@ -178,7 +179,8 @@ internal sealed class TreeStamp
         _stored > 0
         && tree.Find(ZnodePaths.PartitionState(id.Topic, id.Partition)) is { } state
         && (tree.Find(ZnodePaths.Topic(id.Topic))?.Mzxid > state.Czxid
-            || PartitionStateZnode.Decode(state.Path, state.Data).Value?.LeaderEpoch.Value > state.Version);
+            || (PartitionStateZnode.Decode(state.Path, state.Data).Value is { } stored
+                && RecoveryEpochs.SinceFirst(stored.LeaderEpoch) > state.Version));
 
     /// <summary>Writes the znode, with the broker's epoch in its data.</summary>
     public void Renew(long epoch)

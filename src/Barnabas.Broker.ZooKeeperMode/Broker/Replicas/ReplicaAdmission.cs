@@ -168,6 +168,8 @@ internal sealed class ReplicaAdmission(
         else if (age == TreeAge.RestoredEarlier)
         {
             outdated.AddStored(except: replicas.Select(static replica => replica.Id));
+            replicas.FindAll(replica => RecoveryEpochs.AwaitsComparison(orders.Before[replica.Id]))
+                .ForEach(replica => outdated.Add(replica.Id));
         }
         else if (age == TreeAge.MayLagQuorum)
         {

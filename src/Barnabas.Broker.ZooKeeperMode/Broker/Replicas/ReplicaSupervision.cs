@@ -276,7 +276,7 @@ internal sealed class ReplicaSupervision
         {
             return state.Replicas.Length == 1
                 ? "the only replica is lost. Stop the broker and bring its files back. To continue without them, "
-                    + $"{Allow}, or, if the controller is Barnabas, run {Elect}"
+                    + (NeedsElection(id) ? $"run {Elect}" : $"{Allow}, or, if the controller is Barnabas, run {Elect}")
                 : "the replica is lost, and is copied when another one leads. If the others were not in sync, that "
                     + "loses the latest records, so if the files still exist, first stop this broker and bring them "
                     + $"back. Otherwise start the others, and if none is elected, run {Elect}{UnderQuorum}";
@@ -389,12 +389,23 @@ internal sealed class ReplicaSupervision
         ReplicaOrder order = _orders.Given[partition.Id];
         if (!order.IsFromKRaft)
         {
-            return _outdated.Refuses(partition.Log, order.State);
+            return NeedsReset(partition, order.State) || _outdated.Refuses(partition.Log, order.State);
         }
 
         _outdated.Accept(partition.Id, order.State.LeaderEpoch);
         return order.State.LeaderEpoch < partition.Log.LeaderEpochs.Latest;
     }
+
+    /// <summary>
+    /// An only replica has no log to compare its own with. It refuses a discarded state, which the controller then
+    /// replaces by one with this replica in sync.
+    /// </summary>
+    private bool NeedsReset(Partition partition, PartitionImage state) =>
+        state is { Replicas.Length: 1, Isr.IsEmpty: true }
+        && _outdated.Contains(partition.Id)
+        && !partition.Log.IsNew
+        && _broker.Brokers.HasComparingController
+        && !AwaitsForgotten(partition.Id);
 
     private ReplicaStanding Judge(Partition partition, PartitionImage state) => _unproven.All.Count == 0
         ? ReplicaStanding.Trusted
@@ -416,9 +427,10 @@ internal sealed class ReplicaSupervision
     private bool MayBeginEmpty(TopicPartition id, PartitionImage state) =>
         IsElectedUncleanly(id, state) || (state.Replicas.Length == 1 && AllowsEmptyStart(id));
 
+    private bool AllowsEmptyStart(TopicPartition id) => _broker.AllowsUncleanElections(id.Topic) && !NeedsElection(id);
+
     /// <summary>After a restore the log may be on another broker, and only an election skips its epochs.</summary>
-    private bool AllowsEmptyStart(TopicPartition id) =>
-        _broker.AllowsUncleanElections(id.Topic) && !(_outdated.Contains(id) && _broker.Brokers.HasComparingController);
+    private bool NeedsElection(TopicPartition id) => _outdated.Contains(id) && _broker.Brokers.HasComparingController;
 
     /// <summary>Whether the controller is to take the replica as offline in this state.</summary>
     private bool IsOffline(TopicPartition id, PartitionImage state)

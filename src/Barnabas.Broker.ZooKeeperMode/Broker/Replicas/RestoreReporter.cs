@@ -9,7 +9,12 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// trusted. On the metadata mailbox; blocks at the end.
 /// </summary>
 internal sealed class RestoreReporter(
-    ForgottenLogs forgotten, LastRetention retention, OwnZnode znode, IMailbox mailbox, IScheduler scheduler)
+    ForgottenLogs forgotten,
+    UnassignedReplicas unassigned,
+    LastRetention retention,
+    OwnZnode znode,
+    IMailbox mailbox,
+    IScheduler scheduler)
     : TimerItem, IMetadataSubscriber
 {
     /// <summary>Collects the requests and notices of one change.</summary>
@@ -17,6 +22,9 @@ internal sealed class RestoreReporter(
 
     /// <summary>What the tree has, or is about to get.</summary>
     private byte[] _report = [];
+
+    /// <summary>The <see cref="UnassignedReplicas"/> after a write of the pause; none outside a pause.</summary>
+    private (long PauseZxid, List<TopicPartition> Replicas) _checked = (0, []);
 
     private long _pauseZxid;
     private bool _isRunning;
@@ -83,6 +91,37 @@ internal sealed class RestoreReporter(
 
     public override void Fire()
     {
+        long zxid = _pauseZxid;
+        if (zxid == 0 || zxid == _checked.PauseZxid)
+        {
+            _checked = zxid == 0 ? (0, []) : _checked;
+            Report();
+        }
+        else
+        {
+            unassigned.Find(found => OnChecked(zxid, found));
+        }
+    }
+
+    private void OnChecked(long pauseZxid, List<TopicPartition>? found)
+    {
+        if (found is null)
+        {
+            OnChanged();
+        }
+        else if (pauseZxid == _pauseZxid)
+        {
+            _checked = (pauseZxid, found);
+        }
+
+        if (_isRunning)
+        {
+            Report();
+        }
+    }
+
+    private void Report()
+    {
         bool isTrusted = !DistrustsTree();
         if (isTrusted && _hasNewLimits)
         {
@@ -90,9 +129,10 @@ internal sealed class RestoreReporter(
             retention.Update();
         }
 
-        string unserved = forgotten.Unserved.ToList() is [_, ..] logs ? PartitionNames.Of(logs) : "";
+        List<TopicPartition> logs = [.. forgotten.Unserved.Union(_checked.Replicas)];
+        string unserved = logs.Count > 0 ? PartitionNames.Of(logs) : "";
         var found = RestoreReportZnode.Of(unserved, isTrusted ? [] : [.. retention.FindShortened()]);
-        byte[] report = (found with { PauseZxid = _pauseZxid }).Encode();
+        byte[] report = (found with { PauseZxid = _checked.PauseZxid }).Encode();
         if (!report.AsSpan().SequenceEqual(_report))
         {
             _report = report;

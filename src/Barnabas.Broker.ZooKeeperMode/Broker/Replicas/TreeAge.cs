@@ -9,8 +9,8 @@ internal enum TreeAge
     MayLagQuorum,
 
     /// <summary>
-    /// That process was Apache Kafka, and may have stopped before a restore that is over. The states of replicated
-    /// partitions are from after that restore, but the tree may lack this broker's topics and their configurations.
+    /// That process was Apache Kafka, and may have stopped before a restore that is over. The states are from
+    /// after that restore, but the tree may lack this broker's topics and their configurations.
     /// </summary>
     RestoredEarlier,
 

@@ -7,6 +7,9 @@ namespace Barnabas.Metadata;
 public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
     : ControllerCommand<CreatePartitionsRequest, CreatePartitionsResponse>(request)
 {
+    /// <summary>Computed once for all topics of a request.</summary>
+    private int? _firstEpoch;
+
     /// <summary>Why a topic cannot get partitions yet; null if it can. Not forwarded.</summary>
     public Func<string, MetadataImage, string?>? Postponement { get; set; }
 
@@ -23,6 +26,7 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
 
     internal override void Decide(ControllerStep step)
     {
+        _firstEpoch = null;
         var times = new Dictionary<string, int>(StringComparer.Ordinal);
         foreach (CreatePartitionsRequest.CreatePartitionsTopic topic in Request.Topics)
         {
@@ -115,8 +119,8 @@ public sealed class CreatePartitionsCommand(CreatePartitionsRequest request)
 
         step.ChargeMutations(additional);
         // KRaft mode sets the logs aside that a restored tree has forgotten.
-        int epoch = step.Options.UsesZooKeeper || step.Image.Migration.IsUnfinished
-            ? RecoveryEpochs.Unused(topic.Partitions).Value
+        int epoch = _firstEpoch ??= step.Options.UsesZooKeeper || step.Image.Migration.IsUnfinished
+            ? RecoveryEpochs.Unused(step.Image).Value
             : 0;
         for (int index = 0; index < partitions.Count; index++)
         {

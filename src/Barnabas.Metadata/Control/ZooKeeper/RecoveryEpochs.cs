@@ -25,16 +25,22 @@ public static class RecoveryEpochs
     /// </summary>
     public static LeaderEpoch After(IEnumerable<PartitionImage> restored) => After(Highest(restored));
 
+    /// <inheritdoc cref="After(IEnumerable{PartitionImage})"/>
+    public static LeaderEpoch After(MetadataImage restored) => After(PartitionsOf(restored));
+
     /// <summary>
     /// The first leader epoch for a log that begins empty. A broker that a restored tree has forgotten may have other
     /// records under the lower epochs, and would keep them as a follower. It is 0 if no partition shows a restore.
     /// </summary>
-    public static LeaderEpoch Unused(IEnumerable<PartitionImage> partitions) =>
-        new(UpTo(Highest(partitions))?.Value + 1 ?? 0);
+    public static LeaderEpoch Unused(MetadataImage image) => new(UpTo(Highest(PartitionsOf(image)))?.Value + 1 ?? 0);
 
     /// <summary>True if a partition has had no other leader epoch.</summary>
     public static bool IsFirstState(PartitionImage state) =>
         state.LeaderEpoch.Value == 0 || (state.PartitionEpoch == 0 && MayBeUnused(state.LeaderEpoch));
+
+    /// <summary>How often the epoch was raised at least, since a partition may have begun with an unused one.</summary>
+    public static int SinceFirst(LeaderEpoch epoch) =>
+        UpTo(epoch) is { } recovery && epoch > recovery ? epoch.Value - recovery.Value - 1 : epoch.Value;
 
     /// <summary>True if a single election can lead from one epoch to the other.</summary>
     public static bool MayFollow(LeaderEpoch before, LeaderEpoch after) =>
@@ -54,6 +60,9 @@ public static class RecoveryEpochs
     /// <summary>True if the logs are to be compared because the tree has lost the partition's state.</summary>
     public static bool AwaitsComparison(PartitionImage state) =>
         HasUnknownHistory(state) || (state.Isr.IsEmpty && Contains(state.LeaderEpoch));
+
+    private static IEnumerable<PartitionImage> PartitionsOf(MetadataImage image) =>
+        image.Topics.All.SelectMany(static topic => topic.Partitions);
 
     private static bool MayBeUnused(LeaderEpoch epoch) => Contains(new LeaderEpoch(epoch.Value - 1));
 

@@ -25,12 +25,12 @@ internal sealed class OutdatedStates(TermMemory memory)
     public void OnLoaded(MetadataImage image, bool isPaused)
     {
         _loaded = isPaused ? image : MetadataImage.Empty;
-        _recoveryEpoch = RecoveryEpochs.After(PartitionsOf(image));
+        _recoveryEpoch = RecoveryEpochs.After(image);
     }
 
     /// <summary>See <see cref="RecoveryEpochs.Unused"/>. During a pause, no state may have been reset yet.</summary>
     public LeaderEpoch UnusedEpoch(MetadataImage image, bool isPaused) =>
-        new(Math.Max(RecoveryEpochs.Unused(PartitionsOf(image)).Value, isPaused ? _recoveryEpoch.Value + 1 : 0));
+        new(Math.Max(RecoveryEpochs.Unused(image).Value, isPaused ? _recoveryEpoch.Value + 1 : 0));
 
     /// <summary>Of these, not even an only replica is known to be complete.</summary>
     public void AddLackingReplicas(IEnumerable<TopicIdPartition> ids) => _lackingReplicas.UnionWith(ids);
@@ -77,9 +77,6 @@ internal sealed class OutdatedStates(TermMemory memory)
 
         return changed.ConvertAll(static topic => topic.Name);
     }
-
-    private static IEnumerable<PartitionImage> PartitionsOf(MetadataImage image) =>
-        image.Topics.All.SelectMany(static topic => topic.Partitions);
 
     private static MessageAndVersion Removal(Uuid topicId) => new(new RemoveTopicRecord { TopicId = topicId }, 0);
 
