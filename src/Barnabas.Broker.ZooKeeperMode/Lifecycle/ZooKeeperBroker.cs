@@ -335,6 +335,7 @@ internal sealed class ZooKeeperBroker
             contents.Topics.Values.Where(topic => !contents.TopicsToDelete.Contains(topic.Name)),
             AgeOf(tree),
             mayLackStates: isRestored || _startedPaused || (hasEmptyDisk && showsRestore),
+            mayBeForgotten: _startedUnderQuorum ? [] : _replicas.Stamp.LogsFromBeforeRestore(tree),
             id => !_startedUnderQuorum && _replicas.Stamp.MayBeReassigned(tree, id),
             DirectoriesZnode.Decode(directories, tree.Find(directories)?.Data).Value);
         if (!_startedUnderQuorum && _replicas.Admission.HasNewlyOutdated())

@@ -47,6 +47,7 @@ internal sealed class TreeStamp
 
     private readonly SeenControllerEpoch _storedController;
     private readonly bool _hasLogs;
+    private readonly List<(LogDirectory Directory, long Zxid)> _storedByDirectory;
 
     private volatile bool _isWritten;
     private bool _isHeld;
@@ -65,7 +66,9 @@ internal sealed class TreeStamp
     {
         (_self, _client, _mailbox, _scheduler) = (self, client, mailbox, scheduler);
         _file = new MirroredFile(directories, ".barnabas-zookeeper-stamp").ResetAfterKafka();
-        List<string> lines = _file.Read();
+        List<(LogDirectory Directory, string[] Lines)> copies = [.. _file.ReadEach()];
+        _storedByDirectory = copies.ConvertAll(static copy => (copy.Directory, Highest([.. copy.Lines], "")));
+        List<string> lines = [.. copies.SelectMany(static copy => copy.Lines)];
         _stored = Highest(lines, "");
         _sequence = _storedSequence = Highest(lines, SequencePrefix);
         _storedController = new((int)Highest(lines, ControllerPrefix), Highest(lines, ControllerZxidPrefix));
@@ -117,6 +120,17 @@ internal sealed class TreeStamp
     /// <summary>True if this broker has logs, and has not run as Barnabas since the operator marked the tree.</summary>
     public bool HasMissedMark(ZnodeTree tree) =>
         _hasLogs && StampIn(tree) < tree.Find(ZnodePaths.MarkedRestored)?.Czxid;
+
+    /// <summary>
+    /// The logs of the directories that an earlier process may have lacked when it noticed a restore. A restored tree
+    /// can use zxids again, so during the pause those are all.
+    /// </summary>
+    public IEnumerable<TopicPartition> LogsFromBeforeRestore(ZnodeTree tree) =>
+        from stored in _storedByDirectory
+        where tree.Contains(ZnodePaths.Restored)
+        where stored.Zxid < AnnouncementIn(tree) || tree.Contains(ZnodePaths.RetentionPaused)
+        from id in stored.Directory.PartitionsAtStart
+        select id;
 
     /// <summary>True if a znode exists, and was written after the last stamp of the last process.</summary>
     public bool IsOlderThan(ZnodeTree tree, string path) => tree.Find(path)?.Mzxid > _stored;

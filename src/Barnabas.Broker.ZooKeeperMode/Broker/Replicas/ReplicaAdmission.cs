@@ -27,12 +27,14 @@ internal sealed class ReplicaAdmission(
     /// A partition without a state may be one that the operator has added to a backup. So it is not taken for new if
     /// its files are missing.
     /// </param>
+    /// <param name="mayBeForgotten">Logs that are outdated unless the tree assigns them.</param>
     /// <param name="mayBeReassigned">True for a partition whose replicas may have changed since it began.</param>
     /// <param name="directories">What the last process has stored of its directories; null if nothing.</param>
     public List<TreeTopic> Open(
         IEnumerable<TreeTopic> topics,
         TreeAge age,
         bool mayLackStates,
+        IEnumerable<TopicPartition> mayBeForgotten,
         Func<TopicPartition, bool> mayBeReassigned,
         DirectoriesZnode? directories)
     {
@@ -53,6 +55,7 @@ internal sealed class ReplicaAdmission(
         }
 
         FindOutdated(age, replicas.ConvertAll(static replica => (replica.Id, replica.State)));
+        mayBeForgotten.Except(replicas.Select(static replica => replica.Id)).ToList().ForEach(outdated.Add);
         replicas.ForEach(replica => DistrustAtStart(replica.Id, orders.Before[replica.Id]));
         outdated.Save();
         missing.Find(
