@@ -37,7 +37,8 @@ internal sealed record ReplicaTrouble(int Broker, string Cause, params Remedy[] 
     {
         int id = broker.Id;
         return state is CandidateState.Missing or CandidateState.Lost && replica.Reason is null
-            ? (replica.Bytes > 0 ? Unproven(id) : Lost(id, $"broker {id} lacks its files"))
+            ? (replica.Bytes > 0 ? Unproven(id)
+                : Lost(id, replica.Bytes is 0 ? $"the log on broker {id} is empty" : $"broker {id} lacks its files"))
             : OfStorage(broker, replica) ?? OfProcess(broker) ?? state switch
             {
                 CandidateState.Offline => new(id, $"the log on broker {id} is offline", ReadLog(id)),

@@ -57,6 +57,27 @@ public sealed class RestoreMarkTests
     }
 
     [Fact]
+    public void An_only_replica_leads_again_although_Apache_Kafka_was_the_first_controller()
+    {
+        BrokerRig rig = new BrokerRig(1).Start();
+        rig.CreateTopic(1, [1]);
+        Assert.Equal(ErrorCode.None, rig.Produce(1));
+        rig.Restore(rig.Tree.Backup(), [1]);
+        RestoreCommand.Mark(rig.World, rig.Tree);
+        ScriptedController kafka = new(rig)
+        {
+            TopicId = TopicZnode.Decode("", rig.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic))!.Data).Value!.TopicId,
+            LeaderEpoch = rig.State.LeaderEpoch.Value - 1,
+        };
+        kafka.Elect(-1);
+        rig.World.RunFor(TimeSpan.FromSeconds(3));
+
+        rig.Tree.Delete(ZnodePaths.Controller);
+
+        rig.Await(() => rig.Leader == 1);
+    }
+
+    [Fact]
     public void A_log_that_the_backup_does_not_know_is_reported()
     {
         EnsembleBackup backup = _rig.Tree.Backup();

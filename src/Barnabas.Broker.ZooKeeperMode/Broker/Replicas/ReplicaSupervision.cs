@@ -397,14 +397,13 @@ internal sealed class ReplicaSupervision
     }
 
     /// <summary>
-    /// An only replica has no log to compare its own with. It refuses a discarded state, which the controller then
-    /// replaces by one with this replica in sync.
+    /// An only replica has no log to compare its own with. It refuses a discarded state until a Barnabas
+    /// controller has replaced that by one with this replica in sync.
     /// </summary>
     private bool NeedsReset(Partition partition, PartitionImage state) =>
         state is { Replicas.Length: 1, Isr.IsEmpty: true }
         && _outdated.Contains(partition.Id)
         && !partition.Log.IsNew
-        && _broker.Brokers.HasComparingController
         && !AwaitsForgotten(partition.Id);
 
     private ReplicaStanding Judge(Partition partition, PartitionImage state) => _unproven.All.Count == 0
