@@ -6,15 +6,17 @@ namespace Barnabas.Platform;
 /// <summary>
 /// An open-file-description lock on a whole file. Unlike a classic record lock it also excludes a second lock in the
 /// same process, and unlike <c>flock</c> it conflicts with the record lock that Apache Kafka's JVM takes on the same
-/// file. Closing the file releases it.
+/// file.
 /// </summary>
 internal sealed class DirectoryLock : IDirectoryLock
 {
     private const int SetDescriptionLock = 37;
     private const short Exclusive = 1;
+    private const short Unlocked = 2;
 
     private readonly SafeFileHandle _file;
     private readonly string _path;
+    private int _isDisposed;
 
     private DirectoryLock(SafeFileHandle file, string path)
     {
@@ -48,5 +50,14 @@ internal sealed class DirectoryLock : IDirectoryLock
         }
     }
 
-    public void Dispose() => _file.Dispose();
+    // Closing the file is not enough while a child process that is just starting has a copy of the descriptor.
+    public unsafe void Dispose()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 0)
+        {
+            FileLock wholeFile = new() { Type = Unlocked };
+            _ = Libc.SetLock(_file, SetDescriptionLock, &wholeFile);
+            _file.Dispose();
+        }
+    }
 }

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Barnabas.Kernel;
+using Microsoft.Win32.SafeHandles;
 
 namespace Barnabas.Platform.Tests;
 
@@ -125,7 +127,25 @@ public sealed class LinuxDiskTests : DiskContract, IDisposable
         }
     }
 
+    /// <summary>A child process has copies of all descriptors until it has loaded its program.</summary>
+    [Fact]
+    public void A_lock_is_released_although_its_descriptor_has_a_copy()
+    {
+        SafeFileHandle file = File.OpenHandle(Path.Combine(Root, ".lock"), FileMode.Create, FileAccess.ReadWrite);
+        using SafeFileHandle copy = new(Duplicate((int)file.DangerousGetHandle()), ownsHandle: true);
+        DirectoryLock first = DirectoryLock.TryTake(file, ".lock")!;
+
+        first.Dispose();
+        first.Dispose();
+
+        using IDisposable? second = Disk.TryLock(Root);
+        Assert.NotNull(second);
+    }
+
     public void Dispose() => _directory.Dispose();
+
+    [DllImport("libc", EntryPoint = "dup")]
+    private static extern int Duplicate(int descriptor);
 
     private static string Python(string program, string argument)
     {
