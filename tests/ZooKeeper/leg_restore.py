@@ -1,6 +1,7 @@
 """The manual's restore of the ensemble in a cluster of Apache Kafka 3.9.2, and the way back to Apache Kafka.
 
-The backup has a leader that lacks records, a short retention and an old block of producer ids, and lacks a topic."""
+The backup has a leader that lacks records, a short retention and an old block of producer ids, and lacks a topic and
+a partition. The operator gives that partition up, and Apache Kafka adds it again."""
 
 import json
 import pathlib
@@ -23,7 +24,9 @@ def run(folder, _options):
         backup = pathlib.Path(folder, "backup")
         cluster.start("kafka")
         create(cluster, "old", "--config", "retention.ms=1")
+        create(cluster, "extended")
         shutil.copytree(cluster.ensemble.members[0].data, backup)
+        extend(cluster, "given up")
         keep_forever(cluster, "old")
         create(cluster, "new")
         assignment = cluster.ensemble.get("/brokers/topics/new")
@@ -49,7 +52,8 @@ def run(folder, _options):
         refuse("/config/topics/new does not exist", "zookeeper", "resume-retention", *config)
         for topic in TOPICS:
             keep_forever(cluster, topic)
-        succeed("zookeeper", "resume-retention", *config)
+        refuse("it has logs of extended-1", "zookeeper", "resume-retention", *config)
+        succeed("zookeeper", "resume-retention", *config, "--force")
 
         for node in cluster.nodes:
             node.stop()
@@ -59,6 +63,8 @@ def run(folder, _options):
         for topic in TOPICS:
             if (found := kcat(cluster, "-C", "-t", topic, "-e").splitlines()) != ["on both", "on one", "afterwards"]:
                 raise Wrong(f"{topic} has {found}")
+        if (found := extend(cluster, "added again")) != ["added again"]:
+            raise Wrong(f"the added partition has {found}")
         return "Apache Kafka serves all records again"
 
 
@@ -67,6 +73,15 @@ def create(cluster, topic, *options):
             "--replica-assignment", "1:2", *options)
     wait_until(lambda: cluster.leader(topic), f"a leader of {topic}")
     cluster.wait_in_sync()
+
+
+def extend(cluster, text):
+    """Adds a partition, writes to it, and returns its records."""
+    succeed("topics", "--bootstrap-server", cluster.address, "--alter", "--topic", "extended", "--partitions", "2")
+    describe = ["topics", "--bootstrap-server", cluster.address, "--describe", "--topic", "extended"]
+    wait_until(lambda: "Partition: 1" in succeed(*describe), "the added partition")
+    kcat(cluster, "-P", "-t", "extended", "-p", "1", text=f"{text}\n")
+    return kcat(cluster, "-C", "-t", "extended", "-p", "1", "-e").splitlines()
 
 
 def keep_forever(cluster, topic):

@@ -69,6 +69,7 @@ internal sealed class ZooKeeperBroker
                 if (!isPaused)
                 {
                     _replicas.Stamp.Release();
+                    _replicas.GivenUp.OnPauseEnded();
                 }
             },
             MayResume = () => !_seen.IsUnchecked,
@@ -123,6 +124,7 @@ internal sealed class ZooKeeperBroker
         // First, so that a retention pause takes effect before any configuration from this session.
         _pause.Watch();
         _seen.Watch();
+        _replicas.GivenUp.Watch();
         _source.Start(OnEntities);
     }
 
@@ -163,7 +165,7 @@ internal sealed class ZooKeeperBroker
             .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
             ZnodePaths.ControllerEpoch, ZnodePaths.Restored, ZnodePaths.RolledBack, .. ZnodePaths.WrittenOnce,
             ZnodePaths.RegistrationTraces, ZnodePaths.RestoreReport(_node.Self), ZnodePaths.RetentionPaused,
-            ZnodePaths.MarkedRestored,
+            ZnodePaths.MarkedRestored, ZnodePaths.Resumed,
         ];
         ZnodeTree traces = new();
         TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
@@ -326,6 +328,7 @@ internal sealed class ZooKeeperBroker
                 .ToDictionary(static topic => topic.Name, static topic => topic.Id));
         }
 
+        _replicas.GivenUp.Start(tree, contents, _replicas.Stamp);
         bool hasEmptyDisk = _directories.All.Any(static directory => directory.WasUnused);
         // With empty disks, only the tree can show a restore. Its procedure deletes the traces.
         bool showsRestore = tree.Contains(ZnodePaths.Restored)
@@ -348,6 +351,8 @@ internal sealed class ZooKeeperBroker
         _storage.Closing = () => leftovers.Recover(_node.Seams.Time.UnixMilliseconds, _node.Events);
         _pause.OnStarted();
         _replicas.Forgotten.Returning = _pause.BeginUnlessPaused;
+        _replicas.GivenUp.FoundUndecided = _pause.BeginAgain;
+        _replicas.GivenUp.Watch();
         _source.Brokers.Seed(contents, tree);
         _source.Seed(topics);
         _replicas.Previous.Check(tree, _source.Image, _replicas.Orders, _replicas.Unproven);
@@ -564,5 +569,6 @@ internal sealed class ZooKeeperBroker
         _replicas.Supervision.Stop();
         _replicas.Marks.Stop();
         _replicas.Restores.Stop();
+        _replicas.GivenUp.Stop();
     }
 }

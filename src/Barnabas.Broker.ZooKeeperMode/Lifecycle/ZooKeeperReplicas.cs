@@ -56,8 +56,7 @@ internal sealed class ZooKeeperReplicas
             Yields = Services.Yielding.Contains,
         };
         Forgotten = new ForgottenLogs(node.Self, outdated, Logs, source.Problems);
-        Restores = CreateReporter(node, source);
-        Forgotten.Changed = Restores.OnChanged;
+        (Restores, GivenUp) = WatchUnassigned(node, source, outdated);
         Conflicts = new TopicIdConflicts(node.Self, source.Images, Logs, source.Problems);
         Admission = new(Orders, Supervision, outdated, Forgotten, missing, Conflicts, Services.Local, Logs, node.Self);
         Ordered = new OrderedReplicas(
@@ -91,6 +90,8 @@ internal sealed class ZooKeeperReplicas
 
     public RestoreReporter Restores { get; }
 
+    public GivenUpLogs GivenUp { get; }
+
     public PreviousProcess Previous { get; }
 
     public TreeStamp Stamp { get; }
@@ -113,17 +114,26 @@ internal sealed class ZooKeeperReplicas
     public void ReportTo(QuorumMembership? quorum) =>
         Supervision.Reviewed = quorum is null ? null : () => _reports.Publish(quorum);
 
-    private RestoreReporter CreateReporter(NodeServices node, ZooKeeperMetadataSource source)
+    private (RestoreReporter, GivenUpLogs) WatchUnassigned(
+        NodeServices node, ZooKeeperMetadataSource source, OutdatedReplicas outdated)
     {
-        LastRetention retention =
-            new(Services.Directories, source.Images, topic => Services.Local.ConfigOf(topic).Config);
+        LogDirectories directories = Services.Directories;
+        (TreeSession session, ZooKeeperProblems problems) = (source.Session, source.Problems);
+        LastRetention retention = new(directories, source.Images, topic => Services.Local.ConfigOf(topic).Config);
         string path = ZnodePaths.RestoreReport(node.Self);
-        OwnZnode znode = new(source.Session, path, "what a restore has lost", source.Problems, source.Mailbox);
-        UnassignedReplicas unassigned = new(node.Self, source.Session, Orders);
-        return new RestoreReporter(Forgotten, unassigned, retention, znode, source.Mailbox, node.Seams.Scheduler)
+        OwnZnode znode = new(session, path, "what a restore has lost", problems, source.Mailbox);
+        UnassignedReplicas unassigned = new(node.Self, session, Orders);
+        RestoreReporter reporter = new(Forgotten, unassigned, retention, znode, source.Mailbox, node.Seams.Scheduler)
         {
             DistrustsTree = () => source.LocalController.IsRetentionPaused || source.HasLostTree,
         };
+        Forgotten.Changed = reporter.OnChanged;
+        GivenUpLogs givenUp = new(
+            node.Self, directories, session, outdated, Forgotten, unassigned, Logs, problems, source.Mailbox)
+        {
+            FoundServed = source.OlderTree.Report,
+        };
+        return (reporter, givenUp);
     }
 
     private static bool AllowsUncleanElections(MetadataImage image, LiveConfigs configs, string topic) =>

@@ -26,8 +26,8 @@ public static class RestoreFindings
         }
 
         findings.AddRange(Unserved(
-            tree, contents, "see step 2 of 'Restore the ensemble' in the manual. If they are added only after "
-            + "retention is resumed, they can lose records"));
+            tree, contents, "see step 2 of 'Restore the ensemble' in the manual. --force gives them up, and sets "
+            + "those aside whose topic still exists"));
         findings.AddRange(shortened
             .GroupBy(static item => (item.Topic, item.Values), static item => item.Broker)
             .Select(static same => new Finding(
@@ -51,6 +51,12 @@ public static class RestoreFindings
     public static IEnumerable<Finding> BeforeMigrating(ZnodeTree tree, TreeContents contents) => Unserved(
         tree, contents, "KRaft mode sets them aside. To keep them in use, first follow step 2 of 'Restore the "
         + "ensemble' in the manual");
+
+    /// <summary>The running brokers whose logs <see cref="BeforeResuming"/> names.</summary>
+    internal static IEnumerable<BrokerId> WithUnservedLogs(ZnodeTree tree, TreeContents contents) =>
+        from item in Reports(tree, contents)
+        where item.Report.Value is { Unserved.Length: > 0 }
+        select item.Broker;
 
     /// <summary>A broker with a report has logs, even if the tree assigns none to it.</summary>
     private static IEnumerable<Finding> NotRunning(ZnodeTree tree, TreeContents contents) =>

@@ -84,7 +84,7 @@ internal sealed class EnsembleIncident(OperatorSimulation run, SimulatedRandom r
         if (random.OneIn(2))
         {
             _machines.Tell("retention is resumed");
-            _tree.Delete(ZnodePaths.RetentionPaused);
+            RestoreCommand.Resume(run.World, _tree);
         }
     }
 

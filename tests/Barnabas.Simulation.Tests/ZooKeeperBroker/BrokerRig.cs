@@ -116,10 +116,13 @@ internal sealed class BrokerRig
     public long LogBytes(int broker) => Log(broker).Length;
 
     /// <summary>The first segment of a partition.</summary>
-    public byte[] Log(int broker, int partition = 0)
+    public byte[] Log(int broker, int partition = 0) => Log(broker, $"{Topic}-{partition}");
+
+    /// <summary>The first segment in a folder.</summary>
+    public byte[] Log(int broker, string folder)
     {
         using IDiskFile file = this[broker].Node.Disk.Open(
-            $"{SimulatedBroker.FirstDirectory}/{Topic}-{partition}/00000000000000000000.log", FileOpening.Read);
+            $"{SimulatedBroker.FirstDirectory}/{folder}/00000000000000000000.log", FileOpening.Read);
         byte[] bytes = new byte[file.Length];
         file.Read(bytes, 0);
         return bytes;

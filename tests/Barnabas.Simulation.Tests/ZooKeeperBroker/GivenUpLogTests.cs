@@ -96,6 +96,28 @@ public sealed class GivenUpLogTests
         Assert.Equal(written, _rig.Log(3));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Nor_does_it_return_if_a_second_restore_of_the_backup_repeats_its_epochs(bool hasReported)
+    {
+        _rig.CreateTopic(1, [2]);
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Restore(backup, awaitsReport: false);
+        Reassign([3]);
+        Write(3, records: 12);
+        Restore(backup, started: hasReported ? [1, 2, 3] : [1, 2], awaitsReport: hasReported);
+        _rig.Close(hasReported ? [3] : []);
+        _rig.ElectUncleanly();
+        byte[] written = Write(2, records: 8);
+
+        Reassign([2, 3]);
+        _rig.Start(3);
+
+        Assert.Equal(written, _rig.Log(2));
+        Assert.Equal(written, _rig.Log(3));
+    }
+
     [Fact]
     public void An_unreadable_log_needs_only_one_election_although_that_skips_epochs()
     {
@@ -217,12 +239,15 @@ public sealed class GivenUpLogTests
         _rig.World.RunFor(TimeSpan.FromSeconds(3));
     }
 
-    private void Restore(EnsembleBackup backup, int[]? stopped = null, int[]? started = null)
+    private void Restore(EnsembleBackup backup, int[]? stopped = null, int[]? started = null, bool awaitsReport = true)
     {
         _rig.Restore(backup, stopped ?? [3, 2, 1]);
         RestoreCommand.Mark(_rig.World, _rig.Tree);
         Array.ForEach(started ?? [1, 2, 3], _rig.Start);
-        _rig.AwaitLine(3, "does not assign them to this broker");
+        if (awaitsReport)
+        {
+            _rig.AwaitLine(3, "does not assign them to this broker");
+        }
     }
 
     private void Resume()

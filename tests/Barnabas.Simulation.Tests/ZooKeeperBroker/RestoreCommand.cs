@@ -3,7 +3,7 @@ using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
 
-/// <summary>What <c>barnabas zookeeper mark-restored</c> does.</summary>
+/// <summary>What the commands of <c>barnabas zookeeper</c> do.</summary>
 internal static class RestoreCommand
 {
     public static void Mark(SimulatedWorld world, EnsembleStore store)
@@ -17,5 +17,17 @@ internal static class RestoreCommand
         ZnodeTree tree = store.ToTree();
         TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), world.Random));
         return RestoreMark.Plan(tree, contents, store.Time!.UnixMilliseconds);
+    }
+
+    /// <summary><c>resume-retention --force</c>.</summary>
+    public static void Resume(SimulatedWorld world, EnsembleStore store)
+    {
+        ZnodeOperation request = ZnodeOperation.SetData(ZnodePaths.RetentionPaused, [], ZnodeStat.AnyVersion);
+        Assert.True(store.Write(0, [request])[^1].IsOk);
+        world.RunFor(TimeSpan.FromSeconds(2));
+        ZnodeTree tree = store.ToTree();
+        TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), world.Random));
+        Assert.True(store.Write(0, Resumption.Plan(tree, contents, store.Time!.UnixMilliseconds))[^1].IsOk);
+        world.RunFor(TimeSpan.FromSeconds(3));
     }
 }

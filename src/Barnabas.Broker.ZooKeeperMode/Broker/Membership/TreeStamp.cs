@@ -117,6 +117,9 @@ internal sealed class TreeStamp
             || (tree.Find(ZnodePaths.BrokerStamp(_self)) is { } stamp
                 && (stamp.Czxid > _stored || StampZnode.Decode(stamp.Data).Sequence < _storedSequence));
 
+    /// <summary>True if the tree is restored, and no broker has recorded that since this one's last stamp.</summary>
+    public bool IsFirstToNoticeRestore(ZnodeTree tree) => IsRestored(tree) && AnnouncementIn(tree) <= StampIn(tree);
+
     /// <summary>True if this broker has logs, and has not run as Barnabas since the operator marked the tree.</summary>
     public bool HasMissedMark(ZnodeTree tree) =>
         _hasLogs && StampIn(tree) < tree.Find(ZnodePaths.MarkedRestored)?.Czxid;

@@ -119,6 +119,14 @@ internal sealed class RetentionPause
         }
     }
 
+    /// <summary>Objects to the removal of the znode, whether or not this broker has resumed yet.</summary>
+    public void BeginAgain()
+    {
+        _mustBegin = true;
+        Pause();
+        Watch();
+    }
+
     /// <summary>A tool is writing an export over the tree.</summary>
     public void OnExport()
     {

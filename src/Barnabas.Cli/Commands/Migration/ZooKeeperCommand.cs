@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Barnabas.Kernel;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Cli;
@@ -27,7 +28,7 @@ internal static class ZooKeeperCommand
         Option<OutputFormat> output = SharedOptions.Output();
         Option<bool> force = SharedOptions.Flag(
             "--force",
-            "Resume although brokers are down or silent, have unassigned logs, or would keep fewer records");
+            "Resume although brokers are down or silent, or would keep fewer records; give up unassigned logs");
         Command command = new(
             "resume-retention", "Let the brokers delete and compact records again, by the configurations in the tree")
         {
@@ -43,7 +44,7 @@ internal static class ZooKeeperCommand
                     Check(RestoreFindings.BeforeResuming(tree, contents), parsed.GetValue(force), messages);
                 }
 
-                bool hasChanged = isPaused && TryResume(link);
+                bool hasChanged = isPaused && TryResume(link, tree, contents);
                 if (hasChanged && contents.Brokers.Count > 0 && IsPausedAgain(link))
                 {
                     throw new CommandFailure(
@@ -93,8 +94,12 @@ internal static class ZooKeeperCommand
     }
 
     /// <summary>False if retention is not paused.</summary>
-    private static bool TryResume(ZooKeeperLink link) =>
-        TryWrite(link, done => link.Calls.Delete(ZnodePaths.RetentionPaused, ZnodeStat.AnyVersion, done));
+    private static bool TryResume(ZooKeeperLink link, ZnodeTree tree, TreeContents contents)
+    {
+        EnsembleOptions.AddSubtrees(link, tree, [.. Resumption.Paths]);
+        List<ZnodeOperation> multi = Resumption.Plan(tree, contents, TimeProvider.System.UnixMilliseconds);
+        return TryWrite(link, done => link.Calls.Multi(multi, done));
+    }
 
     private static bool TryWrite(ZooKeeperLink link, Action<Action<ZooKeeperResult>> write)
     {

@@ -61,6 +61,9 @@ public static class ZnodePaths
     /// <summary>Exists while the limits of retention in the tree may be outdated. Its data mean nothing.</summary>
     public const string RetentionPaused = Extensions + "/retention-paused";
 
+    /// <summary>See <see cref="ResumedZnode"/>.</summary>
+    public const string Resumed = Extensions + "/resumed";
+
     /// <summary>The parent of each <see cref="RestoreReport"/>.</summary>
     public const string RestoreReports = Extensions + "/restore-reports";
 
