@@ -69,7 +69,7 @@ internal sealed class ZooKeeperBroker
                 if (!isPaused)
                 {
                     _replicas.Stamp.Release();
-                    _replicas.GivenUp.OnPauseEnded();
+                    _replicas.Resumptions.OnPauseEnded();
                 }
             },
             MayResume = () => !_seen.IsUnchecked,
@@ -87,6 +87,7 @@ internal sealed class ZooKeeperBroker
             ControllerChanged = OnControllerChanged,
             Backlog = source.Backlog,
             HasLostTree = () => source.Session.HasLostData,
+            Resumptions = _replicas.Resumptions,
         };
         source.Session.Refused += _ => _requests.OnTreeRefused();
         _topics = new CachedTopics(
@@ -124,7 +125,7 @@ internal sealed class ZooKeeperBroker
         // First, so that a retention pause takes effect before any configuration from this session.
         _pause.Watch();
         _seen.Watch();
-        _replicas.GivenUp.Watch();
+        _replicas.Resumptions.Watch();
         _source.Start(OnEntities);
     }
 
@@ -160,12 +161,12 @@ internal sealed class ZooKeeperBroker
     private void ReadTopics()
     {
         IZooKeeper tree = _source.Session.Current!;
-        string[] paths =
+        List<string> paths =
         [
             .. _replicas.Previous.Paths, ZnodePaths.BrokerDirectories(_node.Self), ZnodePaths.Controller,
             ZnodePaths.ControllerEpoch, ZnodePaths.Restored, ZnodePaths.RolledBack, .. ZnodePaths.WrittenOnce,
             ZnodePaths.RegistrationTraces, ZnodePaths.RestoreReport(_node.Self), ZnodePaths.RetentionPaused,
-            ZnodePaths.MarkedRestored, ZnodePaths.Resumed,
+            ZnodePaths.MarkedRestored,
         ];
         ZnodeTree traces = new();
         TreeReader.ReadSubtrees(tree, [ZnodePaths.RegistrationTraces], traces, _ =>
@@ -173,7 +174,7 @@ internal sealed class ZooKeeperBroker
             // Without a trace, an election waits for that broker.
             _source.Brokers.TakeTraces(traces);
             TreeReader.Read(tree, TreeParts.Brokers | TreeParts.Topics, (read, problem) => TreeReader.ReadNodes(
-                tree, paths, read, next => ReadTopicConfigs(read, problem ?? next)));
+                tree, paths, [ZnodePaths.Resumptions], read, next => ReadTopicConfigs(read, problem ?? next)));
         });
     }
 
@@ -328,7 +329,7 @@ internal sealed class ZooKeeperBroker
                 .ToDictionary(static topic => topic.Name, static topic => topic.Id));
         }
 
-        _replicas.GivenUp.Start(tree, contents, _replicas.Stamp);
+        _replicas.GivenUp.Start(tree, _replicas.Stamp, _leftovers.HasRunInKRaftMode);
         bool hasEmptyDisk = _directories.All.Any(static directory => directory.WasUnused);
         // With empty disks, only the tree can show a restore. Its procedure deletes the traces.
         bool showsRestore = tree.Contains(ZnodePaths.Restored)
@@ -351,8 +352,8 @@ internal sealed class ZooKeeperBroker
         _storage.Closing = () => leftovers.Recover(_node.Seams.Time.UnixMilliseconds, _node.Events);
         _pause.OnStarted();
         _replicas.Forgotten.Returning = _pause.BeginUnlessPaused;
-        _replicas.GivenUp.FoundUndecided = _pause.BeginAgain;
-        _replicas.GivenUp.Watch();
+        _replicas.Resumptions.FoundUndecided = _pause.BeginAgain;
+        _replicas.Resumptions.Start();
         _source.Brokers.Seed(contents, tree);
         _source.Seed(topics);
         _replicas.Previous.Check(tree, _source.Image, _replicas.Orders, _replicas.Unproven);
@@ -569,6 +570,6 @@ internal sealed class ZooKeeperBroker
         _replicas.Supervision.Stop();
         _replicas.Marks.Stop();
         _replicas.Restores.Stop();
-        _replicas.GivenUp.Stop();
+        _replicas.Resumptions.Stop();
     }
 }

@@ -56,7 +56,8 @@ internal sealed class ZooKeeperReplicas
             Yields = Services.Yielding.Contains,
         };
         Forgotten = new ForgottenLogs(node.Self, outdated, Logs, source.Problems);
-        (Restores, GivenUp) = WatchUnassigned(node, source, outdated);
+        GivenUp = new GivenUpLogs(node.Self, directories, outdated, Forgotten, Logs);
+        (Restores, Resumptions) = WatchUnassigned(node, source);
         Conflicts = new TopicIdConflicts(node.Self, source.Images, Logs, source.Problems);
         Admission = new(Orders, Supervision, outdated, Forgotten, missing, Conflicts, Services.Local, Logs, node.Self);
         Ordered = new OrderedReplicas(
@@ -92,6 +93,8 @@ internal sealed class ZooKeeperReplicas
 
     public GivenUpLogs GivenUp { get; }
 
+    public ResumptionWatch Resumptions { get; }
+
     public PreviousProcess Previous { get; }
 
     public TreeStamp Stamp { get; }
@@ -114,26 +117,23 @@ internal sealed class ZooKeeperReplicas
     public void ReportTo(QuorumMembership? quorum) =>
         Supervision.Reviewed = quorum is null ? null : () => _reports.Publish(quorum);
 
-    private (RestoreReporter, GivenUpLogs) WatchUnassigned(
-        NodeServices node, ZooKeeperMetadataSource source, OutdatedReplicas outdated)
+    private (RestoreReporter, ResumptionWatch) WatchUnassigned(NodeServices node, ZooKeeperMetadataSource source)
     {
-        LogDirectories directories = Services.Directories;
-        (TreeSession session, ZooKeeperProblems problems) = (source.Session, source.Problems);
-        LastRetention retention = new(directories, source.Images, topic => Services.Local.ConfigOf(topic).Config);
+        LastRetention retention =
+            new(Services.Directories, source.Images, topic => Services.Local.ConfigOf(topic).Config);
         string path = ZnodePaths.RestoreReport(node.Self);
-        OwnZnode znode = new(session, path, "what a restore has lost", problems, source.Mailbox);
-        UnassignedReplicas unassigned = new(node.Self, session, Orders);
+        OwnZnode znode = new(source.Session, path, "what a restore has lost", source.Problems, source.Mailbox);
+        UnassignedReplicas unassigned = new(node.Self, source.Session, Orders);
         RestoreReporter reporter = new(Forgotten, unassigned, retention, znode, source.Mailbox, node.Seams.Scheduler)
         {
             DistrustsTree = () => source.LocalController.IsRetentionPaused || source.HasLostTree,
         };
         Forgotten.Changed = reporter.OnChanged;
-        GivenUpLogs givenUp = new(
-            node.Self, directories, session, outdated, Forgotten, unassigned, Logs, problems, source.Mailbox)
+        ResumptionWatch resumptions = new(source.Session, GivenUp, unassigned, source.Problems, source.Mailbox)
         {
             FoundServed = source.OlderTree.Report,
         };
-        return (reporter, givenUp);
+        return (reporter, resumptions);
     }
 
     private static bool AllowsUncleanElections(MetadataImage image, LiveConfigs configs, string topic) =>

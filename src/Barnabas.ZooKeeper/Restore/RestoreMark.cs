@@ -18,19 +18,6 @@ public static class RestoreMark
         && tree.Find(ZnodePaths.MarkedRestored)?.Czxid == pause.Czxid;
 
     /// <summary>
-    /// The replicas that reassignments are adding to partitions which have elected a log since the mark. If they have a
-    /// log from before the mark, that election has given it up.
-    /// </summary>
-    public static IEnumerable<TopicPartition> AddedAfterElection(
-        ZnodeTree tree, TreeContents contents, BrokerId broker) =>
-        from topic in contents.Topics.Values
-        where IsInForce(tree)
-        from partition in topic.Partitions.Index()
-        let state = partition.Item
-        where state.Adding.Contains(broker) && !state.Isr.IsEmpty && !state.Isr.Contains(broker)
-        select new TopicPartition(topic.Name, partition.Index);
-
-    /// <summary>
     /// The multis, which fail if a controller was elected since the tree was read. They can be planned and run again.
     /// </summary>
     /// <param name="tree">Has <see cref="ZnodePaths.Extensions"/> and the <see cref="AdminZnodes.Roots"/>.</param>

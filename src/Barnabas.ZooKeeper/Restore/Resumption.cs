@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Barnabas.Kernel;
-using Barnabas.Metadata;
 
 namespace Barnabas.ZooKeeper;
 
@@ -8,29 +8,30 @@ namespace Barnabas.ZooKeeper;
 /// The operator has resumed retention, and so confirmed the assignments of the tree (I-78). The partition of a log that
 /// the tree did not assign then can get other records under the same topic id, offsets and leader epochs.
 /// </summary>
-public sealed class Resumption
+/// <param name="Name">Identifies it, also across restores and exports. It implies no order.</param>
+/// <param name="GivingUp">The brokers whose unassigned logs the operator has been shown, and does without.</param>
+public sealed record Resumption(string Name, long Zxid, ImmutableArray<BrokerId> GivingUp)
 {
-    private readonly ZnodeTree _tree;
-    private readonly Znode _znode;
-    private readonly Dictionary<string, TreeTopic?> _topics = new(StringComparer.Ordinal);
+    /// <summary>A broker that misses more takes the oldest remaining one for the first.</summary>
+    private const int KeptMax = 16;
 
-    private Resumption(ZnodeTree tree, Znode znode, ResumedZnode content) =>
-        (_tree, _znode, Content) = (tree, znode, content);
+    /// <summary>The subtrees that this class needs.</summary>
+    public static ImmutableArray<string> Paths { get; } = [ZnodePaths.Resumptions, ZnodePaths.Controller];
 
-    /// <summary>The znodes that a tree needs for this class, apart from topics.</summary>
-    public static ImmutableArray<string> Paths { get; } =
-        [ZnodePaths.Resumed, ZnodePaths.Restored, ZnodePaths.Controller];
+    /// <summary>Oldest first. A malformed one gives nothing up.</summary>
+    public static List<Resumption> In(ZnodeTree tree) =>
+    [
+        .. from path in tree.ChildPaths(ZnodePaths.Resumptions)
+           let znode = tree.Find(path)!
+           orderby znode.Czxid
+           let empty = new Resumption(ZnodePaths.NameOf(path), znode.Czxid, [])
+           select ZnodeJson.Decode(path, znode.Data, json => empty with { GivingUp = json.Brokers("giving_up") }).Value
+               ?? empty,
+    ];
 
-    public ResumedZnode Content { get; }
-
-    /// <summary>True if the tree was restored again since, or is only a copy of a quorum's metadata.</summary>
-    public bool IsObsolete => _tree.Find(ZnodePaths.Restored)?.Mzxid > _znode.Mzxid || IsUnderQuorum(_tree);
-
-    /// <summary>Null if the znode is absent or malformed.</summary>
-    public static Resumption? In(ZnodeTree tree) =>
-        tree.Find(ZnodePaths.Resumed) is { } znode && ResumedZnode.Decode(znode.Data).Value is { } content
-            ? new Resumption(tree, znode, content)
-            : null;
+    /// <summary>Then the tree is only a copy of the metadata, and may lag.</summary>
+    public static bool IsUnderQuorum(ZnodeTree tree) =>
+        ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
 
     /// <summary>One multi, which fails with <see cref="ZooKeeperError.NoNode"/> if the pause has ended.</summary>
     /// <param name="tree">Also has the <see cref="ZnodePaths.RestoreReports"/> that the operator was shown.</param>
@@ -42,47 +43,22 @@ public sealed class Resumption
             return [resume];
         }
 
-        Resumption? last = In(tree);
-        long timestamp = Math.Max(unixMilliseconds, last?.Content.Timestamp + 1 ?? 0);
-        byte[] data = new ResumedZnode(timestamp, [.. RestoreFindings.WithUnservedLogs(tree, contents)]).Encode();
-        ZnodeOperation create = ZnodeOperation.Create(ZnodePaths.Resumed, data);
-        // Its czxid remains that of the first resumption after a restore, for brokers that miss several.
-        return last is { IsObsolete: false }
-            ? [resume, ZnodeOperation.SetData(ZnodePaths.Resumed, data, ZnodeStat.AnyVersion)]
-            : tree.Contains(ZnodePaths.Resumed)
-                ? [resume, ZnodeOperation.Delete(ZnodePaths.Resumed, ZnodeStat.AnyVersion), create]
-                : [resume, create];
+        byte[] data = ZnodeJson.Encode(json =>
+        {
+            json.WriteNumber("version", 1);
+            json.WriteBrokers("giving_up", [.. RestoreFindings.WithUnservedLogs(tree, contents)]);
+        });
+        return
+        [
+            resume,
+            tree.Contains(ZnodePaths.Resumptions)
+                ? ZnodeOperation.SetData(ZnodePaths.Resumptions, [], ZnodeStat.AnyVersion)
+                : ZnodeOperation.Create(ZnodePaths.Resumptions, []),
+            ZnodeOperation.Create(PathOf(unixMilliseconds.ToString(CultureInfo.InvariantCulture)), data),
+            .. In(tree).SkipLast(KeptMax - 1)
+                .Select(static old => ZnodeOperation.Delete(PathOf(old.Name), ZnodeStat.AnyVersion)),
+        ];
     }
 
-    /// <param name="topicId">That of the log; zero if it has none.</param>
-    public LogAssignment AssignmentOf(TopicPartition id, Uuid topicId, BrokerId broker)
-    {
-        if (TopicOf(id.Topic) is not { } topic || !(topic.Id == topicId || topic.Id.IsZero || topicId.IsZero))
-        {
-            return LogAssignment.Unaffected;
-        }
-
-        if (topic.Partitions.ElementAtOrDefault(id.Partition) is not { } state || !state.Replicas.Contains(broker))
-        {
-            return LogAssignment.Unassigned;
-        }
-
-        if (state.Isr.Contains(broker) || RecoveryEpochs.AwaitsComparison(state))
-        {
-            return LogAssignment.Unaffected;
-        }
-
-        bool isTopicChanged = _tree.Find(ZnodePaths.Topic(id.Topic))?.Mzxid > _znode.Czxid;
-        bool isStateNew = _tree.Find(ZnodePaths.PartitionState(id.Topic, id.Partition))?.Czxid > _znode.Czxid;
-        return !isTopicChanged ? LogAssignment.Unaffected
-            : state.Adding.Contains(broker) ? LogAssignment.Reassigned
-            : isStateNew ? LogAssignment.Recreated
-            : LogAssignment.Unaffected;
-    }
-
-    private static bool IsUnderQuorum(ZnodeTree tree) =>
-        ControllerZnode.Decode(tree.Find(ZnodePaths.Controller)?.Data).Value is { IsKRaft: true };
-
-    private TreeTopic? TopicOf(string name) =>
-        _topics.TryGetValue(name, out TreeTopic? topic) ? topic : _topics[name] = TreeTopic.Of(_tree, name, []);
+    private static string PathOf(string name) => ZnodePaths.Child(ZnodePaths.Resumptions, name);
 }

@@ -20,14 +20,15 @@ internal static class RestoreCommand
     }
 
     /// <summary><c>resume-retention --force</c>.</summary>
-    public static void Resume(SimulatedWorld world, EnsembleStore store)
+    public static void Resume(SimulatedWorld world, EnsembleStore store, long clockErrorMs = 0)
     {
         ZnodeOperation request = ZnodeOperation.SetData(ZnodePaths.RetentionPaused, [], ZnodeStat.AnyVersion);
         Assert.True(store.Write(0, [request])[^1].IsOk);
         world.RunFor(TimeSpan.FromSeconds(2));
         ZnodeTree tree = store.ToTree();
         TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), world.Random));
-        Assert.True(store.Write(0, Resumption.Plan(tree, contents, store.Time!.UnixMilliseconds))[^1].IsOk);
+        long now = store.Time!.UnixMilliseconds + clockErrorMs;
+        Assert.True(store.Write(0, Resumption.Plan(tree, contents, now))[^1].IsOk);
         world.RunFor(TimeSpan.FromSeconds(3));
     }
 }

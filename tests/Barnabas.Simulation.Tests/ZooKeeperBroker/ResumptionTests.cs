@@ -107,6 +107,123 @@ public sealed class ResumptionTests
     }
 
     [Fact]
+    public void A_reassignment_can_bring_back_the_only_log_of_a_partition_without_a_leader()
+    {
+        _rig.CreateTopic(1, [1], [2]);
+        EnsembleBackup backup = _rig.Tree.Backup();
+        Reassign([3]);
+        byte[] old = Write(3, records: 6);
+        Restore(backup, isMarked: true, [1, 2]);
+        Resume();
+
+        Reassign([3]);
+        _rig.Start(3);
+        _rig.ElectUncleanly();
+
+        Assert.Equal(["t-1"], _rig.FoldersOf(3));
+        Assert.Equal(old, _rig.Log(3, partition: 1));
+    }
+
+    [Theory]
+    [InlineData(new[] { 3 })]
+    [InlineData(new[] { 3, 2 })]
+    [InlineData(new[] { 2, 3 })]
+    public void A_broker_that_hangs_within_its_session_sets_the_log_aside_before_it_obeys(int[] replicas)
+    {
+        byte[] old = LosePartition(isMarked: true, [1, 2, 3]);
+        _rig[3].Node.Pause();
+        Resume();
+        Assign([1], replicas);
+
+        Return3(Absence.CutOff);
+
+        Assert.Equal(old, StrayLog());
+        byte[]? state = _rig.Tree.Get(ZnodePaths.PartitionState(BrokerRig.Topic, 1))!.Data;
+        int leader = PartitionStateZnode.Decode("state", state).Value!.Leader.Value;
+        Assert.Equal(1, ValuesIn(Write(leader, records: 1), old));
+    }
+
+    [Fact]
+    public void An_export_that_writes_the_stamp_of_an_absent_broker_last_does_not_hide_the_resumption()
+    {
+        _rig.CreateTopic(1, [1]);
+        string stampPath = ZnodePaths.BrokerStamp(new(3));
+        (byte[]? exported, byte[]? stamp) = (_rig.Tree.Get(TopicPath)!.Data, _rig.Tree.Get(stampPath)!.Data);
+        Assign([1], [3]);
+        byte[] old = Write(3, records: 6);
+        _rig.Close(3);
+        _rig.Tree.Delete(ZnodePaths.Partition(BrokerRig.Topic, 1));
+        Export(exported);
+        _rig.Tree.Put(stampPath, stamp, default);
+        Resume();
+        Restart(1, 2);
+        Assign([1], [2, 3]);
+        byte[] written = Write(2, records: 3);
+
+        _rig.Start(3);
+
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Fact]
+    public void A_broker_that_misses_several_resumptions_goes_by_the_first()
+    {
+        byte[] old = LoseWithout3(Absence.SinceRestore);
+        Resume();
+        Assign([1], [2, 3]);
+        byte[] written = Write(2, records: 3);
+        _rig.Tree.Put(ZnodePaths.Topics, null);
+        _rig.Await(() => IsPaused);
+        Resume();
+
+        _rig.Start(3);
+
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Fact]
+    public void A_broker_that_returns_under_a_quorum_sets_the_log_aside_at_once()
+    {
+        byte[] old = LoseWithout3(Absence.SinceRestore);
+        Resume();
+        _rig.Close(2, 1);
+        _rig.Tree.Put(
+            ZnodePaths.Controller, """{"version":2,"brokerid":3000,"timestamp":"1","kraftControllerEpoch":1}""");
+
+        _rig[3].Start();
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Fact]
+    public void The_clock_of_an_earlier_command_does_not_matter()
+    {
+        _rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        RestoreCommand.Resume(_rig.World, _rig.Tree, clockErrorMs: 3_600_000);
+        byte[] old = LosePartition(isMarked: true, [1, 2, 3]);
+
+        Resume();
+
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Fact]
+    public void The_tree_keeps_only_the_last_resumptions()
+    {
+        for (int round = 0; round < 20; round++)
+        {
+            _rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+            Resume();
+        }
+
+        Assert.Equal(16, _rig.Tree.Children(ZnodePaths.Resumptions).Count);
+        Assert.False(IsPaused);
+    }
+
+    [Fact]
     public void A_restart_does_not_end_that_protection()
     {
         LoseWithout3(Absence.AfterReport);
@@ -172,7 +289,7 @@ public sealed class ResumptionTests
         _rig.Close(3, 1);
         _rig.Tree.Restore(backup with { Zxid = _rig.Tree.Last.Zxid + (1L << 32) });
         _rig.Tree.Sessions.ToList().ForEach(_rig.Tree.Expire);
-        _rig[1].Node.Disk.DeleteFile($"{SimulatedBroker.FirstDirectory}/.barnabas-resumed");
+        _rig[1].Node.Disk.DeleteFile($"{SimulatedBroker.FirstDirectory}/.barnabas-resumptions");
 
         Array.ForEach([1, 2, 3], _rig.Start);
 
@@ -193,12 +310,7 @@ public sealed class ResumptionTests
 
         Assert.True(IsPaused);
         Assert.Contains(_rig[3].Problems, static text => text.Contains("this broker serves t-1"));
-        foreach (int broker in new[] { 1, 2, 3 })
-        {
-            _rig.Close(broker);
-            _rig.Start(broker);
-        }
-
+        Restart(1, 2, 3);
         Resume();
         Assert.False(IsPaused);
         Assert.Equal(old, StrayLog());
@@ -279,6 +391,15 @@ public sealed class ResumptionTests
         }
 
         Array.ForEach(started, _rig.Start);
+    }
+
+    private void Restart(params int[] brokers)
+    {
+        foreach (int broker in brokers)
+        {
+            _rig.Close(broker);
+            _rig.Start(broker);
+        }
     }
 
     private void Export(byte[]? topic)

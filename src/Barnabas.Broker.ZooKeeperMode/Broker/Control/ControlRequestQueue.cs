@@ -35,6 +35,8 @@ internal sealed class ControlRequestQueue(
     /// <summary>See <see cref="TreeSession.HasLostData"/>.</summary>
     public required Func<bool> HasLostTree { get; init; }
 
+    public required ResumptionWatch Resumptions { get; init; }
+
     /// <param name="topics">The topics whose configuration the request depends on.</param>
     /// <param name="handle">Carries the request out, unless it is given an error, and responds.</param>
     public void Add(
@@ -70,7 +72,7 @@ internal sealed class ControlRequestQueue(
                 : epoch < 0 ? ErrorCode.StaleBrokerEpoch
                 : next.Sequence.IsBefore(_lastAccepted) ? ErrorCode.OutOfOrderSequenceNumber
                 : origin.Check(brokers.Controller, epoch);
-            if (error == ErrorCode.None && (CheckTopicIds(next) || ReadConfigs(next)))
+            if (error == ErrorCode.None && (CheckTopicIds(next) || ReadResumptions(next) || ReadConfigs(next)))
             {
                 return;
             }
@@ -117,6 +119,25 @@ internal sealed class ControlRequestQueue(
         {
             (request.HasCheckedIds, _isReading) = (true, false);
             Continue();
+        });
+    }
+
+    /// <summary>True if a read was begun.</summary>
+    private bool ReadResumptions(Pending request)
+    {
+        if (request is not { Api: ApiKey.LeaderAndIsr, Origin.IsKRaft: false, HasResumptions: false })
+        {
+            return false;
+        }
+
+        request.HasResumptions = true;
+        return _isReading = Resumptions.BeginRead(request.Topics.Select(static topic => topic.Name), () =>
+        {
+            if (_queue.TryPeek(out Pending? first) && ReferenceEquals(first, request))
+            {
+                _isReading = false;
+                Continue();
+            }
         });
     }
 
@@ -184,5 +205,7 @@ internal sealed class ControlRequestQueue(
         public bool HasConfigs { get; set; }
 
         public bool HasCheckedIds { get; set; }
+
+        public bool HasResumptions { get; set; }
     }
 }

@@ -117,8 +117,10 @@ internal sealed class TreeStamp
             || (tree.Find(ZnodePaths.BrokerStamp(_self)) is { } stamp
                 && (stamp.Czxid > _stored || StampZnode.Decode(stamp.Data).Sequence < _storedSequence));
 
-    /// <summary>True if the tree is restored, and no broker has recorded that since this one's last stamp.</summary>
-    public bool IsFirstToNoticeRestore(ZnodeTree tree) => IsRestored(tree) && AnnouncementIn(tree) <= StampIn(tree);
+    /// <summary>The former znode is the later one if an earlier release has run on this tree since.</summary>
+    public long StampIn(ZnodeTree tree) => Math.Max(
+        tree.Find(ZnodePaths.BrokerStamp(_self))?.Mzxid ?? 0,
+        tree.Find(ZnodePaths.FormerBrokerStamp(_self))?.Mzxid ?? 0);
 
     /// <summary>True if this broker has logs, and has not run as Barnabas since the operator marked the tree.</summary>
     public bool HasMissedMark(ZnodeTree tree) =>
@@ -249,11 +251,6 @@ internal sealed class TreeStamp
         .DefaultIfEmpty().Max();
 
     private static long AnnouncementIn(ZnodeTree tree) => tree.Find(ZnodePaths.Restored)?.Mzxid ?? 0;
-
-    /// <summary>The former znode is the later one if an earlier release has run on this tree since.</summary>
-    private long StampIn(ZnodeTree tree) => Math.Max(
-        tree.Find(ZnodePaths.BrokerStamp(_self))?.Mzxid ?? 0,
-        tree.Find(ZnodePaths.FormerBrokerStamp(_self))?.Mzxid ?? 0);
 
     private void OnWritten(long zxid, byte[] data)
     {

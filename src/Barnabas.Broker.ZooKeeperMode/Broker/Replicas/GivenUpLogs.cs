@@ -1,5 +1,3 @@
-using System.Globalization;
-
 using Barnabas.Kernel;
 using Barnabas.Storage;
 using Barnabas.ZooKeeper;
@@ -8,242 +6,130 @@ namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>
 /// Sets aside the logs that the operator has given up, by an election or a <see cref="Resumption"/>, before they can
-/// replace newer records (I-78). Pauses retention again for logs that the operator was not shown, and for those that
-/// are still served. On the metadata mailbox; blocks.
+/// replace newer records (I-78). On the metadata mailbox; blocks.
 /// </summary>
-/// <remarks>Each log directory stores the timestamp of the last resumption that has left no such log in it.</remarks>
+/// <remarks>Each log directory stores the names of the resumptions that have left no such log in it.</remarks>
 internal sealed class GivenUpLogs
 {
-    private const string Subject = "given-up logs";
-    private const string Resume = "run 'barnabas zookeeper resume-retention' again";
-
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
-
-    /// <summary>After a pause the controller writes back what it knows. The command waits a little longer.</summary>
-    private static readonly TimeSpan RepairTime = TimeSpan.FromSeconds(1.5);
-
     private readonly BrokerId _self;
-    private readonly TreeSession _session;
     private readonly OutdatedReplicas _outdated;
     private readonly ForgottenLogs _forgotten;
-    private readonly UnassignedReplicas _unassigned;
     private readonly StoredLogs _logs;
-    private readonly ZooKeeperProblems _problems;
-    private readonly IMailbox _mailbox;
     private readonly MirroredFile _file;
-    private readonly List<(LogDirectory Directory, long Timestamp)> _stored;
-    private readonly Action<WatchEvent> _watch;
-    private readonly ActionTimer _retry;
+    private readonly List<(LogDirectory Directory, string[] Names)> _stored;
 
-    /// <summary>The last resumption that this process has acted on.</summary>
-    private long _handled;
-
-    /// <summary>The resumption in the tree at the start. It does not cover the logs of a disk that is back.</summary>
-    private long _atStart;
-
-    /// <summary>The last resumption for which the controller has had its <see cref="RepairTime"/>.</summary>
-    private long _awaited;
-
-    private bool _isRunning;
+    /// <summary>What the operator was shown for these need not include the logs of a disk that is back.</summary>
+    private HashSet<string> _atStart = [];
 
     public GivenUpLogs(
-        BrokerId self,
-        LogDirectories directories,
-        TreeSession session,
-        OutdatedReplicas outdated,
-        ForgottenLogs forgotten,
-        UnassignedReplicas unassigned,
-        StoredLogs logs,
-        ZooKeeperProblems problems,
-        IMailbox mailbox)
+        BrokerId self, LogDirectories directories, OutdatedReplicas outdated, ForgottenLogs forgotten, StoredLogs logs)
     {
-        (_self, _session, _outdated, _forgotten, _unassigned) = (self, session, outdated, forgotten, unassigned);
-        (_logs, _problems, _mailbox) = (logs, problems, mailbox);
-        _file = new MirroredFile(directories, ".barnabas-resumed");
-        _stored = [.. _file.ReadEach().Select(static copy => (copy.Directory, TimestampIn(copy.Lines)))];
-        _handled = _stored.Select(static copy => copy.Timestamp).DefaultIfEmpty().Min();
-        _watch = _ => Watch();
-        _retry = new ActionTimer(Watch);
-        session.Ended += () => mailbox.Disarm(_retry);
+        (_self, _outdated, _forgotten, _logs) = (self, outdated, forgotten, logs);
+        _file = new MirroredFile(directories, ".barnabas-resumptions");
+        _stored = [.. _file.ReadEach()];
     }
 
-    /// <summary>Pauses retention again.</summary>
-    public Action? FoundUndecided { get; set; }
+    /// <summary>The topics that the tree needs for <see cref="Apply"/>.</summary>
+    public IEnumerable<string> Topics => _forgotten.Unserved.Select(static id => id.Topic).Distinct();
 
-    /// <summary>Pauses retention again, and makes the next process report the replicas as forgotten.</summary>
-    public required Action FoundServed { get; init; }
+    /// <summary>True if every directory had it at the start.</summary>
+    public bool WasStored(Resumption resumption) => _stored.TrueForAll(copy => copy.Names.Contains(resumption.Name));
+
+    /// <summary>If the write fails, the next process checks the logs again.</summary>
+    public void Store(List<Resumption> all) => _file.Write(all.Select(static resumption => resumption.Name));
 
     /// <summary>Before the logs are opened. The broker may have become a replica again while it was down.</summary>
-    public void Start(ZnodeTree tree, TreeContents contents, TreeStamp stamp)
+    /// <param name="hasRunInKRaftMode">That mode sets unassigned logs aside itself, and the tree may lag it.</param>
+    public void Start(ZnodeTree tree, TreeStamp stamp, bool hasRunInKRaftMode)
     {
-        _isRunning = true;
+        List<Resumption> all = Resumption.In(tree);
+        _atStart = [.. all.Select(static resumption => resumption.Name)];
+        if (hasRunInKRaftMode)
+        {
+            return;
+        }
+
         bool isRestored = stamp.IsRestored(tree);
-        if (!stamp.IsFirstToNoticeRestore(tree))
+        BrokerAssignments assignments = new(tree, _self);
+        // A backup from after the broker's return has states that are older than its logs.
+        bool WasMissed(long zxid) => !isRestored || stamp.StampIn(tree) < zxid;
+        if (RestoreMark.IsInForce(tree) && tree.Find(ZnodePaths.MarkedRestored) is { } mark && WasMissed(mark.Czxid))
         {
-            RestoreMark.AddedAfterElection(tree, contents, _self)
-                .Where(id => isRestored || _outdated.Contains(id)).ToList().ForEach(SetAside);
+            // The mark has discarded all states, so only an election can have put others in sync.
+            _stored.SelectMany(static copy => copy.Directory.PartitionsAtStart)
+                .Where(id => (isRestored || _outdated.Contains(id))
+                    && Since(mark.Czxid, id, assignments) == LogAssignment.Reassigned
+                    && assignments.IsSuperseded(id))
+                .ToList().ForEach(SetAside);
         }
 
-        if (Resumption.In(tree) is not { } resumption)
+        foreach ((LogDirectory directory, string[] names) in _stored)
         {
-            return;
-        }
-
-        _atStart = resumption.Content.Timestamp;
-        if (resumption.IsObsolete || stamp.IsFirstToNoticeRestore(tree))
-        {
-            Finish(_atStart);
-            return;
-        }
-
-        foreach (TopicPartition id in _stored.Where(copy => copy.Timestamp < _atStart)
-            .SelectMany(static copy => copy.Directory.PartitionsAtStart).Distinct().ToList())
-        {
-            LogAssignment assignment = AssignmentOf(id, resumption);
-            if (assignment == LogAssignment.Unassigned)
+            if (all.Find(resumption => !names.Contains(resumption.Name) && WasMissed(resumption.Zxid)) is { } first)
             {
-                _outdated.Add(id);
+                CatchUp(directory, first, assignments, isRestored, Resumption.IsUnderQuorum(tree));
             }
-            // Apache Kafka may have begun the log of a later partition itself.
-            else if (assignment == LogAssignment.Reassigned
-                || (assignment == LogAssignment.Recreated && (isRestored || _outdated.Contains(id))))
+        }
+    }
+
+    /// <summary>Returns the unassigned logs that the operator has yet to decide on.</summary>
+    /// <param name="resumptions">Those that are new to this process; at least one.</param>
+    public List<TopicPartition> Apply(ZnodeTree tree, List<Resumption> resumptions)
+    {
+        BrokerAssignments assignments = new(tree, _self);
+        Resumption? forced = resumptions.Find(item => item.GivingUp.Contains(_self) && !_atStart.Contains(item.Name));
+        List<TopicPartition> undecided = [];
+        foreach (TopicPartition id in _forgotten.Unserved.ToList())
+        {
+            LogAssignment assignment = Since((forced ?? resumptions[0]).Zxid, id, assignments);
+            if (assignment == LogAssignment.Unassigned && forced is null)
+            {
+                undecided.Add(id);
+            }
+            else if (assignment != LogAssignment.Unaffected && (forced is not null || assignments.IsSuperseded(id)))
             {
                 SetAside(id);
             }
         }
-    }
 
-    /// <summary>To be called when the logs are open, and in each later session.</summary>
-    public void Watch()
-    {
-        if (_isRunning && _session.Current is { } client)
-        {
-            client.Exists(ZnodePaths.Resumed, found => Read(client, found), _watch);
-        }
-    }
-
-    public void OnPauseEnded() => _problems.Clear(Subject);
-
-    public void Stop()
-    {
-        _isRunning = false;
-        _mailbox.Disarm(_retry);
-    }
-
-    private static long TimestampIn(string[] lines) =>
-        lines is [var line] && long.TryParse(line, CultureInfo.InvariantCulture, out long timestamp) ? timestamp : 0;
-
-    private void Read(IZooKeeper client, ZooKeeperResult found)
-    {
-        if (ZnodeCalls.HasFailed(found))
-        {
-            RetryAfter(RetryInterval);
-        }
-        else if (found.IsOk)
-        {
-            ZnodeTree tree = new();
-            IEnumerable<string> topics = _forgotten.Unserved.Select(static id => id.Topic).Distinct();
-            TreeReader.ReadNodes(client, Resumption.Paths, tree, first =>
-                TreeReader.ReadTopics(client, topics, tree, second => OnRead(tree, first ?? second)));
-        }
-    }
-
-    private void OnRead(ZnodeTree tree, ZnodeProblem? problem)
-    {
-        if (problem is not null)
-        {
-            RetryAfter(RetryInterval);
-        }
-        else if (_isRunning && Resumption.In(tree) is { } resumption && resumption.Content.Timestamp > _handled)
-        {
-            Handle(resumption);
-        }
-    }
-
-    private void Handle(Resumption resumption)
-    {
-        long timestamp = resumption.Content.Timestamp;
-        if (resumption.IsObsolete)
-        {
-            Finish(timestamp);
-            return;
-        }
-
-        bool isGivingUp = timestamp != _atStart && resumption.Content.GivingUp.Contains(_self);
-        ILookup<LogAssignment, TopicPartition> logs = _forgotten.Unserved.ToLookup(id => AssignmentOf(id, resumption));
-        List<TopicPartition> undecided = isGivingUp ? [] : [.. logs[LogAssignment.Unassigned]];
-        logs[LogAssignment.Unassigned].Except(undecided)
-            .Concat(logs[LogAssignment.Reassigned]).Concat(logs[LogAssignment.Recreated]).ToList().ForEach(SetAside);
         _outdated.Save();
         _forgotten.Report();
-        if (undecided.Count > 0)
-        {
-            _handled = timestamp;
-            _problems.Set(Subject, "Retention is paused again: it was resumed before this broker had reported its "
-                + $"logs of {PartitionNames.Of(undecided)}, which ZooKeeper does not assign to it. To assign them or "
-                + $"give them up, {Resume}");
-            FoundUndecided?.Invoke();
-        }
-        else
-        {
-            _unassigned.Find(served => OnServed(timestamp, served));
-        }
+        return undecided;
     }
 
-    /// <summary>Clients are still sent to such replicas, so their logs cannot be set aside.</summary>
-    private void OnServed(long timestamp, List<TopicPartition>? served)
+    private void CatchUp(
+        LogDirectory directory, Resumption missed, BrokerAssignments assignments, bool isRestored, bool isUnderQuorum)
     {
-        if (!_isRunning || timestamp <= _handled)
+        foreach (TopicPartition id in directory.PartitionsAtStart.ToList())
         {
-            return;
-        }
-
-        if (served is [])
-        {
-            Finish(timestamp);
-        }
-        else if (served is null || _awaited != timestamp)
-        {
-            _awaited = timestamp;
-            RetryAfter(RepairTime);
-        }
-        else
-        {
-            _handled = timestamp;
-            _problems.Set(Subject, $"Retention is paused again: this broker serves {PartitionNames.Of(served)}, which "
-                + "ZooKeeper does not assign to it. Write the replicas back to the topic's znode. To give their "
-                + $"records up instead, restart all brokers. Then {Resume}");
-            FoundServed();
+            // Otherwise Apache Kafka may have begun the log since.
+            bool isOlder = isRestored || _outdated.Contains(id);
+            switch (Since(missed.Zxid, id, assignments))
+            {
+                case LogAssignment.Unassigned when !isUnderQuorum:
+                    _outdated.Add(id);
+                    break;
+                // A quorum ends any pause, and takes no assignment from the tree.
+                case LogAssignment.Unassigned when isOlder:
+                case LogAssignment.Recreated when isOlder && assignments.IsSuperseded(id):
+                case LogAssignment.Reassigned when assignments.IsSuperseded(id):
+                    SetAside(id);
+                    break;
+                default:
+                    break;
+            }
         }
     }
 
-    private LogAssignment AssignmentOf(TopicPartition id, Resumption resumption) =>
-        resumption.AssignmentOf(id, _logs.IdOf(id, Uuid.Zero), _self);
+    private LogAssignment Since(long zxid, TopicPartition id, BrokerAssignments assignments) =>
+        assignments.Since(zxid, id, _logs.IdOf(id, Uuid.Zero));
 
     private void SetAside(TopicPartition id)
     {
-        _logs.SetAside(id, "It was given up after a restore of ZooKeeper");
+        _logs.SetAside(id, "ZooKeeper has lost its assignment to this broker, and the cluster has gone on without it");
         if (!_logs.HasFiles(id))
         {
             _outdated.Remove(id);
-        }
-    }
-
-    /// <summary>If the write fails, the next process checks the logs again.</summary>
-    private void Finish(long timestamp)
-    {
-        if (timestamp > _handled)
-        {
-            _handled = timestamp;
-            _file.Write([timestamp.ToString(CultureInfo.InvariantCulture)]);
-        }
-    }
-
-    private void RetryAfter(TimeSpan delay)
-    {
-        if (_isRunning)
-        {
-            _mailbox.Arm(_retry, delay);
         }
     }
 }

@@ -356,8 +356,10 @@ internal sealed class ReplicaSupervision
         {
             reason = "ZooKeeper is older than the log, and seems to be from a backup. A Barnabas controller elects the "
                 + "best log when all replicas have started. Under another one, follow 'Restore the ensemble' in the "
-                + "manual; do not edit only the leader_epoch. This replica needs at least "
-                + $"{_outdated.RequiredEpoch(partition.Log).Value} there";
+                + "manual" + (NeedsReset(partition, state)
+                    ? ": this replica waits until a Barnabas broker is the controller"
+                    : "; do not edit only the leader_epoch. This replica needs at least "
+                        + $"{_outdated.RequiredEpoch(partition.Log).Value} there");
             return true;
         }
 

@@ -35,7 +35,7 @@ public sealed class TreeReader
         StartEach(client, paths, tree, done, static (reader, path) => reader.ReadWithAncestors(path));
 
     /// <summary>Reads single znodes in their order, and after them znodes with all their descendants.</summary>
-    internal static void ReadNodes(
+    public static void ReadNodes(
         IZooKeeper client,
         List<string> paths,
         IEnumerable<string> subtrees,

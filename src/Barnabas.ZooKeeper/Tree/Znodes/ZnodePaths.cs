@@ -61,8 +61,8 @@ public static class ZnodePaths
     /// <summary>Exists while the limits of retention in the tree may be outdated. Its data mean nothing.</summary>
     public const string RetentionPaused = Extensions + "/retention-paused";
 
-    /// <summary>See <see cref="ResumedZnode"/>.</summary>
-    public const string Resumed = Extensions + "/resumed";
+    /// <summary>The parent of each <see cref="Resumption"/>. It is written together with a new child.</summary>
+    public const string Resumptions = Extensions + "/resumptions";
 
     /// <summary>The parent of each <see cref="RestoreReport"/>.</summary>
     public const string RestoreReports = Extensions + "/restore-reports";
