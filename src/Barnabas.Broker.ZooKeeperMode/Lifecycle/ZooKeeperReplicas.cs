@@ -59,7 +59,8 @@ internal sealed class ZooKeeperReplicas
         GivenUp = new GivenUpLogs(node.Self, directories, outdated, Forgotten, Logs);
         (Restores, Resumptions) = WatchUnassigned(node, source);
         Conflicts = new TopicIdConflicts(node.Self, source.Images, Logs, source.Problems);
-        Admission = new(Orders, Supervision, outdated, Forgotten, missing, Conflicts, Services.Local, Logs, node.Self);
+        Admission = new(
+            Orders, Supervision, outdated, Forgotten, GivenUp, missing, Conflicts, Services.Local, Logs, node.Self);
         Ordered = new OrderedReplicas(
             Orders,
             Supervision,

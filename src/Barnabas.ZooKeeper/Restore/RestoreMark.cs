@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 
@@ -9,6 +10,10 @@ namespace Barnabas.ZooKeeper;
 /// </summary>
 public static class RestoreMark
 {
+    /// <summary>What <see cref="Plan"/> needs with all descendants.</summary>
+    public static ImmutableArray<string> Subtrees { get; } =
+        [ZnodePaths.Extensions, ZnodePaths.Topics, .. AdminZnodes.Roots];
+
     /// <summary>
     /// True from the mark until retention is resumed: both znodes are from one transaction. Afterwards a broker without
     /// a stamp may also be one that has joined as Apache Kafka since.
@@ -20,7 +25,7 @@ public static class RestoreMark
     /// <summary>
     /// The multis, which fail if a controller was elected since the tree was read. They can be planned and run again.
     /// </summary>
-    /// <param name="tree">Has <see cref="ZnodePaths.Extensions"/> and the <see cref="AdminZnodes.Roots"/>.</param>
+    /// <param name="tree">Has the <see cref="Subtrees"/>.</param>
     public static List<List<ZnodeOperation>> Plan(ZnodeTree tree, TreeContents contents, long unixMilliseconds)
     {
         ZnodeOperation[] guards = tree.Find(ZnodePaths.ControllerEpoch) is { } epoch
@@ -69,6 +74,12 @@ public static class RestoreMark
                     plan.Put(path, (next.LeaderEpoch < epoch ? next with { LeaderEpoch = epoch } : next).Encode());
                 }
             }
+
+            // An export leaves the states of later partitions, which a partition that is added again would continue.
+            tree.ChildPaths(ZnodePaths.Partitions(topic.Name))
+                .Where(path => ZnodePaths.TryParseNumber(ZnodePaths.NameOf(path), out int number)
+                    && number >= topic.Partitions.Length)
+                .ToList().ForEach(path => plan.Delete(path));
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.Json;
 using Barnabas.Kernel;
 
 namespace Barnabas.ZooKeeper;
@@ -15,8 +16,14 @@ public sealed record Resumption(string Name, long Zxid, ImmutableArray<BrokerId>
     /// <summary>A broker that misses more takes the oldest remaining one for the first.</summary>
     private const int KeptMax = 16;
 
+    /// <summary>Keeps the znode below ZooKeeper's limit, even with the longest names.</summary>
+    private const int MovingMax = 2000;
+
     /// <summary>The subtrees that this class needs.</summary>
     public static ImmutableArray<string> Paths { get; } = [ZnodePaths.Resumptions, ZnodePaths.Controller];
+
+    /// <summary>The partitions that were being reassigned; null if that is unknown.</summary>
+    private HashSet<string>? Moving { get; init; }
 
     /// <summary>Oldest first. A malformed one gives nothing up.</summary>
     public static List<Resumption> In(ZnodeTree tree) =>
@@ -25,8 +32,7 @@ public sealed record Resumption(string Name, long Zxid, ImmutableArray<BrokerId>
            let znode = tree.Find(path)!
            orderby znode.Czxid
            let empty = new Resumption(ZnodePaths.NameOf(path), znode.Czxid, [])
-           select ZnodeJson.Decode(path, znode.Data, json => empty with { GivingUp = json.Brokers("giving_up") }).Value
-               ?? empty,
+           select ZnodeJson.Decode(path, znode.Data, empty.With).Value ?? empty,
     ];
 
     /// <summary>Then the tree is only a copy of the metadata, and may lag.</summary>
@@ -43,11 +49,7 @@ public sealed record Resumption(string Name, long Zxid, ImmutableArray<BrokerId>
             return [resume];
         }
 
-        byte[] data = ZnodeJson.Encode(json =>
-        {
-            json.WriteNumber("version", 1);
-            json.WriteBrokers("giving_up", [.. RestoreFindings.WithUnservedLogs(tree, contents)]);
-        });
+        byte[] data = Encode(tree, contents);
         return
         [
             resume,
@@ -60,5 +62,33 @@ public sealed record Resumption(string Name, long Zxid, ImmutableArray<BrokerId>
         ];
     }
 
+    /// <summary>The tree does not show when the reassignment of a single partition has begun.</summary>
+    public bool MayHaveBeenMoving(TopicPartition id) => Moving?.Contains($"{id}") != false;
+
     private static string PathOf(string name) => ZnodePaths.Child(ZnodePaths.Resumptions, name);
+
+    private static byte[] Encode(ZnodeTree tree, TreeContents contents) => ZnodeJson.Encode(json =>
+    {
+        json.WriteNumber("version", 1);
+        json.WriteBrokers("giving_up", [.. RestoreFindings.WithUnservedLogs(tree, contents)]);
+        List<string> moving =
+        [
+            .. from topic in contents.Topics.Values
+               from partition in topic.Partitions.Index()
+               where !partition.Item.Adding.IsEmpty
+               select $"{new TopicPartition(topic.Name, partition.Index)}",
+        ];
+        if (moving.Count <= MovingMax)
+        {
+            json.WriteStartArray("moving");
+            moving.ForEach(json.WriteStringValue);
+            json.WriteEndArray();
+        }
+    });
+
+    private Resumption With(JsonElement json) => this with
+    {
+        GivingUp = json.Brokers("giving_up"),
+        Moving = json.Has("moving") ? [.. json.Items("moving").Select(static item => item.AsText("moving"))] : null,
+    };
 }

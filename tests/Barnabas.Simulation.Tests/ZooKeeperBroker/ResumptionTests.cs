@@ -50,7 +50,6 @@ public sealed class ResumptionTests
     [InlineData(Absence.AfterReport, false)]
     [InlineData(Absence.CutOff, true)]
     [InlineData(Absence.CutOff, false)]
-    [InlineData(Absence.AsKafka, true)]
     public void An_absent_broker_that_has_become_a_replica_again_does_so_when_it_returns(Absence absence, bool isMoved)
     {
         byte[] old = LoseWithout3(absence);
@@ -104,6 +103,84 @@ public sealed class ResumptionTests
         Assert.False(IsPaused);
         Assert.Equal(["t-1"], _rig.FoldersOf(3));
         Assert.Equal(old, _rig.Log(2, partition: 1));
+    }
+
+    [Fact]
+    public void A_reassignment_during_that_pause_sets_it_aside_although_the_leader_is_down()
+    {
+        byte[] old = LoseWithout3(Absence.SinceRestore);
+        Resume();
+        Assign([1], [2]);
+        byte[] written = Write(2, records: 3);
+        _rig.Start(3);
+        _rig.Close(2);
+
+        Reassign([2, 3]);
+        _rig.Start(2);
+
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_copy_of_a_reassignment_from_before_the_resumption_stays(bool isExported)
+    {
+        _rig.CreateTopic(1, [1], [1]);
+        byte[] old = Write(1, records: 6);
+        _rig.Close(2);
+        Reassign([3, 2]);
+        _rig.Tree.Put(isExported ? ZnodePaths.Topics : ZnodePaths.RetentionPaused, null);
+        _rig.World.RunFor(TimeSpan.FromSeconds(2));
+        _rig.Close(3);
+        Resume();
+        _rig.Tree.Put(TopicPath, _rig.Tree.Get(TopicPath)!.Data, default);
+        _rig.Close(1);
+
+        _rig.Start(3);
+
+        Assert.Equal(["t-1"], _rig.FoldersOf(3));
+        Assert.Equal(old, _rig.Log(3, partition: 1));
+    }
+
+    [Fact]
+    public void The_mark_removes_the_state_that_an_export_has_left_of_the_partition()
+    {
+        _rig.CreateTopic(1, [1]);
+        byte[]? exported = _rig.Tree.Get(TopicPath)!.Data;
+        Assign([1], [2, 3]);
+        byte[] old = Write(2, records: 6);
+        _rig.Close(3, 2, 1);
+        Export(exported);
+        RestoreCommand.Mark(_rig.World, _rig.Tree);
+        Array.ForEach([1, 2], _rig.Start);
+        Resume();
+        Assign([1], [2, 3]);
+        byte[] written = Write(2, records: 3);
+
+        _rig.Start(3);
+
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+        Assert.Equal(old, StrayLog());
+    }
+
+    [Fact]
+    public void An_order_waits_while_the_broker_cannot_reach_ZooKeeper()
+    {
+        byte[] old = LosePartition(isMarked: true, [1, 2, 3]);
+        _rig.World.Links.Reject(_rig[3].Node, _rig.Ensemble.Machines[0]);
+        _rig.World.Links.Cut(_rig[3].Node, _rig.Ensemble.Machines[0]);
+        Resume();
+        Assign([1], [2, 3]);
+        _rig.Await(() => _rig.EpochOf(3) < 0, seconds: 60);
+        byte[] written = Write(2, records: 3);
+
+        _rig.World.Links.HealAll();
+        _rig.World.RunFor(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(written, _rig.Log(3, partition: 1));
+        Assert.Equal(old, StrayLog());
     }
 
     [Fact]

@@ -32,6 +32,9 @@ internal sealed class GivenUpLogs
     /// <summary>The topics that the tree needs for <see cref="Apply"/>.</summary>
     public IEnumerable<string> Topics => _forgotten.Unserved.Select(static id => id.Topic).Distinct();
 
+    /// <summary>True after the mark or a resumption. Until then a leaderless ISR may be that of a backup.</summary>
+    public bool AreStatesCurrent { get; private set; }
+
     /// <summary>True if every directory had it at the start.</summary>
     public bool WasStored(Resumption resumption) => _stored.TrueForAll(copy => copy.Names.Contains(resumption.Name));
 
@@ -56,9 +59,10 @@ internal sealed class GivenUpLogs
         if (RestoreMark.IsInForce(tree) && tree.Find(ZnodePaths.MarkedRestored) is { } mark && WasMissed(mark.Czxid))
         {
             // The mark has discarded all states, so only an election can have put others in sync.
+            AreStatesCurrent = true;
             _stored.SelectMany(static copy => copy.Directory.PartitionsAtStart)
                 .Where(id => (isRestored || _outdated.Contains(id))
-                    && Since(mark.Czxid, id, assignments) == LogAssignment.Reassigned
+                    && assignments.Since(mark.Czxid, id, _logs.IdOf(id, Uuid.Zero)) == LogAssignment.Reassigned
                     && assignments.IsSuperseded(id))
                 .ToList().ForEach(SetAside);
         }
@@ -79,9 +83,10 @@ internal sealed class GivenUpLogs
         BrokerAssignments assignments = new(tree, _self);
         Resumption? forced = resumptions.Find(item => item.GivingUp.Contains(_self) && !_atStart.Contains(item.Name));
         List<TopicPartition> undecided = [];
+        AreStatesCurrent = true;
         foreach (TopicPartition id in _forgotten.Unserved.ToList())
         {
-            LogAssignment assignment = Since((forced ?? resumptions[0]).Zxid, id, assignments);
+            LogAssignment assignment = Since(forced ?? resumptions[0], id, assignments);
             if (assignment == LogAssignment.Unassigned && forced is null)
             {
                 undecided.Add(id);
@@ -102,27 +107,28 @@ internal sealed class GivenUpLogs
     {
         foreach (TopicPartition id in directory.PartitionsAtStart.ToList())
         {
-            // Otherwise Apache Kafka may have begun the log since.
-            bool isOlder = isRestored || _outdated.Contains(id);
-            switch (Since(missed.Zxid, id, assignments))
+            LogAssignment assignment = Since(missed, id, assignments);
+            if (assignment == LogAssignment.Unassigned && !isUnderQuorum)
             {
-                case LogAssignment.Unassigned when !isUnderQuorum:
-                    _outdated.Add(id);
-                    break;
-                // A quorum ends any pause, and takes no assignment from the tree.
-                case LogAssignment.Unassigned when isOlder:
-                case LogAssignment.Recreated when isOlder && assignments.IsSuperseded(id):
-                case LogAssignment.Reassigned when assignments.IsSuperseded(id):
-                    SetAside(id);
-                    break;
-                default:
-                    break;
+                // The operator decides. A quorum would end that pause, and takes no assignment from the tree.
+                _outdated.Add(id);
+            }
+            else if (assignment != LogAssignment.Unaffected
+                && (assignment == LogAssignment.Unassigned || assignments.IsSuperseded(id))
+                && (isRestored || _outdated.Contains(id)))
+            {
+                // Any other log may have been begun since, by Apache Kafka.
+                SetAside(id);
             }
         }
     }
 
-    private LogAssignment Since(long zxid, TopicPartition id, BrokerAssignments assignments) =>
-        assignments.Since(zxid, id, _logs.IdOf(id, Uuid.Zero));
+    private LogAssignment Since(Resumption resumption, TopicPartition id, BrokerAssignments assignments) =>
+        assignments.Since(resumption.Zxid, id, _logs.IdOf(id, Uuid.Zero)) switch
+        {
+            LogAssignment.Reassigned when resumption.MayHaveBeenMoving(id) => LogAssignment.Unaffected,
+            var assignment => assignment,
+        };
 
     private void SetAside(TopicPartition id)
     {

@@ -13,6 +13,7 @@ internal sealed class ReplicaAdmission(
     ReplicaSupervision supervision,
     OutdatedReplicas outdated,
     ForgottenLogs forgotten,
+    GivenUpLogs givenUp,
     MissingReplicas missing,
     TopicIdConflicts conflicts,
     LocalReplicas local,
@@ -190,7 +191,8 @@ internal sealed class ReplicaAdmission(
     /// </summary>
     private void SetAsideIfAddedAgain(TopicPartition id, ReplicaOrder order)
     {
-        if (order is { IsFromKRaft: false, State: { HasLeader: true } state }
+        if (order is { IsFromKRaft: false, State: { Isr.IsEmpty: false } state }
+            && (state.HasLeader || givenUp.AreStatesCurrent)
             && state.Adding.Contains(self)
             && !state.Isr.Contains(self)
             && outdated.Contains(id)

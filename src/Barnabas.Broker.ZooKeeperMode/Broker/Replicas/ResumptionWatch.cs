@@ -48,7 +48,6 @@ internal sealed class ResumptionWatch
         _watch = _ => Watch();
         _retry = new ActionTimer(Watch);
         _repair = new ActionTimer(() => CheckServed(isLastTry: true));
-        session.Ended += () => mailbox.Post(new ActionItem(Release));
     }
 
     /// <summary>Pauses retention again.</summary>
@@ -67,34 +66,34 @@ internal sealed class ResumptionWatch
     /// <summary>To be called in each session.</summary>
     public void Watch()
     {
-        if (_isRunning && _session.Current is { } client)
+        if (!_isRunning || _session.Current is not { } client)
         {
-            client.Exists(ZnodePaths.Resumptions, found => OnFound(client, found), _watch);
-            CheckServed(isLastTry: false);
+            return;
         }
+
+        Action? waiting = _waiting;
+        if (waiting is not null)
+        {
+            client.Sync(static _ => { });
+        }
+
+        client.Exists(ZnodePaths.Resumptions, found => OnFound(client, found, waiting), _watch);
+        CheckServed(isLastTry: false);
     }
 
     /// <summary>
-    /// After a hang, an order for a given-up log can arrive before the notification. False if the order need not wait;
-    /// otherwise the callback follows, also if the read fails.
+    /// After a hang or without a connection, an order for a given-up log can arrive before the notification. False if
+    /// the order need not wait. Otherwise the callback follows once ZooKeeper has answered, also with an error.
     /// </summary>
     public bool BeginRead(IEnumerable<string> topics, Action done)
     {
-        if (!_isRunning
-            || _session is not { Obstacle: null, Current: { } client }
-            || !topics.Intersect(_logs.Topics).Any())
+        if (!_isRunning || !topics.Intersect(_logs.Topics).Any())
         {
             return false;
         }
 
         _waiting = done;
-        Read(client, () =>
-        {
-            if (ReferenceEquals(_waiting, done))
-            {
-                Release();
-            }
-        });
+        Watch();
         return true;
     }
 
@@ -107,26 +106,33 @@ internal sealed class ResumptionWatch
         _mailbox.Disarm(_repair);
     }
 
-    private void Release()
+    /// <param name="waiting">The request that was waiting when the read began.</param>
+    private void Release(Action? waiting)
     {
-        Action? done = _waiting;
-        _waiting = null;
-        done?.Invoke();
+        if (waiting is not null && ReferenceEquals(_waiting, waiting))
+        {
+            _waiting = null;
+            waiting();
+        }
     }
 
-    private void OnFound(IZooKeeper client, ZooKeeperResult found)
+    private void OnFound(IZooKeeper client, ZooKeeperResult found, Action? waiting)
     {
         if (found.IsOk)
         {
-            Read(client, static () => { });
+            Read(client, waiting);
         }
         else if (ZnodeCalls.HasFailed(found))
         {
-            Retry();
+            RetryAfter(found, waiting);
+        }
+        else
+        {
+            Release(waiting);
         }
     }
 
-    private void Read(IZooKeeper client, Action done)
+    private void Read(IZooKeeper client, Action? waiting)
     {
         ZnodeTree tree = new();
         TreeReader.ReadSubtrees(client, Resumption.Paths, tree, problem =>
@@ -145,14 +151,17 @@ internal sealed class ResumptionWatch
         {
             if (problem is not null)
             {
-                Retry();
+                // The problem does not tell a lost connection from a znode that is protected.
+                client.GetData(problem.Path, again => RetryAfter(again, waiting));
+                return;
             }
-            else if (_isRunning && NewIn(tree) is [_, ..] resumptions)
+
+            if (_isRunning && NewIn(tree) is [_, ..] resumptions)
             {
                 Apply(tree, resumptions);
             }
 
-            done();
+            Release(waiting);
         }
     }
 
@@ -217,11 +226,18 @@ internal sealed class ResumptionWatch
         }
     }
 
-    private void Retry()
+    private void RetryAfter(ZooKeeperResult result, Action? waiting)
     {
         if (_isRunning)
         {
             _mailbox.Arm(_retry, RetryInterval);
+        }
+
+        if (ZnodeCalls.HasFailed(result)
+            && !ZnodeCalls.LacksConnection(result)
+            && result.Error != ZooKeeperError.OutcomeUnknown)
+        {
+            Release(waiting);
         }
     }
 }

@@ -29,7 +29,7 @@ internal static class MarkRestoredCommand
                 using ZooKeeperLink link = ensemble.Open(parsed);
                 await AwaitStoppedBrokersAsync(link, messages, cancellation).ConfigureAwait(false);
                 (ZnodeTree tree, TreeContents contents) = ensemble.ReadTree(parsed, link);
-                EnsembleOptions.AddSubtrees(link, tree, [ZnodePaths.Extensions, .. AdminZnodes.Roots]);
+                EnsembleOptions.AddSubtrees(link, tree, [.. RestoreMark.Subtrees]);
                 RequireStopped([.. tree.Children(ZnodePaths.BrokerIds)]);
                 List<string> requests = AdminZnodes.In(tree).ConvertAll(static request => request.Subject);
                 Mark(link, tree, contents);
