@@ -65,6 +65,7 @@ internal sealed class ZooKeeperBroker
                 UpdateRetention();
                 source.LocalController.IsRetentionPaused = isPaused;
                 _shared.Cluster.MayLackTopics = isPaused;
+                ReportLeftoversIfPaused();
                 _replicas.Restores.OnPauseChanged(_pause!.Zxid);
                 if (!isPaused)
                 {
@@ -515,6 +516,14 @@ internal sealed class ZooKeeperBroker
         }
     }
 
+    private void ReportLeftoversIfPaused()
+    {
+        if (_pause.IsPaused && _source.Brokers.Controller is { IsKRaft: false, Controller.Value: >= 0 })
+        {
+            _replicas.Forgotten.AddLeftovers();
+        }
+    }
+
     private void OnRegistered(long sessionId)
     {
         _node.Events.ClusterChanged(
@@ -548,6 +557,7 @@ internal sealed class ZooKeeperBroker
             KeepPaused();
         }
 
+        ReportLeftoversIfPaused();
         _seen.OnController(controller);
         _source.Brokers.Publish();
         _silence?.ReportNow();

@@ -275,6 +275,38 @@ public sealed class ResumptionTests
         Assert.Equal(old, StrayLog());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_pause_without_a_sign_of_a_restore_covers_unassigned_logs_too(bool beginsLater)
+    {
+        _rig.CreateTopic(1, [1]);
+        string statePath = ZnodePaths.PartitionState(BrokerRig.Topic, 0);
+        (byte[]? exported, byte[]? state) = (_rig.Tree.Get(TopicPath)!.Data, _rig.Tree.Get(statePath)!.Data);
+        Assign([1], [3]);
+        byte[] old = Write(3, records: 6);
+        Restart(1);
+        Assert.Equal(ErrorCode.None, _rig.Produce(1));
+        _rig.Close(3, 2, 1);
+        _rig.Tree.Delete(ZnodePaths.Partition(BrokerRig.Topic, 1));
+        _rig.Tree.Put(TopicPath, exported, default);
+        if (!beginsLater)
+        {
+            _rig.Tree.Put(statePath, state, default);
+        }
+
+        Array.ForEach([1, 2, 3], _rig.Start);
+        if (beginsLater)
+        {
+            Assert.Empty(_rig[3].Problems);
+            _rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        }
+
+        _rig.AwaitLine(3, "The logs of t-1 are not served");
+        Resume();
+        Assert.Equal(old, StrayLog());
+    }
+
     [Fact]
     public void The_clock_of_an_earlier_command_does_not_matter()
     {

@@ -14,6 +14,9 @@ internal sealed class ForgottenLogs(
 
     private readonly HashSet<TopicPartition> _all = [];
 
+    /// <summary>The other logs that were not assigned at the start. Only a pause makes them suspect.</summary>
+    private readonly HashSet<TopicPartition> _leftovers = [];
+
     /// <summary>Called before such a log is opened. The tree may still lack the configuration of its topic.</summary>
     public Action? Returning { get; set; }
 
@@ -29,11 +32,26 @@ internal sealed class ForgottenLogs(
     /// <summary>At the start, with the topics of the tree.</summary>
     public void Find(IEnumerable<TreeTopic> topics)
     {
-        _all.UnionWith(Stored);
-        _all.ExceptWith(topics.SelectMany(topic => topic.Partitions.Index()
+        _leftovers.UnionWith(logs.AtStart.Where(static id => id.Topic != InternalTopics.ClusterMetadata));
+        _leftovers.ExceptWith(topics.SelectMany(topic => topic.Partitions.Index()
             .Where(partition => partition.Item.Replicas.Contains(self))
             .Select(partition => new TopicPartition(topic.Name, partition.Index))));
+        _all.UnionWith(_leftovers.Intersect(Stored));
         Report();
+    }
+
+    /// <summary>Retention is paused, and no quorum will correct the tree. So it may lack any assignment.</summary>
+    public void AddLeftovers()
+    {
+        List<TopicPartition> found = [.. _leftovers.Where(id => logs.Find(id) is null && logs.HasFiles(id))];
+        _leftovers.Clear();
+        if (found.Count > 0)
+        {
+            found.ForEach(outdated.Add);
+            outdated.Save();
+            _all.UnionWith(found);
+            Report();
+        }
     }
 
     /// <summary>Before an order is carried out.</summary>
@@ -61,9 +79,9 @@ internal sealed class ForgottenLogs(
             return;
         }
 
-        problems.Set(Subject, $"The logs of {PartitionNames.Of(_all)} are not served: since its restore, ZooKeeper "
-            + "does not assign them to this broker. In dual write, first let the controllers overwrite the tree. If "
-            + "this remains and they are newer than the backup, see step 2 of 'Restore the ensemble' in the manual; "
+        problems.Set(Subject, $"The logs of {PartitionNames.Of(_all)} are not served: ZooKeeper may have lost changes, "
+            + "and does not assign them to this broker. In dual write, first let the controllers overwrite the tree. "
+            + "If this remains and they are newer than the tree, see step 2 of 'Restore the ensemble' in the manual; "
             + "roll any migration back first, since KRaft mode sets them aside. If they are "
             + "not needed, stop the broker and move their folders away");
     }

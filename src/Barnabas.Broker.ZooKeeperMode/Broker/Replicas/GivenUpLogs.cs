@@ -42,7 +42,7 @@ internal sealed class GivenUpLogs
     public void Store(List<Resumption> all) => _file.Write(all.Select(static resumption => resumption.Name));
 
     /// <summary>Before the logs are opened. The broker may have become a replica again while it was down.</summary>
-    /// <param name="hasRunInKRaftMode">That mode sets unassigned logs aside itself, and the tree may lag it.</param>
+    /// <param name="hasRunInKRaftMode">Then the logs may be newer than the resumptions, and than the tree.</param>
     public void Start(ZnodeTree tree, TreeStamp stamp, bool hasRunInKRaftMode)
     {
         List<Resumption> all = Resumption.In(tree);
@@ -60,7 +60,7 @@ internal sealed class GivenUpLogs
         {
             // The mark has discarded all states, so only an election can have put others in sync.
             AreStatesCurrent = true;
-            _stored.SelectMany(static copy => copy.Directory.PartitionsAtStart)
+            _logs.AtStart
                 .Where(id => (isRestored || _outdated.Contains(id))
                     && assignments.Since(mark.Czxid, id, _logs.IdOf(id, Uuid.Zero)) == LogAssignment.Reassigned
                     && assignments.IsSuperseded(id))

@@ -7,6 +7,10 @@ namespace Barnabas.Broker.ZooKeeperMode;
 /// <summary>Which logs this broker has, and their topic ids. Blocks.</summary>
 internal sealed class StoredLogs(LocalTopics topics, LogDirectories directories, IBrokerEvents events)
 {
+    /// <summary>The partitions that had a folder at the start.</summary>
+    public IEnumerable<TopicPartition> AtStart =>
+        directories.All.SelectMany(static directory => directory.PartitionsAtStart);
+
     /// <summary>The replicas of a topic that are known to the broker, online or not.</summary>
     public List<Partition> ReplicasOf(string topic) => topics.TryFind(topic, out LocalTopic? local)
         ? [.. Enumerable.Range(0, local.PartitionCount).Select(local.Find).OfType<Partition>()]
