@@ -292,6 +292,7 @@ public sealed class LostQuorumTests
         Release();
 
         Assert.NotEqual(ErrorCode.None, Cluster.Produce(1));
+        Assert.Contains(Cluster[2].Problems, static problem => problem.StartsWith("The logs of t-0 are not", default));
         _rig.Stop(1);
         Return(1);
         Assert.NotEqual(ErrorCode.None, Cluster.Produce(1));
