@@ -308,6 +308,50 @@ public sealed class ResumptionTests
     }
 
     [Fact]
+    public void So_does_one_that_the_broker_has_missed()
+    {
+        _rig.CreateTopic(1, [1]);
+        byte[]? exported = _rig.Tree.Get(TopicPath)!.Data;
+        Assign([1], [3]);
+        Write(3, records: 6);
+        _rig.Close(3, 2, 1);
+        _rig.Tree.Delete(ZnodePaths.Partition(BrokerRig.Topic, 1));
+        _rig.Tree.Put(TopicPath, exported, default);
+        Array.ForEach([1, 2, 3], _rig.Start);
+        _rig[3].Node.Pause();
+        _rig.Await(() => _rig.EpochOf(3) < 0, seconds: 60);
+        _rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        Resume();
+
+        Return3(Absence.CutOff);
+
+        Assert.True(IsPaused);
+        Assert.Equal(["t-1"], _rig.FoldersOf(3));
+    }
+
+    [Fact]
+    public void Any_pause_covers_a_log_with_another_topic_id_until_it_is_served_again()
+    {
+        _rig.CreateTopic(1, [3]);
+        Assert.Equal(ErrorCode.None, _rig.Produce(3));
+        byte[]? current = _rig.Tree.Get(TopicPath)!.Data;
+        _rig.Close(3, 2, 1);
+        _rig.Tree.Put(TopicPath, """{"version":3,"topic_id":"eywhtXncToW-i1Abkvl2yg","partitions":{"0":[3]}}""");
+        _rig.Tree.Put(ZnodePaths.RetentionPaused, null);
+        Array.ForEach([1, 2, 3], _rig.Start);
+
+        byte[]? report = _rig.Tree.Get(ZnodePaths.RestoreReport(new(3)))!.Data;
+        Assert.Equal("t-0", RestoreReportZnode.Decode("report", report).Value!.Unserved);
+        Resume();
+        _rig.Tree.Put(TopicPath, current, default);
+        _rig.Tree.Delete(ZnodePaths.Controller);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.True(IsPaused);
+        Assert.Equal(1, _rig.Offset(3, -1));
+    }
+
+    [Fact]
     public void The_clock_of_an_earlier_command_does_not_matter()
     {
         _rig.Tree.Put(ZnodePaths.RetentionPaused, null);

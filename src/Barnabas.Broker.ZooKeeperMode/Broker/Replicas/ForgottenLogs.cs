@@ -17,6 +17,9 @@ internal sealed class ForgottenLogs(
     /// <summary>The other logs that were not assigned at the start. Only a pause makes them suspect.</summary>
     private readonly HashSet<TopicPartition> _leftovers = [];
 
+    /// <summary>The same for assigned logs with another topic id. They have their own warning.</summary>
+    private readonly HashSet<TopicPartition> _conflicting = [];
+
     /// <summary>Called before such a log is opened. The tree may still lack the configuration of its topic.</summary>
     public Action? Returning { get; set; }
 
@@ -26,6 +29,9 @@ internal sealed class ForgottenLogs(
     /// <summary>Also those that have another topic id than the tree, or have had no order yet.</summary>
     public IEnumerable<TopicPartition> Unserved => Stored.Where(id => logs.Find(id) is null);
 
+    /// <summary>Those of which <see cref="AddLeftovers"/> may add logs.</summary>
+    public IEnumerable<string> LeftoverTopics => _leftovers.Select(static id => id.Topic);
+
     private IEnumerable<TopicPartition> Stored =>
         outdated.All.Where(id => id.Topic != InternalTopics.ClusterMetadata && logs.HasFiles(id));
 
@@ -33,23 +39,35 @@ internal sealed class ForgottenLogs(
     public void Find(IEnumerable<TreeTopic> topics)
     {
         _leftovers.UnionWith(logs.AtStart.Where(static id => id.Topic != InternalTopics.ClusterMetadata));
-        _leftovers.ExceptWith(topics.SelectMany(topic => topic.Partitions.Index()
-            .Where(partition => partition.Item.Replicas.Contains(self))
-            .Select(partition => new TopicPartition(topic.Name, partition.Index))));
+        foreach (TreeTopic topic in topics)
+        {
+            foreach (TopicPartition id in topic.Partitions.Index()
+                .Where(partition => partition.Item.Replicas.Contains(self))
+                .Select(partition => new TopicPartition(topic.Name, partition.Index)))
+            {
+                if (_leftovers.Remove(id) && logs.IdOf(id, topic.Id) is { IsZero: false } own && own != topic.Id)
+                {
+                    _conflicting.Add(id);
+                }
+            }
+        }
+
         _all.UnionWith(_leftovers.Intersect(Stored));
         Report();
     }
 
-    /// <summary>Retention is paused, and no quorum will correct the tree. So it may lack any assignment.</summary>
+    /// <summary>There is or was a pause, and no quorum will correct the tree. So it may lack any assignment.</summary>
     public void AddLeftovers()
     {
-        List<TopicPartition> found = [.. _leftovers.Where(id => logs.Find(id) is null && logs.HasFiles(id))];
+        List<TopicPartition> found =
+            [.. _leftovers.Union(_conflicting).Where(id => logs.Find(id) is null && logs.HasFiles(id))];
+        _all.UnionWith(found.Where(_leftovers.Contains));
         _leftovers.Clear();
+        _conflicting.Clear();
         if (found.Count > 0)
         {
             found.ForEach(outdated.Add);
             outdated.Save();
-            _all.UnionWith(found);
             Report();
         }
     }

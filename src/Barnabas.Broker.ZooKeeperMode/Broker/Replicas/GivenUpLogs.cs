@@ -29,8 +29,10 @@ internal sealed class GivenUpLogs
         _stored = [.. _file.ReadEach()];
     }
 
+    public IEnumerable<string> ForgottenTopics => _forgotten.Unserved.Select(static id => id.Topic);
+
     /// <summary>The topics that the tree needs for <see cref="Apply"/>.</summary>
-    public IEnumerable<string> Topics => _forgotten.Unserved.Select(static id => id.Topic).Distinct();
+    public IEnumerable<string> Topics => ForgottenTopics.Union(_forgotten.LeftoverTopics);
 
     /// <summary>True after the mark or a resumption. Until then a leaderless ISR may be that of a backup.</summary>
     public bool AreStatesCurrent { get; private set; }
@@ -84,6 +86,8 @@ internal sealed class GivenUpLogs
         Resumption? forced = resumptions.Find(item => item.GivingUp.Contains(_self) && !_atStart.Contains(item.Name));
         List<TopicPartition> undecided = [];
         AreStatesCurrent = true;
+        // The broker may have missed the whole pause.
+        _forgotten.AddLeftovers();
         foreach (TopicPartition id in _forgotten.Unserved.ToList())
         {
             LogAssignment assignment = Since(forced ?? resumptions[0], id, assignments);
