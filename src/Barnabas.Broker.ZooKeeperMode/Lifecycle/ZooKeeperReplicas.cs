@@ -31,12 +31,11 @@ internal sealed class ZooKeeperReplicas
         Marks = new AbsenceMarks(directories, Services.Topics, Orders, source.Brokers, source.Mailbox, scheduler);
         source.Brokers.RegistrationsChanged = Marks.OnChanged;
         Services.Brokers.IsAbsent = source.Brokers.IsAbsent;
-        ReplicaPeers peers =
-            new(shared.Cluster, node.Peers, node.Configuration.InterBrokerListenerName, source.Mailbox);
-        Unproven = new UnprovenReplicas(node.Self, peers.Fetch);
+        Unproven = new UnprovenReplicas(node.Self, Services.Peers.Fetch);
         SupervisedBroker broker = new(
             node.Self,
             Services.Local,
+            Services.Candidates,
             Services.Topics,
             Services.Coordinators,
             source.Brokers,

@@ -49,7 +49,7 @@ internal sealed class BrokerLifecycle : IRegistrationListener
         _replicas.Reports.Publish();
         _registration.Start();
         // Once unfenced, the broker could be elected for a replica that it has lost.
-        _replicas.Assignments.WhenAcknowledged(_registration.MarkReady);
+        _replicas.DamagedLeaders.WhenReported(() => _replicas.Assignments.WhenAcknowledged(_registration.MarkReady));
     }
 
     public void ReportOffline(LogDirectory directory) => _registration.ReportOffline(directory.Id);

@@ -70,7 +70,9 @@ internal sealed class ReplicaServices
         Local = new LocalReplicas(
             metadata, Topics, logs, startup, fetchers, Moves, flushes, Coordinators, seams.Time, source.Mailbox);
         Moves.Moved = Local.OnMoved;
-        DamagedLeaders = new(metadata, Local, logs, Assignments, Coordinators, node.Events, source.Mailbox);
+        Peers = new ReplicaPeers(shared.Cluster, node.Peers, configuration.InterBrokerListenerName, source.Mailbox);
+        Candidates = new OfflineCandidates(metadata, logs, new LogComparisons(Peers.Fetch), seams.Time);
+        DamagedLeaders = new(metadata, Local, logs, Candidates, Assignments, Coordinators, node.Events, source.Mailbox);
         Applier = new MetadataApplier(shared.Cluster, metadata, Local, Recovery, Topics, Configs, Coordinators)
         {
             Marks = marks,
@@ -118,6 +120,10 @@ internal sealed class ReplicaServices
     public BackgroundRecovery Recovery { get; }
 
     public LocalReplicas Local { get; }
+
+    public ReplicaPeers Peers { get; }
+
+    public OfflineCandidates Candidates { get; }
 
     public DamagedLeaders DamagedLeaders { get; }
 

@@ -52,6 +52,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     private bool _isOver;
     private volatile bool _isUnwritableIgnored;
     private volatile bool _areLogsIgnored;
+    private bool _isControllerKnown;
     private volatile bool _isYielding;
 
     /// <param name="registration">
@@ -91,7 +92,7 @@ internal sealed class BrokerLease : IMetadataSubscriber
     /// <summary>Called when the epoch, the fencing or the consent to the shutdown has changed.</summary>
     public Action? Changed { get; set; }
 
-    /// <summary>Called with <see cref="AreLogsIgnored"/> when that has changed.</summary>
+    /// <summary>Called with <see cref="AreLogsIgnored"/> after the first heartbeat, and when it changes.</summary>
     public Action<bool>? ControllerChanged { get; set; }
 
     /// <summary>
@@ -345,9 +346,9 @@ internal sealed class BrokerLease : IMetadataSubscriber
 
             Witness?.OnAcknowledged(request.SilenceVersion, response.MetadataOffset);
             _isUnwritableIgnored = _hadUnwritable && !response.AcceptsUnwritable;
-            if (_areLogsIgnored == response.ComparesLogs)
+            if (!_isControllerKnown || _areLogsIgnored == response.ComparesLogs)
             {
-                _areLogsIgnored = !response.ComparesLogs;
+                (_isControllerKnown, _areLogsIgnored) = (true, !response.ComparesLogs);
                 ControllerChanged?.Invoke(_areLogsIgnored);
             }
 

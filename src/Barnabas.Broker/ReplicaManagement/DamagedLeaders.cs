@@ -1,22 +1,22 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
 /// <summary>
-/// Keeps a damaged log electable if no other replica is, and the KRaft controller does not compare logs. An unclean
-/// election would otherwise pass over it, and take a log that was out of sync. It leads without serving until the topic
-/// allows it to continue with the records that are left. On the metadata mailbox.
+/// Carries out the decisions of <see cref="OfflineCandidates"/> under a KRaft controller that compares no logs. That
+/// one elects a replica only if it is assigned to a directory that is online. On the metadata mailbox.
 /// </summary>
 /// <remarks>
-/// The log is first reported as lost like any other: only the response to a heartbeat shows the kind of controller.
+/// Only the response to a heartbeat shows the kind of controller. Until then no damaged log is reported as offline,
+/// which could trigger an unclean election, and the broker stays fenced.
 /// </remarks>
 internal sealed class DamagedLeaders(
     IReplicaMetadata metadata,
     LocalReplicas replicas,
     ReplicaLogs logs,
+    OfflineCandidates candidates,
     DirectoryAssignments assignments,
     CoordinatorLeaderships coordinators,
     IBrokerEvents events,
@@ -24,19 +24,29 @@ internal sealed class DamagedLeaders(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>An attempt to open a log reads it, and logs its failure.</summary>
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
-
-    /// <summary>The replicas that were assigned to their directories again.</summary>
-    private readonly Dictionary<TopicIdPartition, Kept> _kept = [];
-    private bool _areLogsIgnored;
+    private readonly Dictionary<TopicIdPartition, Reported> _reported = [];
+    private Action? _whenReported;
+    private bool? _areLogsIgnored;
     private bool _isRequestInFlight;
     private bool _isStopped;
+
+    /// <summary>Runs an action once the places of the logs that were damaged at the start are decided.</summary>
+    public void WhenReported(Action action)
+    {
+        if (metadata.HasDirectoryAssignment && logs.Damaged.Any())
+        {
+            _whenReported = action;
+        }
+        else
+        {
+            action();
+        }
+    }
 
     /// <summary>See <see cref="BrokerLease.AreLogsIgnored"/>. From any thread.</summary>
     public void OnControllerChanged(bool areLogsIgnored) => mailbox.Post(new ActionItem(() =>
     {
-        _areLogsIgnored = areLogsIgnored;
+        _areLogsIgnored = logs.DefersDamaged = areLogsIgnored;
         Fire();
     }));
 
@@ -49,78 +59,95 @@ internal sealed class DamagedLeaders(
             return;
         }
 
-        if (!_isRequestInFlight && metadata is { HasDirectoryAssignment: true, MayLead: true })
+        bool compares = _areLogsIgnored == false;
+        if (metadata.HasDirectoryAssignment && (compares || (metadata.MayLead && !_isRequestInFlight)))
         {
-            logs.Damaged.Union(_kept.Keys).Order().ToList().ForEach(Review);
+            ReviewAll();
             _isRequestInFlight = true;
             assignments.WhenAcknowledged(() => _isRequestInFlight = false);
+            (Action? action, _whenReported) = (_whenReported, null);
+            action?.Invoke();
         }
 
-        if (_areLogsIgnored || _kept.Count > 0)
+        if (!compares)
         {
             mailbox.Arm(this, Interval);
         }
     }
 
-    private void Review(TopicIdPartition id)
+    private void ReviewAll()
     {
-        if (replicas.Find(id) is not { IsOnline: false } partition || metadata.StateOf(id) is not { } state)
+        List<(TopicPartition Id, string Problem)> news = [];
+        foreach (TopicIdPartition id in logs.Damaged.Union(_reported.Keys).Order().ToList())
         {
-            _kept.Remove(id);
-        }
-        else if (HomeIfKept(partition, state) is not { } home)
-        {
-            if (_kept.Remove(id))
+            Reported? last = _reported.GetValueOrDefault(id);
+            if (replicas.Find(id) is not { IsOnline: false } partition || metadata.StateOf(id) is not { } state)
             {
-                assignments.Add(id, DirectoryId.Lost);
+                Forget(id);
+                continue;
+            }
+
+            Reported now = _reported[id] = Review(partition, state, last);
+            if (now.Problem is not null && now.Problem != last?.Problem)
+            {
+                news.Add((partition.Id, now.Problem));
             }
         }
-        else
+
+        candidates.SendRequests();
+        foreach (var ids in news.GroupBy(static entry => entry.Problem, static entry => entry.Id))
         {
-            _kept[id] = Keep(partition, state, home, _kept.GetValueOrDefault(id, new(LeaderEpoch.None, mailbox.Now)));
+            events.ClusterImpaired($"Not serving {PartitionNames.Of(ids)}: {ids.Key}");
         }
     }
 
-    private Kept Keep(Partition partition, PartitionImage state, LogDirectory home, Kept kept)
+    private Reported Review(Partition partition, PartitionImage state, Reported? last)
     {
-        if (!state.HasLeader)
+        TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+        if (_areLogsIgnored == false)
         {
-            // Repeated: Apache Kafka elects only with an assignment that finds the replica online already.
-            assignments.Add(new TopicIdPartition(partition.TopicId, partition.Id.Partition), home.Id);
-            return kept;
+            candidates.Remove(partition.Id);
         }
-
-        bool mayContinue = metadata.AllowsUncleanElections(partition.Id.Topic);
-        if (mayContinue && mailbox.Now >= kept.NextAttempt)
+        else if (candidates.Review(partition, state, metadata.AllowsUncleanElections(partition.Id.Topic)))
         {
             replicas.AcceptLoss(partition);
             replicas.LeadOrFollow(partition.Id, partition.TopicId, state);
             coordinators.OnApplied(partition.Id.Topic);
-            return kept with { NextAttempt = mailbox.Now + RetryInterval };
+            return new Reported(partition.Id, state.DirectoryOf(metadata.Self), Problem: null);
         }
 
-        if (mayContinue || kept.WarnedIn == state.LeaderEpoch)
+        Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition) : null;
+        Uuid place = offered ?? logs.Folders.OfflinePlaceOf(id);
+        // Apache Kafka elects only with an assignment that finds the replica online already.
+        bool awaitsElection = offered is not null && !state.HasLeader && IsElectedCleanly(state);
+        if (awaitsElection || place != state.DirectoryOf(metadata.Self) || place != (last?.Place ?? place))
         {
-            return kept;
+            assignments.Add(id, place);
         }
 
-        events.ClusterImpaired($"Not serving {partition.Id}: the log is damaged, and no other replica is in sync. Stop "
-            + "the broker and restore its files, or run 'barnabas fsck'. To continue with the records before the "
-            + "damage, set unclean.leader.election.enable=true for the topic. If another replica has more, instead "
-            + "stop this broker and run 'barnabas leader-election --election-type unclean'");
-        return kept with { WarnedIn = state.LeaderEpoch };
+        return new Reported(partition.Id, place, candidates.ProblemOf(partition.Id));
     }
 
-    private LogDirectory? HomeIfKept(Partition partition, PartitionImage state) =>
-        _areLogsIgnored && IsOnlyCandidate(state) && logs.HasRemains(partition)
-            ? logs.Folders.OnlyHolderOf(partition)
-            : null;
+    /// <summary>
+    /// The metadata must not name a folder that may be outdated, because the next start would trust it. That start
+    /// then needs the generations instead, so the result is null until they are stored.
+    /// </summary>
+    private Uuid? OnlinePlaceOf(Partition partition) =>
+        logs.HomeIfLatest(partition)?.Id ?? (logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
 
-    /// <summary>Without in-sync and eligible replicas, Apache Kafka elects the last known leader.</summary>
-    private bool IsOnlyCandidate(PartitionImage state) =>
-        (state is { Isr.IsEmpty: true, Elr.IsEmpty: true } ? state.LastKnownElr : [.. state.Isr, .. state.Elr])
-            is [var only]
-        && only == metadata.Self;
+    private bool IsElectedCleanly(PartitionImage state) =>
+        state.Isr.Contains(metadata.Self)
+        || state.Elr.Contains(metadata.Self)
+        || (state is { Isr.IsEmpty: true, Elr.IsEmpty: true } && state.LastKnownElr.Contains(metadata.Self));
 
-    private readonly record struct Kept(LeaderEpoch WarnedIn, MonotonicTime NextAttempt);
+    private void Forget(TopicIdPartition id)
+    {
+        if (_reported.Remove(id, out Reported? last))
+        {
+            candidates.Remove(last.Id);
+        }
+    }
+
+    /// <param name="Place">The directory that the controller was last told.</param>
+    private sealed record Reported(TopicPartition Id, Uuid Place, string? Problem);
 }

@@ -27,9 +27,10 @@ internal sealed class DamagedLogs
     /// <summary>True if the log may open once its replica is an out-of-sync follower.</summary>
     public bool AwaitsLeader(TopicIdPartition id) => _logs.GetValueOrDefault(id)?.Cause is Cause.Doubt or Cause.Damage;
 
-    /// <summary>True if the folder is surely the replica's log, and has records to continue with. Blocks.</summary>
-    public bool HasRemains(TopicIdPartition id) =>
-        _logs.GetValueOrDefault(id) is { Cause: not Cause.Doubt } && FindRecords(id) is not null;
+    public bool Contains(TopicIdPartition id) => _logs.ContainsKey(id);
+
+    /// <summary>True if another folder may be the replica's log.</summary>
+    public bool IsInDoubt(TopicIdPartition id) => _logs.GetValueOrDefault(id)?.Cause == Cause.Doubt;
 
     public void Add(TopicPartition id, Uuid topicId, LogDirectory directory, LogConfig config, Cause cause) =>
         _logs[new TopicIdPartition(topicId, id.Partition)] = new Entry(

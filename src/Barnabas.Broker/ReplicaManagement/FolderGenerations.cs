@@ -30,6 +30,9 @@ internal sealed class FolderGenerations(LogDirectories directories)
     /// <summary>True until all directories that are online have the changes.</summary>
     public bool NeedsSave { get; private set; }
 
+    /// <summary>True once a save has succeeded, so that the next start knows what this one has found.</summary>
+    public bool WereSaved { get; private set; }
+
     private Dictionary<TopicIdPartition, Entry> Latest => field ??= Load();
 
     /// <summary>The id of the directory with the latest folder; null if the replica has had only one.</summary>
@@ -119,6 +122,8 @@ internal sealed class FolderGenerations(LogDirectories directories)
                 NeedsSave = true;
             }
         }
+
+        WereSaved |= !NeedsSave;
     }
 
     private static string Format(TopicIdPartition id, Entry entry, bool isCurrent) => string.Create(

@@ -11,6 +11,9 @@ internal interface IReplicaMetadata
 {
     BrokerId Self { get; }
 
+    /// <summary>The image that is being applied, or was applied last.</summary>
+    MetadataImage Image { get; }
+
     /// <summary>
     /// False while leaderships of this broker belong to its previous process, whose log may have been longer.
     /// Continuing in the same epoch could assign an offset twice (I-01).

@@ -56,8 +56,8 @@ internal sealed class LocalReplicas(
     /// <inheritdoc cref="ReplicaLogs.IsUnreadable"/>
     public bool IsUnreadable(Partition partition) => logs.IsUnreadable(partition);
 
-    /// <inheritdoc cref="ReplicaLogs.HasRemains"/>
-    public bool HasRemains(Partition partition) => logs.HasRemains(partition);
+    /// <inheritdoc cref="ReplicaLogs.MayReplace"/>
+    public bool MayReplace(Partition partition, PartitionImage state) => logs.MayReplace(partition, state);
 
     /// <summary>Stops an unreadable replica. Its next order opens it with what is left.</summary>
     public void AcceptLoss(Partition partition)

@@ -100,6 +100,9 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
     public Uuid? AbsentHomeOf(TopicIdPartition id) =>
         Generations.HomeOf(id) is { } home && IsAbsent(home) ? home : null;
 
+    /// <summary>The directory to report for a log that is offline, so that no controller elects it.</summary>
+    public Uuid OfflinePlaceOf(TopicIdPartition id) => AbsentHomeOf(id) ?? DirectoryId.Lost;
+
     /// <summary>The directory of a replica's only folder; null also if a later one may be elsewhere.</summary>
     public LogDirectory? OnlyHolderOf(Partition partition) =>
         directories.All.Where(directory => directory.OfflineReason is null && directory.Contains(partition.Id)).ToList()

@@ -37,7 +37,10 @@ internal sealed class ReplicaLogs(
     public ReplicaFolders Folders => folders;
 
     /// <summary>The logs that could not be opened, or may be outdated.</summary>
-    public IEnumerable<TopicIdPartition> Damaged => _damaged.All;
+    public IEnumerable<TopicIdPartition> Damaged => _damaged.All.Where(id => !IsLost(id));
+
+    /// <summary>While true, the controller learns of those logs only from <see cref="DamagedLeaders"/>.</summary>
+    public bool DefersDamaged { get; set; } = true;
 
     public DisputedTopicIds Disputed { get; } = new(directories);
 
@@ -104,9 +107,9 @@ internal sealed class ReplicaLogs(
 
             // Without its log a replica can neither lead nor be in sync. The controller must know that.
             bool isLost = !opened.IsOnline && directory.OfflineReason is null;
-            Uuid place = isLost ? folders.AbsentHomeOf(key) ?? DirectoryId.Lost : directory.Id;
+            Uuid place = isLost ? folders.OfflinePlaceOf(key) : directory.Id;
             isTransient = result.IsTransient;
-            if (!isTransient && _lost.Find(key) is null)
+            if (!isTransient && !IsLost(key) && !(DefersDamaged && _damaged.Contains(key)))
             {
                 Assign(key, wanted, place);
             }
@@ -142,11 +145,17 @@ internal sealed class ReplicaLogs(
         reports.Find(new TopicIdPartition(partition.TopicId, partition.Id.Partition))?.State
             == (sbyte)ReplicaLogState.Unreadable;
 
-    /// <inheritdoc cref="DamagedLogs.HasRemains"/>
-    public bool HasRemains(Partition partition) =>
-        !partition.IsOnline && _damaged.HasRemains(new TopicIdPartition(partition.TopicId, partition.Id.Partition));
+    /// <summary>The records with which one of the <see cref="Damaged"/> logs can continue. Blocks.</summary>
+    public UnopenedLog? FindRemains(Partition partition) =>
+        new TopicIdPartition(partition.TopicId, partition.Id.Partition) is var id && !partition.IsOnline && !IsLost(id)
+            ? _damaged.FindRecords(id)
+            : null;
 
-    /// <summary>True if such a replica was elected in KRaft mode.</summary>
+    /// <summary>The directory of such a log; null if another folder may have later records.</summary>
+    public LogDirectory? HomeIfLatest(Partition partition) =>
+        _damaged.IsInDoubt(new(partition.TopicId, partition.Id.Partition)) ? null : folders.OnlyHolderOf(partition);
+
+    /// <summary>True if an unreadable replica was elected in KRaft mode.</summary>
     public bool IsElectedUnreadable(Partition partition, PartitionImage state) =>
         state.Leader == metadata.Self
         && state.DirectoryOf(metadata.Self) == DirectoryId.Unassigned

@@ -130,6 +130,23 @@ internal sealed class ModeRig
         }
     }
 
+    /// <summary>Turns eligible leader replicas on, which needs a finalized migration.</summary>
+    public void EnableElr()
+    {
+        Upgrade(MetadataVersion.FeatureName, MetadataVersion.LatestProduction.Level);
+        Upgrade(Feature.EligibleLeaderReplicasName, 1);
+        _rig.Pause();
+
+        void Upgrade(string feature, short level)
+        {
+            UpdateFeaturesRequest request = new() { TimeoutMs = 5000 };
+            request.FeatureUpdates.Add(new() { Feature = feature, MaxVersionLevel = level, UpgradeType = 1 });
+            UpdateFeaturesResponse response =
+                _rig.Quorum.Ask<UpdateFeaturesResponse>(request, 2, static response => response.ErrorCode);
+            Assert.True(response.ErrorCode == 0, response.ErrorMessage);
+        }
+    }
+
     /// <summary>Lets retention delete all records of the running replicas.</summary>
     public void Expire()
     {

@@ -96,6 +96,52 @@ public sealed class LastInSyncReplicaTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void A_damaged_log_that_was_out_of_sync_is_compared_with_the_replica_that_returns(int further)
+    {
+        int Notices() => _rig.Tree.Children("/log_dir_event_notification").Count;
+
+        _rig.Configure("""{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+        Assert.All(Enumerable.Range(0, further), _ => Assert.Equal(ErrorCode.None, _rig.Produce(1)));
+        Assert.True(_rig[1].Close(Minute));
+        using (IDiskFile file = _rig[1].Node.Disk.Open($"{Data}/t-0/{0:D20}.log", FileOpening.ReadWrite))
+        {
+            // The last batch.
+            file.SetLength(file.Length - (_bytes / 3));
+        }
+
+        _controller.Write(-1, 2);
+        _controller.Start(1);
+        Assert.Equal(ErrorCode.None, _controller.Order(1));
+        Assert.Equal([ErrorCode.None], _controller.Elect(1, 1));
+        _rig.AwaitLine(1, "no other replica is online to compare it with");
+        Assert.Equal(ErrorCode.KafkaStorageError, _rig.Produce(1));
+
+        _controller.Start(2);
+        _controller.Order(2);
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        if (further > 0)
+        {
+            Assert.Equal(4, _rig.Offset(1, -1));
+            return;
+        }
+
+        Assert.Equal(ErrorCode.KafkaStorageError, _controller.Order(1));
+        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        int notices = Notices();
+        _controller.Write(2, 2);
+        _controller.Order(2);
+        _controller.Update(1);
+        _rig.Await(() => Notices() > notices);
+        Assert.Equal(ErrorCode.None, _controller.Order(1));
+        _rig.Await(() => _rig.LogBytes(1) == _bytes);
+        Assert.Equal(_bytes, _rig.LogBytes(2));
+    }
+
     [Fact]
     public void An_intact_log_leads_once_it_was_compared()
     {

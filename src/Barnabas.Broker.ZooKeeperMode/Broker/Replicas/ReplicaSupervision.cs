@@ -83,6 +83,9 @@ internal sealed class ReplicaSupervision
     /// <summary>The replicas that the tree may call complete although they are not.</summary>
     public IEnumerable<TopicPartition> Doubtful => _unproven.All.Union(_orders.Before.Keys.Where(_outdated.Contains));
 
+    private bool AreLogsIgnored =>
+        _broker.Brokers.Controller.IsKRaft ? QuorumIgnoresLogs() : !_broker.Brokers.HasComparingController;
+
     /// <summary>Apache Kafka's quorum ignores the storage errors of brokers in ZooKeeper mode.</summary>
     private string UnderQuorum => _broker.Brokers.Controller.IsKRaft
         ? ". If this broker stays the leader, as under Apache Kafka's quorum, stop it for that election"
@@ -208,7 +211,11 @@ internal sealed class ReplicaSupervision
         _broker.Local.LeadOrFollow(id, order.TopicId, state);
         _unreadable.OnCarried(id, _broker.Topics.Find(id), order.State);
         ForgetIfFound(id);
-        if (!order.IsStopped && WhatIsLacking(id, key, order.State) is { } problem)
+        if (!order.IsStopped && MayBeCandidate(id, _orders.Latest(id)))
+        {
+            _held[id] = _broker.Candidates.ProblemOf(id);
+        }
+        else if (!order.IsStopped && WhatIsLacking(id, key, order.State) is { } problem)
         {
             _held[id] = problem;
         }
@@ -237,6 +244,7 @@ internal sealed class ReplicaSupervision
         _missing.Remove(id);
         _added.Remove(id);
         _unreadable.Remove(id);
+        _broker.Candidates.Remove(id);
         _held.Remove(id);
         _offline.Remove(id);
     }
@@ -285,13 +293,6 @@ internal sealed class ReplicaSupervision
                     + $"back. Otherwise start the others, and if none is elected, run {Elect}{UnderQuorum}";
         }
 
-        if (KeepsPlace(id, state))
-        {
-            return "the log is damaged, and no other replica is in sync. Stop the broker and restore its files, or run "
-                + $"'barnabas fsck'. To continue with the records before the damage, {Allow}. If another replica has "
-                + $"more, instead stop this broker and run {Elect}";
-        }
-
         return AwaitsForgotten(id)
             ? $"broker {string.Join(" and ", _added.ForgottenBy(id, state))} became a replica after the backup of "
                 + "ZooKeeper, and may have the newest records. Add it to the replicas in the topic's znode and delete "
@@ -329,10 +330,18 @@ internal sealed class ReplicaSupervision
     /// <summary>Opens what is left of an unreadable log without a leader, to be judged like any other.</summary>
     private void AcceptLossIfElected(TopicPartition id, ReplicaOrder order)
     {
+        PartitionImage latest = _orders.Latest(id);
+        bool isCandidate = !order.IsStopped && MayBeCandidate(id, latest);
+        if (!isCandidate)
+        {
+            _broker.Candidates.Remove(id);
+        }
+
         if (_broker.Topics.Find(id) is { } partition
             && partition.TopicId == order.TopicId
-            && (KeepsPlace(id, order.State)
-                ? _broker.AllowsUncleanElections(id.Topic)
+            && (isCandidate
+                ? _broker.Candidates.Review(
+                    partition, latest, _broker.AllowsUncleanElections(id.Topic), _missing.Contains(id))
                 : (order.IsFromKRaft || _broker.Brokers.HasComparingController)
                     && _unreadable.IsElected(partition, order.State)))
         {
@@ -344,18 +353,12 @@ internal sealed class ReplicaSupervision
         }
     }
 
-    /// <summary>
-    /// True for a damaged log that is alone in sync under Apache Kafka's controller, which would give an offline one up
-    /// for a log that was out of sync. It remembers a storage error, so not even its first order may get one.
-    /// </summary>
-    private bool KeepsPlace(TopicPartition id, PartitionImage state) =>
-        (_broker.Brokers.Controller.IsKRaft ? QuorumIgnoresLogs() : !_broker.Brokers.HasComparingController)
-        && state.Isr is [var last]
-        && last == _broker.Self
-        && !_missing.Contains(id)
+    /// <summary>See <see cref="OfflineCandidates"/>. After a restore the state cannot be trusted.</summary>
+    private bool MayBeCandidate(TopicPartition id, PartitionImage state) =>
+        AreLogsIgnored
         && !_outdated.Contains(id)
         && _broker.Topics.Find(id) is { } partition
-        && _broker.Local.HasRemains(partition);
+        && _broker.Candidates.MayBeCandidate(partition, state);
 
     private bool ReviewMissing()
     {
@@ -473,7 +476,10 @@ internal sealed class ReplicaSupervision
 
         if (!_broker.Local.IsLost(new TopicIdPartition(partition.TopicId, id.Partition)))
         {
-            return !KeepsPlace(id, state);
+            // Apache Kafka remembers a storage error, so not even the first order of a candidate may get one. It sends
+            // no orders to an offline replica, which needs one to follow the new leader.
+            return !(MayBeCandidate(id, state) && _broker.Candidates.IsOffered(id))
+                && !(AreLogsIgnored && _broker.Local.MayReplace(partition, state));
         }
 
         // Where it can only be elected on purpose, it must stay electable. Apache Kafka's unclean election takes the
@@ -501,10 +507,11 @@ internal sealed class ReplicaSupervision
 
         // The kind of a quorum may have become known only after its order.
         List<TopicPartition> held =
-            [.. _held.Keys.Union(_offline.Where(id => KeepsPlace(id, _orders.Given[id].State)))];
+            [.. _held.Keys.Union(_offline.Where(id => MayBeCandidate(id, _orders.Latest(id))))];
         held.ForEach(Carry);
         held.Select(static id => id.Topic).Distinct().ToList().ForEach(_broker.Coordinators.OnApplied);
         Compare();
+        _broker.Candidates.SendRequests();
         List<TopicPartition> changed = [.. held.Union(_offline)
             .Where(id => IsOffline(id, _orders.Latest(id)) != _offline.Contains(id))];
         _returning.RemoveWhere(id => _offline.Contains(id) || !_orders.IsShownOffline(id, _broker.Self));

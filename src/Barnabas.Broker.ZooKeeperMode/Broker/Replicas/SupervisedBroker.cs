@@ -8,6 +8,7 @@ namespace Barnabas.Broker.ZooKeeperMode;
 internal sealed record SupervisedBroker(
     BrokerId Self,
     LocalReplicas Local,
+    OfflineCandidates Candidates,
     LocalTopics Topics,
     CoordinatorLeaderships Coordinators,
     ClusterBrokers Brokers,

@@ -183,6 +183,7 @@ internal sealed class FetchHandler(
         {
             Isolation = fetcher.Isolation,
             MayReadFromFollower = request.Version >= FirstWithRack,
+            IsDebugging = reader.ReplicaId == ReplicaPeers.DebuggingConsumer,
             NearReplicas = limits.PrefersSameRack && !reader.RackId.IsEmpty
                 ? new ReadReplicas(brokers.Image, System.Text.Encoding.UTF8.GetString(reader.RackId))
                 : null,

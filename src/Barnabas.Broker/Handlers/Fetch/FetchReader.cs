@@ -26,6 +26,9 @@ internal readonly record struct FetchReader
     /// <summary>True if a follower may serve this reader (KIP-392).</summary>
     public bool MayReadFromFollower { get; init; }
 
+    /// <summary>A debugging consumer learns from any replica where its log diverges, also without a leader.</summary>
+    public bool IsDebugging { get; init; }
+
     /// <summary>See <see cref="OutputBuffer.AppendFile"/>.</summary>
     public int CopiedBytesMax => Follower is null ? OutputBuffer.CopiedBytesMax : CopiedBytesForFollowers;
 
@@ -46,7 +49,12 @@ internal readonly record struct FetchReader
         ErrorCode error = partition.CheckServing(item.CurrentLeaderEpoch, MayReadFromFollower);
         if (error != ErrorCode.None)
         {
-            Refuse(ref item, error);
+            bool compares = IsDebugging && error == ErrorCode.NotLeaderOrFollower && item.LastFetchedEpoch.Value >= 0;
+            if (!compares || CheckDivergence(ref item, partition.Log))
+            {
+                Refuse(ref item, error);
+            }
+
             return;
         }
 

@@ -1,11 +1,14 @@
 using Barnabas.Kernel;
 using Barnabas.Protocol;
 
-namespace Barnabas.Broker.ZooKeeperMode;
+namespace Barnabas.Broker;
 
 /// <summary>Reads from replicas of other brokers as a consumer, which followers serve too (KIP-392).</summary>
 internal sealed class ReplicaPeers(ClusterView cluster, PeerNetwork network, string listener, IMailbox mailbox)
 {
+    /// <summary>The replica id of a reader that any replica answers, also while the partition has no leader.</summary>
+    public const int DebuggingConsumer = -2;
+
     /// <summary>The last version with topic names.</summary>
     private const short FetchVersion = 12;
 

@@ -1,0 +1,61 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>What an offline log with records does under a controller that compares no logs (I-77).</summary>
+/// <param name="Awaited">The broker whose response is missing, or whose log is preferred.</param>
+/// <param name="Successor">The replica that the controller would elect instead of the offline log.</param>
+internal readonly record struct Candidacy(CandidacyStep Step, BrokerId Awaited, BrokerId Successor)
+{
+    /// <param name="peers">In the order of the assignment, in which Apache Kafka elects.</param>
+    /// <param name="allowsLoss"><c>unclean.leader.election.enable</c> of the topic.</param>
+    /// <param name="mayContinueAlone">Replicas that are stopped or offline need not be awaited.</param>
+    public static Candidacy Decide(IReadOnlyList<PeerReplica> peers, bool allowsLoss, bool mayContinueAlone)
+    {
+        PeerReplica? successor = First(peers.OrderByDescending(static peer => peer.IsEligible), CanLead);
+        Candidacy Result(CandidacyStep step, PeerReplica? awaited = null) =>
+            new(step, awaited?.Broker ?? BrokerId.None, successor?.Broker ?? BrokerId.None);
+
+        return successor switch
+        {
+            { Log: PeerLog.Unknown } => Result(CandidacyStep.AwaitSuccessor, successor),
+            { IsPreferred: true } => Result(CandidacyStep.GiveWay, successor),
+            // The offline log has all of an eligible one, and so all committed records.
+            { IsEligible: true } => Result(CandidacyStep.Continue),
+            _ when First(peers, static peer => peer.Log == PeerLog.Unknown) is { } silent =>
+                Result(CandidacyStep.AwaitResponse, silent),
+            _ when First(peers, static peer => peer.IsPreferred) is { } preferred =>
+                Result(CandidacyStep.AwaitPreferred, preferred),
+            _ when !allowsLoss => Result(CandidacyStep.AwaitSetting),
+            null when !mayContinueAlone => Result(CandidacyStep.AwaitReplica),
+            _ => Result(CandidacyStep.Continue),
+        };
+    }
+
+    private static bool CanLead(PeerReplica peer) => peer.IsElectable && peer.Log != PeerLog.Offline;
+
+    private static PeerReplica? First(IEnumerable<PeerReplica> peers, Func<PeerReplica, bool> matches) =>
+        peers.Where(matches).Cast<PeerReplica?>().FirstOrDefault();
+}
+
+internal enum CandidacyStep
+{
+    /// <summary>The log is reported as offline, because the controller then takes one that has as much.</summary>
+    GiveWay,
+
+    /// <summary>The replica that the controller would elect has not answered. The last report stays.</summary>
+    AwaitSuccessor,
+
+    AwaitResponse,
+
+    /// <summary>Another replica has as much, but the controller would not elect that one.</summary>
+    AwaitPreferred,
+
+    AwaitSetting,
+
+    /// <summary>No other replica runs that could lead, and one may have more.</summary>
+    AwaitReplica,
+
+    /// <summary>The log is opened with the records that are left, as soon as it is the leader.</summary>
+    Continue,
+}

@@ -1,0 +1,176 @@
+using Barnabas.Kernel;
+using Barnabas.Metadata;
+using Barnabas.Replication;
+
+namespace Barnabas.Broker;
+
+/// <summary>
+/// The logs that are damaged or may be outdated, and that a controller which compares no logs may still elect. It would
+/// otherwise take any open log, however short. Such a log leads without serving, until it gives way to one that has as
+/// much or continues instead of one that has less: see <see cref="Candidacy"/>. On the metadata mailbox; blocks.
+/// </summary>
+internal sealed class OfflineCandidates(
+    IReplicaMetadata metadata, ReplicaLogs logs, LogComparisons comparisons, TimeProvider time)
+{
+    private const string Setting = "unclean.leader.election.enable";
+
+    /// <summary>An attempt to open a log reads it, and logs its failure.</summary>
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>Most waits end with the next response or election.</summary>
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<TopicPartition, Candidate> _candidates = [];
+
+    /// <summary>True if the controller must not be told that the replica is offline.</summary>
+    public bool IsOffered(TopicPartition id) => _candidates.GetValueOrDefault(id) is { IsOffered: true };
+
+    /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
+    public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
+
+    /// <summary>True if the log is offline and has records, and no other replica runs and leads.</summary>
+    public bool MayBeCandidate(Partition partition, PartitionImage state) =>
+        (state.Leader == metadata.Self || !ClusterView.IsAlive(metadata.Image, state.Leader))
+        && logs.FindRemains(partition) is not null;
+
+    /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
+    /// <param name="allowsLoss"><c>unclean.leader.election.enable</c> of the topic.</param>
+    /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>
+    public bool Review(Partition partition, PartitionImage state, bool allowsLoss, bool mayLackDirectory = false)
+    {
+        TopicPartition id = partition.Id;
+        if (!MayBeCandidate(partition, state))
+        {
+            Remove(id);
+            return false;
+        }
+
+        bool isLatest = !mayLackDirectory && logs.HomeIfLatest(partition) is not null;
+        if (!_candidates.TryGetValue(id, out Candidate? candidate) || candidate.TopicId != partition.TopicId)
+        {
+            comparisons.Remove(id);
+            _candidates[id] = candidate = new Candidate(partition.TopicId)
+            {
+                // Decided once: a replica that was killed leaves the ELR just before it can be compared.
+                MayContinueAlone = isLatest && (state.Replicas.Length == 1 || IsOnlyCandidate(state)),
+            };
+        }
+
+        // An operator who turns the setting on while the log waits gives up the replicas that do not run.
+        candidate.MayContinueAlone |= !allowsLoss;
+        List<PeerReplica> peers =
+            comparisons.Compare(id, state.LeaderEpoch, logs.FindRemains(partition)!, PeersOf(partition, state));
+        Candidacy decision = Candidacy.Decide(peers, allowsLoss, candidate.MayContinueAlone);
+        if (decision.Step != CandidacyStep.AwaitSuccessor)
+        {
+            candidate.IsOffered = decision.Step != CandidacyStep.GiveWay;
+        }
+
+        candidate.OnProblem(Describe(decision, state, isLatest), time.Monotonic);
+        if (decision.Step != CandidacyStep.Continue
+            || state.Leader != metadata.Self
+            || time.Monotonic < candidate.NextAttempt)
+        {
+            return false;
+        }
+
+        candidate.NextAttempt = time.Monotonic + RetryInterval;
+        return true;
+    }
+
+    /// <summary>To be called after the reviews.</summary>
+    public void SendRequests() => comparisons.SendRequests();
+
+    public void Remove(TopicPartition id)
+    {
+        if (_candidates.Remove(id))
+        {
+            comparisons.Remove(id);
+        }
+    }
+
+    private static string? Describe(Candidacy decision, PartitionImage state, bool isLatest)
+    {
+        string cause = isLatest ? "the log is damaged" : "the log may be outdated";
+        string repair = isLatest
+            ? "Stop the broker and restore its files, or run 'barnabas fsck'"
+            : "Stop the broker, and start it with only the right folder in its log directories";
+        string records = isLatest ? "the records before the damage" : "the records that are here";
+        string better = $"{cause}, and broker {decision.Awaited} has at least as much";
+        return decision.Step switch
+        {
+            CandidacyStep.GiveWay when state.HasLeader =>
+                $"{better}. The controller keeps this broker as the leader, so stop it until that one is elected",
+            CandidacyStep.GiveWay =>
+                $"{better}. {repair}. To continue with that replica, run "
+                + "'barnabas leader-election --election-type unclean'",
+            CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
+                $"{cause}, and broker {decision.Awaited} has not said where its log ends. To do without it, stop it",
+            CandidacyStep.AwaitPreferred when decision.Successor == BrokerId.None =>
+                $"{better}, but cannot be elected. To do without it, stop it",
+            CandidacyStep.AwaitPreferred =>
+                $"{better}, but the controller would elect broker {decision.Successor}, which has less. Stop broker "
+                + $"{decision.Successor} until broker {decision.Awaited} leads",
+            CandidacyStep.AwaitSetting =>
+                $"{cause}, and no running replica is known to have as much. Start any stopped replica first: it may "
+                + $"have more. {repair}. To continue with {records}, set {Setting}=true for the topic"
+                + (state.HasLeader ? "" : ", and elect uncleanly while no other replica runs"),
+            CandidacyStep.AwaitReplica =>
+                $"{cause}, and no other replica is online to compare it with. Start one. {repair}. To continue with "
+                + $"{records}, set {Setting}=false for the topic, and then true again",
+            _ => null,
+        };
+    }
+
+    /// <summary>Without in-sync and eligible replicas, Apache Kafka elects the last known leader.</summary>
+    private bool IsOnlyCandidate(PartitionImage state) =>
+        (state is { Isr.IsEmpty: true, Elr.IsEmpty: true } ? state.LastKnownElr : [.. state.Isr, .. state.Elr])
+            is [var only]
+        && only == metadata.Self
+        && state.LeaderRecoveryState == LeaderRecoveryState.Recovered;
+
+    private List<PeerReplica> PeersOf(Partition partition, PartitionImage state)
+    {
+        // In ZooKeeper mode only the image shows which replicas are offline.
+        PartitionImage places = metadata.Image.FindPartition(new(partition.TopicId, partition.Id.Partition)) ?? state;
+        List<PeerReplica> peers = [];
+        foreach (BrokerId id in state.Replicas.Where(replica => replica != metadata.Self))
+        {
+            if (metadata.Image.TryGetBroker(id, out BrokerRegistration? broker) && broker.IsActive)
+            {
+                bool isElectable = !places.Replicas.Contains(id) || broker.HasOnline(places.DirectoryOf(id));
+                peers.Add(new(id, broker.Epoch, isElectable, state.Isr.Contains(id) || state.Elr.Contains(id)));
+            }
+        }
+
+        return peers;
+    }
+
+    private sealed class Candidate(Uuid topicId)
+    {
+        private string? _problem;
+        private MonotonicTime _warnAt;
+
+        public Uuid TopicId => topicId;
+
+        public bool IsOffered { get; set; } = true;
+
+        public bool MayContinueAlone { get; set; }
+
+        public string? LastingProblem { get; private set; }
+
+        public MonotonicTime NextAttempt { get; set; }
+
+        public void OnProblem(string? problem, MonotonicTime now)
+        {
+            if (problem != _problem)
+            {
+                (_problem, _warnAt) = (problem, now + WarningDelay);
+            }
+            else if (now >= _warnAt)
+            {
+                LastingProblem = problem;
+            }
+        }
+    }
+}
