@@ -60,7 +60,7 @@ internal sealed class DamagedLeaders(
         }
 
         bool compares = _areLogsIgnored == false;
-        if (metadata.HasDirectoryAssignment && (compares || (metadata.MayLead && !_isRequestInFlight)))
+        if (compares || (metadata.MayLead && !_isRequestInFlight))
         {
             ReviewAll();
             _isRequestInFlight = true;
@@ -120,7 +120,9 @@ internal sealed class DamagedLeaders(
         Uuid place = offered ?? logs.Folders.OfflinePlaceOf(id);
         // Apache Kafka elects only with an assignment that finds the replica online already.
         bool awaitsElection = offered is not null && !state.HasLeader && IsElectedCleanly(state);
-        if (awaitsElection || place != state.DirectoryOf(metadata.Self) || place != (last?.Place ?? place))
+        // The image may not show the last assignment yet.
+        bool hasMoved = place != state.DirectoryOf(metadata.Self) || place != (last?.Place ?? place);
+        if (metadata.HasDirectoryAssignment && (awaitsElection || hasMoved))
         {
             assignments.Add(id, place);
         }
