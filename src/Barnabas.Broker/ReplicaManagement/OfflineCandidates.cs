@@ -25,6 +25,9 @@ internal sealed class OfflineCandidates(
     /// <summary>True if the controller must not be told that the replica is offline.</summary>
     public bool IsOffered(TopicPartition id) => _candidates.GetValueOrDefault(id) is { IsOffered: true };
 
+    /// <summary>True if it was compared with a better log. False also before its first review.</summary>
+    public bool HasGivenWay(TopicPartition id) => _candidates.GetValueOrDefault(id) is { IsOffered: false };
+
     /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
     public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
 
@@ -36,7 +39,13 @@ internal sealed class OfflineCandidates(
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
     /// <param name="allowsLoss"><c>unclean.leader.election.enable</c> of the topic.</param>
     /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>
-    public bool Review(Partition partition, PartitionImage state, bool allowsLoss, bool mayLackDirectory = false)
+    /// <param name="mayBeRestored">The state may be from a backup, so its ISR proves nothing.</param>
+    public bool Review(
+        Partition partition,
+        PartitionImage state,
+        bool allowsLoss,
+        bool mayLackDirectory = false,
+        bool mayBeRestored = false)
     {
         TopicPartition id = partition.Id;
         if (!MayBeCandidate(partition, state))
@@ -52,7 +61,7 @@ internal sealed class OfflineCandidates(
             _candidates[id] = candidate = new Candidate(partition.TopicId)
             {
                 // Decided once: a replica that was killed leaves the ELR just before it can be compared.
-                MayContinueAlone = isLatest && (state.Replicas.Length == 1 || IsOnlyCandidate(state)),
+                MayContinueAlone = isLatest && !mayBeRestored && (state.Replicas.Length == 1 || IsOnlyCandidate(state)),
             };
         }
 
@@ -61,6 +70,11 @@ internal sealed class OfflineCandidates(
         List<PeerReplica> peers =
             comparisons.Compare(id, state.LeaderEpoch, logs.FindRemains(partition)!, PeersOf(partition, state));
         Candidacy decision = Candidacy.Decide(peers, allowsLoss, candidate.MayContinueAlone);
+        if (mayBeRestored && !allowsLoss && decision.Step == CandidacyStep.Continue)
+        {
+            decision = decision with { Step = CandidacyStep.AwaitSetting };
+        }
+
         if (decision.Step != CandidacyStep.AwaitSuccessor)
         {
             candidate.IsOffered = decision.Step != CandidacyStep.GiveWay;

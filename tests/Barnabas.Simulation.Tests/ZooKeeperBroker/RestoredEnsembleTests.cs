@@ -113,6 +113,33 @@ public sealed class RestoredEnsembleTests
     }
 
     [Fact]
+    public void A_damaged_log_is_not_passed_over_by_a_controller_that_compares_no_logs()
+    {
+        _rig.Close(2, 3);
+        Assert.Equal([ErrorCode.None, ErrorCode.None], [_rig.Produce(1), _rig.Produce(1)]);
+        _rig.Close(1);
+        string path = $"{SimulatedBroker.FirstDirectory}/t-0/{0:D20}.log";
+        using (IDiskFile file = _rig[1].Node.Disk.Open(path, FileOpening.ReadWrite))
+        {
+            file.SetLength(file.Length - 1);
+        }
+
+        long bytes = _rig.LogBytes(1);
+        _rig.Tree.Restore(_backup);
+        _rig.World.RunFor(TimeSpan.FromSeconds(10));
+        ScriptedController controller = new(_rig, running: [1, 2])
+        {
+            TopicId = TopicZnode.Decode("", _rig.Tree.Get(ZnodePaths.Topic(BrokerRig.Topic))!.Data).Value!.TopicId,
+        };
+
+        Assert.Equal(ErrorCode.None, controller.Elect(1, 1, 2)[0]);
+
+        // Broker 2 has less, but the backup does not prove that it has all committed records.
+        _rig.AwaitLine(1, "no running replica is known to have as much");
+        Assert.Equal((ErrorCode.None, bytes), (controller.Order(1), _rig.LogBytes(1)));
+    }
+
+    [Fact]
     public void A_broker_that_has_not_reached_ZooKeeper_since_the_backup_does_not_lead_alone()
     {
         _rig.World.Links.Isolate(_rig[1].Node);

@@ -341,7 +341,11 @@ internal sealed class ReplicaSupervision
             && partition.TopicId == order.TopicId
             && (isCandidate
                 ? _broker.Candidates.Review(
-                    partition, latest, _broker.AllowsUncleanElections(id.Topic), _missing.Contains(id))
+                    partition,
+                    latest,
+                    _broker.AllowsUncleanElections(id.Topic),
+                    mayLackDirectory: _missing.Contains(id),
+                    mayBeRestored: _outdated.Contains(id))
                 : (order.IsFromKRaft || _broker.Brokers.HasComparingController)
                     && _unreadable.IsElected(partition, order.State)))
         {
@@ -353,10 +357,9 @@ internal sealed class ReplicaSupervision
         }
     }
 
-    /// <summary>See <see cref="OfflineCandidates"/>. After a restore the state cannot be trusted.</summary>
+    /// <summary>See <see cref="OfflineCandidates"/>.</summary>
     private bool MayBeCandidate(TopicPartition id, PartitionImage state) =>
         AreLogsIgnored
-        && !_outdated.Contains(id)
         && _broker.Topics.Find(id) is { } partition
         && _broker.Candidates.MayBeCandidate(partition, state);
 
@@ -478,7 +481,7 @@ internal sealed class ReplicaSupervision
         {
             // Apache Kafka remembers a storage error, so not even the first order of a candidate may get one. It sends
             // no orders to an offline replica, which needs one to follow the new leader.
-            return !(MayBeCandidate(id, state) && _broker.Candidates.IsOffered(id))
+            return (!MayBeCandidate(id, state) || _broker.Candidates.HasGivenWay(id))
                 && !(AreLogsIgnored && _broker.Local.MayReplace(partition, state));
         }
 
