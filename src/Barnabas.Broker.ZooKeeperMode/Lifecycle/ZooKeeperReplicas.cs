@@ -32,6 +32,8 @@ internal sealed class ZooKeeperReplicas
         source.Brokers.RegistrationsChanged = Marks.OnChanged;
         Services.Brokers.IsAbsent = source.Brokers.IsAbsent;
         Unproven = new UnprovenReplicas(node.Self, Services.Peers.Fetch);
+        // Apache Kafka's quorum lists stopped brokers as alive, and one in KRaft mode has no znode.
+        Services.Candidates.MayHaveStopped = id => !source.Brokers.IsRegistered(id);
         SupervisedBroker broker = new(
             node.Self,
             Services.Local,

@@ -3,13 +3,13 @@ using Barnabas.Kernel;
 namespace Barnabas.Broker;
 
 /// <summary>What an offline log with records does under a controller that compares no logs (I-77).</summary>
-/// <param name="Awaited">The broker whose response is missing, or whose log is preferred.</param>
+/// <param name="Awaited">The broker that the step is about, if any.</param>
 /// <param name="Successor">The replica that the controller would elect instead of the offline log.</param>
 internal readonly record struct Candidacy(CandidacyStep Step, BrokerId Awaited, BrokerId Successor)
 {
     /// <param name="peers">In the order of the assignment, in which Apache Kafka elects.</param>
     /// <param name="allowsLoss"><c>unclean.leader.election.enable</c> of the topic.</param>
-    /// <param name="mayContinueAlone">Replicas that are stopped or offline need not be awaited.</param>
+    /// <param name="mayContinueAlone">Replicas that are stopped or cannot be compared need not be awaited.</param>
     public static Candidacy Decide(IReadOnlyList<PeerReplica> peers, bool allowsLoss, bool mayContinueAlone)
     {
         PeerReplica? successor = First(peers.OrderByDescending(static peer => peer.IsEligible), CanLead);
@@ -18,14 +18,14 @@ internal readonly record struct Candidacy(CandidacyStep Step, BrokerId Awaited, 
 
         return successor switch
         {
-            { Log: PeerLog.Unknown } => Result(CandidacyStep.AwaitSuccessor, successor),
+            { IsSilent: true } => Result(CandidacyStep.AwaitSuccessor, successor),
             { IsPreferred: true } => Result(CandidacyStep.GiveWay, successor),
-            // The offline log has all of an eligible one, and so all committed records.
-            { IsEligible: true } => Result(CandidacyStep.Continue),
-            _ when First(peers, static peer => peer.Log == PeerLog.Unknown) is { } silent =>
+            _ when First(peers, static peer => peer.IsSilent) is { } silent =>
                 Result(CandidacyStep.AwaitResponse, silent),
             _ when First(peers, static peer => peer.IsPreferred) is { } preferred =>
                 Result(CandidacyStep.AwaitPreferred, preferred),
+            _ when !(allowsLoss && mayContinueAlone) && First(peers, static peer => peer.IsIncomparable) is { } other =>
+                Result(other.Log == PeerLog.Refused ? CandidacyStep.AwaitPermission : CandidacyStep.AwaitChoice, other),
             _ when !allowsLoss => Result(CandidacyStep.AwaitSetting),
             null when !mayContinueAlone => Result(CandidacyStep.AwaitReplica),
             _ => Result(CandidacyStep.Continue),

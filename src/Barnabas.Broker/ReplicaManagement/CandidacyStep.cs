@@ -3,7 +3,7 @@ namespace Barnabas.Broker;
 /// <summary>The result of a <see cref="Candidacy"/>.</summary>
 internal enum CandidacyStep
 {
-    /// <summary>The log is reported as offline, because the controller then takes one that has as much.</summary>
+    /// <summary>The log is reported as offline, because the controller then takes a better one.</summary>
     GiveWay,
 
     /// <summary>The replica that the controller would elect has not answered. The last report stays.</summary>
@@ -11,8 +11,14 @@ internal enum CandidacyStep
 
     AwaitResponse,
 
-    /// <summary>Another replica has as much, but the controller would not elect that one.</summary>
+    /// <summary>Another replica is better, but the controller would not elect that one.</summary>
     AwaitPreferred,
+
+    /// <summary>This broker may not read another replica.</summary>
+    AwaitPermission,
+
+    /// <summary>The log conflicts with another one, and the operator has to choose.</summary>
+    AwaitChoice,
 
     AwaitSetting,
 

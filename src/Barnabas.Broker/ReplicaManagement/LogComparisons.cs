@@ -48,12 +48,11 @@ internal sealed class LogComparisons(Action<BrokerId, FetchRequest, Action<Fetch
     {
         foreach ((BrokerId broker, Dictionary<TopicPartition, Entry> entries) in _byBroker)
         {
-            Dictionary<TopicPartition, LogComparison> open = entries
-                .Where(static entry => entry.Value.Comparison.NeedsRequest)
-                .ToDictionary(static entry => entry.Key, static entry => entry.Value.Comparison);
-            if (open.Count > 0 && _inFlight.Add(broker))
+            if (entries.Count > 0 && _inFlight.Add(broker))
             {
-                fetch(broker, RequestFor(open), response => OnResponse(broker, open, response));
+                Dictionary<TopicPartition, LogComparison> requested =
+                    entries.ToDictionary(static entry => entry.Key, static entry => entry.Value.Comparison);
+                fetch(broker, RequestFor(requested), response => OnResponse(broker, requested, response));
             }
         }
     }
@@ -74,6 +73,11 @@ internal sealed class LogComparisons(Action<BrokerId, FetchRequest, Action<Fetch
         BrokerId broker, Dictionary<TopicPartition, LogComparison> requested, FetchResponse? response)
     {
         _inFlight.Remove(broker);
+        if (response is null)
+        {
+            requested.Values.ToList().ForEach(static comparison => comparison.OnResponse(null));
+        }
+
         foreach (FetchResponse.FetchableTopicResponse topic in response?.Responses ?? [])
         {
             foreach (FetchResponse.PartitionData result in topic.Partitions)

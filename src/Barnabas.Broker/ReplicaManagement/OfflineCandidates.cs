@@ -12,8 +12,6 @@ namespace Barnabas.Broker;
 internal sealed class OfflineCandidates(
     IReplicaMetadata metadata, ReplicaLogs logs, LogComparisons comparisons, TimeProvider time)
 {
-    private const string Setting = "unclean.leader.election.enable";
-
     /// <summary>An attempt to open a log reads it, and logs its failure.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
@@ -21,6 +19,9 @@ internal sealed class OfflineCandidates(
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(3);
 
     private readonly Dictionary<TopicPartition, Candidate> _candidates = [];
+
+    /// <summary>True for a broker that the metadata may list as alive after it has stopped.</summary>
+    public Func<BrokerId, bool> MayHaveStopped { get; set; } = static _ => false;
 
     /// <summary>True if the controller must not be told that the replica is offline.</summary>
     public bool IsOffered(TopicPartition id) => _candidates.GetValueOrDefault(id) is { IsOffered: true };
@@ -65,25 +66,20 @@ internal sealed class OfflineCandidates(
             };
         }
 
-        // An operator who turns the setting on while the log waits gives up the replicas that do not run.
+        // An operator who turns the setting on while the log waits gives up the replicas that were not compared.
         candidate.MayContinueAlone |= !allowsLoss;
         List<PeerReplica> peers =
             comparisons.Compare(id, state.LeaderEpoch, logs.FindRemains(partition)!, PeersOf(partition, state));
+        peers.RemoveAll(peer => peer.Log == PeerLog.Unreachable && MayHaveStopped(peer.Broker));
         Candidacy decision = Candidacy.Decide(peers, allowsLoss, candidate.MayContinueAlone);
-        if (mayBeRestored && !allowsLoss && decision.Step == CandidacyStep.Continue)
-        {
-            decision = decision with { Step = CandidacyStep.AwaitSetting };
-        }
-
         if (decision.Step != CandidacyStep.AwaitSuccessor)
         {
             candidate.IsOffered = decision.Step != CandidacyStep.GiveWay;
         }
 
-        candidate.OnProblem(Describe(decision, state, isLatest), time.Monotonic);
-        if (decision.Step != CandidacyStep.Continue
-            || state.Leader != metadata.Self
-            || time.Monotonic < candidate.NextAttempt)
+        bool leads = state.Leader == metadata.Self;
+        candidate.OnProblem(CandidacyAdvice.Of(decision, isLatest, leads, allowsLoss), time.Monotonic);
+        if (decision.Step != CandidacyStep.Continue || !leads || time.Monotonic < candidate.NextAttempt)
         {
             return false;
         }
@@ -101,39 +97,6 @@ internal sealed class OfflineCandidates(
         {
             comparisons.Remove(id);
         }
-    }
-
-    private static string? Describe(Candidacy decision, PartitionImage state, bool isLatest)
-    {
-        string cause = isLatest ? "the log is damaged" : "the log may be outdated";
-        string repair = isLatest
-            ? "Stop the broker and restore its files, or run 'barnabas fsck'"
-            : "Stop the broker, and start it with only the right folder in its log directories";
-        string records = isLatest ? "the records before the damage" : "the records that are here";
-        string better = $"{cause}, and broker {decision.Awaited} has at least as much";
-        return decision.Step switch
-        {
-            CandidacyStep.GiveWay when state.HasLeader =>
-                $"{better}. The controller keeps this broker as the leader, so stop it until that one is elected",
-            CandidacyStep.GiveWay =>
-                $"{better}. {repair}. To continue with that replica, run "
-                + "'barnabas leader-election --election-type unclean'",
-            CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
-                $"{cause}, and broker {decision.Awaited} has not said where its log ends. To do without it, stop it",
-            CandidacyStep.AwaitPreferred when decision.Successor == BrokerId.None =>
-                $"{better}, but cannot be elected. To do without it, stop it",
-            CandidacyStep.AwaitPreferred =>
-                $"{better}, but the controller would elect broker {decision.Successor}, which has less. Stop broker "
-                + $"{decision.Successor} until broker {decision.Awaited} leads",
-            CandidacyStep.AwaitSetting =>
-                $"{cause}, and no running replica is known to have as much. Start any stopped replica first: it may "
-                + $"have more. {repair}. To continue with {records}, set {Setting}=true for the topic"
-                + (state.HasLeader ? "" : ", and elect uncleanly while no other replica runs"),
-            CandidacyStep.AwaitReplica =>
-                $"{cause}, and no other replica is online to compare it with. Start one. {repair}. To continue with "
-                + $"{records}, set {Setting}=false for the topic, and then true again",
-            _ => null,
-        };
     }
 
     /// <summary>Without in-sync and eligible replicas, Apache Kafka elects the last known leader.</summary>

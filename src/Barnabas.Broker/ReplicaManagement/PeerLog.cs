@@ -3,8 +3,11 @@ namespace Barnabas.Broker;
 /// <summary>How the log of another replica compares with the records that are left of an offline log.</summary>
 internal enum PeerLog
 {
-    /// <summary>The other broker has not answered yet.</summary>
+    /// <summary>The other broker has not answered yet, or has no such replica open.</summary>
     Unknown,
+
+    /// <summary>The last request got no response.</summary>
+    Unreachable,
 
     /// <summary>The other replica is offline too.</summary>
     Offline,
@@ -12,10 +15,13 @@ internal enum PeerLog
     /// <summary>This broker is not authorized to read the topic.</summary>
     Refused,
 
-    /// <summary>It ends earlier, or in an earlier leader epoch.</summary>
+    /// <summary>It lacks records that are committed here, and has no later leader epoch.</summary>
     Behind,
 
-    /// <summary>It has a later leader epoch, and lacks records that are committed here.</summary>
+    /// <summary>It lacks only records that may be uncommitted.</summary>
+    Shorter,
+
+    /// <summary>It has a later leader epoch but lacks committed records, or the offline log has no epochs.</summary>
     Conflicting,
 
     /// <summary>It has all of these records, or a later leader has replaced only uncommitted ones.</summary>

@@ -10,7 +10,15 @@ internal readonly record struct PeerReplica(BrokerId Broker, long BrokerEpoch, b
 {
     public PeerLog Log { get; init; }
 
-    /// <summary>True if it should lead instead of the offline log. An eligible one gets the benefit of doubt.</summary>
+    public bool IsSilent => Log is PeerLog.Unknown or PeerLog.Unreachable;
+
+    /// <summary>True if either log may be the better one.</summary>
+    public bool IsIncomparable => Log is PeerLog.Conflicting or PeerLog.Refused;
+
+    /// <summary>
+    /// True if it should lead instead of the offline log. An eligible one does unless it is known to lack committed
+    /// records: the offline log may have gaps, although it ends later.
+    /// </summary>
     public bool IsPreferred =>
-        Log == PeerLog.Sufficient || (IsEligible && Log is PeerLog.Conflicting or PeerLog.Refused);
+        Log == PeerLog.Sufficient || (IsEligible && IsElectable && (Log == PeerLog.Shorter || IsIncomparable));
 }

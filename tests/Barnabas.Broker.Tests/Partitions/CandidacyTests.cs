@@ -14,7 +14,8 @@ public sealed class CandidacyTests
     [Theory]
     [InlineData(nameof(PeerLog.Behind))]
     [InlineData(nameof(PeerLog.Behind), 0, 99)]
-    [InlineData(nameof(PeerLog.Behind), 0, 10, 4, 19)]
+    [InlineData(nameof(PeerLog.Behind), 0, 10, 4, 14)]
+    [InlineData(nameof(PeerLog.Shorter), 0, 10, 4, 15)]
     [InlineData(nameof(PeerLog.Sufficient), 0, 10, 4, 20)]
     [InlineData(nameof(PeerLog.Sufficient), 0, 10, 4, 25, 7, 30)]
     [InlineData(nameof(PeerLog.Sufficient), 0, 10, 4, 15, 7, 16)]
@@ -24,7 +25,7 @@ public sealed class CandidacyTests
     {
         int[][] epochs = [.. entries.Chunk(2)];
         LogComparison comparison = new(Own);
-        for (int request = 0; request < 2 && comparison.NeedsRequest; request++)
+        for (int request = 0; request < 5; request++)
         {
             int asked = comparison.NextRequest(0).LastFetchedEpoch;
             comparison.OnResponse(epochs.Any(epoch => epoch[0] >= asked) && epochs.Last(e => e[0] <= asked) is { } found
@@ -35,15 +36,28 @@ public sealed class CandidacyTests
         Assert.Equal(expected, $"{comparison.Result}");
     }
 
+    [Fact]
+    public void A_log_without_epochs_cannot_be_compared()
+    {
+        LogComparison comparison = new(Own with { Epochs = [new(LeaderEpoch.None, Offset.Zero)] });
+
+        comparison.OnResponse(new() { ErrorCode = (short)ErrorCode.OffsetOutOfRange });
+
+        Assert.Equal(PeerLog.Conflicting, comparison.Result);
+    }
+
     /// <param name="peers">The logs of the running replicas. A star marks an eligible one.</param>
     [Theory]
     [InlineData("", true, nameof(CandidacyStep.AwaitReplica))]
     [InlineData("Offline", true, nameof(CandidacyStep.AwaitReplica))]
     [InlineData("Behind", false, nameof(CandidacyStep.AwaitSetting))]
     [InlineData("Offline Behind", true, nameof(CandidacyStep.Continue))]
-    [InlineData("Conflicting", true, nameof(CandidacyStep.Continue))]
-    [InlineData("Refused", true, nameof(CandidacyStep.Continue))]
-    [InlineData("Behind*", false, nameof(CandidacyStep.Continue))]
+    [InlineData("Shorter", true, nameof(CandidacyStep.Continue))]
+    [InlineData("Behind Conflicting", true, nameof(CandidacyStep.AwaitChoice))]
+    [InlineData("Refused", true, nameof(CandidacyStep.AwaitPermission))]
+    [InlineData("Behind*", false, nameof(CandidacyStep.AwaitSetting))]
+    [InlineData("Shorter*", true, nameof(CandidacyStep.GiveWay))]
+    [InlineData("Behind Unreachable", true, nameof(CandidacyStep.AwaitResponse))]
     [InlineData("Unknown Sufficient", true, nameof(CandidacyStep.AwaitSuccessor))]
     [InlineData("Behind Unknown", true, nameof(CandidacyStep.AwaitResponse))]
     [InlineData("Behind Sufficient", true, nameof(CandidacyStep.AwaitPreferred))]

@@ -90,7 +90,7 @@ public sealed class OfflineCandidateTests
         rig.Configure("min.insync.replicas", "1");
         rig.Start(3);
         Assert.Equal(-1, rig.Leader);
-        Assert.Contains(rig[1].Events, static line => line.Contains("broker 3 has at least", StringComparison.Ordinal));
+        Assert.Contains(rig[1].Events, static line => line.Contains("has at least as much", StringComparison.Ordinal));
 
         rig.ElectUncleanly();
 
@@ -104,7 +104,7 @@ public sealed class OfflineCandidateTests
         ModeRig rig = Prepare(fault);
         rig.Start(1);
         Assert.Equal((1, null), (rig.Leader, rig.Served));
-        Assert.Single(rig[1].Events, static line => line.Contains("and then true again", StringComparison.Ordinal));
+        Assert.Single(rig[1].Events, static line => line.Contains("to true again", StringComparison.Ordinal));
 
         foreach (string value in (string[])["false", "true"])
         {
@@ -113,6 +113,24 @@ public sealed class OfflineCandidateTests
         }
 
         Assert.Equal((1, (0L, 5L)), (rig.Leader, rig.Served));
+    }
+
+    [Fact]
+    public void It_does_not_replace_the_records_of_a_later_leader_by_itself()
+    {
+        ModeRig rig = Prepare(Fault.Damaged);
+        rig.Configure("min.insync.replicas", "1");
+        rig.Start(2);
+        rig.Produce(1);
+        rig.Stop(2);
+        rig.Start(1);
+        rig.Start(2);
+        Assert.Equal((1, null), (rig.Leader, rig.Served));
+        Assert.Single(rig[1].Events, static line => line.Contains("conflicts with that", StringComparison.Ordinal));
+
+        rig.Stop(1);
+
+        Assert.Equal((2, (0L, 3L)), (rig.Leader, rig.Served));
     }
 
     [Fact]

@@ -96,6 +96,24 @@ public sealed class LastInSyncReplicaTests
         }
     }
 
+    [Fact]
+    public void A_damaged_log_does_not_await_a_stopped_broker_that_is_listed_as_alive()
+    {
+        _controller.Start(1);
+        Assert.True(_rig[1].Close(Minute));
+        using (IDiskFile file = _rig[1].Node.Disk.Open($"{Data}/t-0/{0:D20}.log", FileOpening.ReadWrite))
+        {
+            file.SetLength(_bytes - 10);
+        }
+
+        _rig.Configure("""{"version":1,"config":{"unclean.leader.election.enable":"true"}}""");
+        _controller.ListsStopped = true;
+        _controller.Start(1);
+        _controller.Elect(1, 1);
+
+        _rig.Await(() => _rig.Offset(1, -1) == 2);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2)]

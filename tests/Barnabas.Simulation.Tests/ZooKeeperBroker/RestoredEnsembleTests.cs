@@ -134,7 +134,6 @@ public sealed class RestoredEnsembleTests
 
         Assert.Equal(ErrorCode.None, controller.Elect(1, 1, 2)[0]);
 
-        // Broker 2 has less, but the backup does not prove that it has all committed records.
         _rig.AwaitLine(1, "no running replica is known to have as much");
         Assert.Equal((ErrorCode.None, bytes), (controller.Order(1), _rig.LogBytes(1)));
     }

@@ -41,11 +41,16 @@ internal sealed class ScriptedController
 
     public List<int> Offline { get; init; } = [];
 
+    /// <summary>As Apache Kafka's quorum does in dual write.</summary>
+    public bool ListsStopped { get; set; }
+
     private int PartitionEpoch => _rig.Tree.Get(StatePath)?.Stat.Version ?? 0;
 
     private static string StatePath => $"/brokers/topics/{BrokerRig.Topic}/partitions/0/state";
 
     private IEnumerable<int> Running => _replicas.Where(id => _rig[id].Node.IsRunning);
+
+    private IEnumerable<int> Listed => ListsStopped ? _replicas : Running;
 
     /// <summary>Starts a broker, and tells it and the others that it is alive.</summary>
     public void Start(int broker)
@@ -115,7 +120,7 @@ internal sealed class ScriptedController
             ChannelId = ChannelId,
             Sequence = Sequence,
             BrokerEpoch = _rig.EpochOf(broker),
-            LiveBrokers = [.. Running.Select(id => new UpdateMetadataRequest.UpdateMetadataBroker
+            LiveBrokers = [.. Listed.Select(id => new UpdateMetadataRequest.UpdateMetadataBroker
             {
                 Id = id,
                 Endpoints =

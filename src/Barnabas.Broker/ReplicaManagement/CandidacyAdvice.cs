@@ -1,0 +1,62 @@
+using Barnabas.Kernel;
+
+namespace Barnabas.Broker;
+
+/// <summary>Tells the operator what a <see cref="Candidacy"/> waits for.</summary>
+internal static class CandidacyAdvice
+{
+    private const string Setting = "unclean.leader.election.enable";
+    private const string Elect = "run 'barnabas leader-election --election-type unclean'";
+
+    /// <summary>Null if the log waits for nothing.</summary>
+    /// <param name="isLatest">No other folder can have later records.</param>
+    /// <param name="leads">The controller has elected the offline log.</param>
+    /// <param name="allowsLoss">The setting is on.</param>
+    public static string? Of(Candidacy decision, bool isLatest, bool leads, bool allowsLoss)
+    {
+        BrokerId other = decision.Awaited;
+        string cause = isLatest ? "the log is damaged" : "the log may be outdated";
+        string repair = isLatest
+            ? "To repair it, stop this broker, and restore its files or run 'barnabas fsck'"
+            : "To repair it, restart this broker with only the right folder in its log directories";
+        string accept = $"To continue with the records {(isLatest ? "before the damage" : "that are here")}, "
+            + HowToAccept(leads, allowsLoss);
+        string handOver = $"stop the brokers of all other replicas, this one last, and if it is not elected, {Elect}";
+        string better = $"{cause}, and broker {other} is in sync or has at least as much";
+        return decision.Step switch
+        {
+            CandidacyStep.GiveWay when leads =>
+                $"{better}. The controller keeps this broker as the leader. Stop it, and if there is no leader then, "
+                + Elect,
+            CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}",
+            CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
+                $"{cause}, and broker {other} has not said where its log ends. To do without that broker, stop it",
+            CandidacyStep.AwaitPreferred when decision.Successor == BrokerId.None =>
+                $"{better}, but cannot be elected. To do without that broker, stop it",
+            CandidacyStep.AwaitPreferred =>
+                $"{better}, but the controller would elect broker {decision.Successor}. Stop broker "
+                + $"{decision.Successor} until broker {other} leads",
+            CandidacyStep.AwaitPermission =>
+                $"{cause}, and cannot be compared with that of broker {other}. Grant the brokers' principal Read "
+                + $"permission for the topic. {accept}",
+            CandidacyStep.AwaitChoice =>
+                $"{cause}, and conflicts with that of broker {other}: each may have records that the other lacks. To "
+                + $"continue with broker {other}, {handOver}. {accept}",
+            CandidacyStep.AwaitSetting =>
+                $"{cause}, and no running replica is known to have as much. Start any stopped replica first: it may "
+                + $"have more. {repair}. {accept}",
+            CandidacyStep.AwaitReplica =>
+                $"{cause}, and no other replica is online to compare it with. Start one. {repair}. {accept}",
+            _ => null,
+        };
+    }
+
+    /// <summary>The setting is polled. Without a leader it may elect any running replica at once.</summary>
+    private static string HowToAccept(bool leads, bool allowsLoss)
+    {
+        string set = allowsLoss
+            ? $"set {Setting}=false for the topic, wait five seconds, and set it to true again"
+            : $"set {Setting}=true for the topic";
+        return leads ? set : $"first stop the brokers of the other replicas. Then {set}, and {Elect}";
+    }
+}
