@@ -41,8 +41,9 @@ internal sealed class ZooKeeperReplicas
             Services.Topics,
             Services.Coordinators,
             source.Brokers,
-            topic => !source.LocalController.IsRetentionPaused
-                && ImageReplicaMetadata.AllowsUncleanElections(source.Image, shared.Configs, topic),
+            topic => source.LocalController.IsRetentionPaused ? UncleanSetting.Ignored
+                : ImageReplicaMetadata.AllowsUncleanElections(source.Image, shared.Configs, topic) ? UncleanSetting.On
+                : UncleanSetting.Off,
             source.Problems,
             source.Mailbox);
         Supervision = new ReplicaSupervision(Orders, Unproven, outdated, missing, added, broker)

@@ -84,5 +84,5 @@ internal sealed class BrokerLifecycle : IRegistrationListener
 
     public void OnConfirmed(MonotonicTime until) => _replicas.Brokers.ConfirmedUntil = until;
 
-    public void OnMayStop() => MayStop();
+    public void OnMayStop() => _replicas.DamagedLeaders.Leave(MayStop);
 }

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Metadata;
 
 namespace Barnabas.Broker;
 
@@ -31,6 +32,13 @@ internal readonly record struct Candidacy(CandidacyStep Step, BrokerId Awaited, 
             _ => Result(CandidacyStep.Continue),
         };
     }
+
+    /// <summary>
+    /// True if Apache Kafka may complete a reassignment with the next change of a partition whose ISR is this replica.
+    /// It does that before it elects, so it would remove the replica that is to take over.
+    /// </summary>
+    public static bool MayCompleteReassignment(PartitionImage state, BrokerId self) =>
+        !state.Removing.IsEmpty && !state.Removing.Contains(self) && state.Adding.All(added => added == self);
 
     private static bool CanLead(PeerReplica peer) => peer.IsElectable && peer.Log != PeerLog.Offline;
 

@@ -7,28 +7,31 @@ internal static class CandidacyAdvice
 {
     private const string Setting = "unclean.leader.election.enable";
     private const string Elect = "run 'barnabas leader-election --election-type unclean'";
+    private const string First =
+        "An unclean election takes the first running replica, so leave only the one with the most records running";
 
     /// <summary>Null if the log waits for nothing.</summary>
     /// <param name="isLatest">No other folder can have later records.</param>
     /// <param name="leads">The controller has elected the offline log.</param>
-    /// <param name="allowsLoss">The setting is on.</param>
-    public static string? Of(Candidacy decision, bool isLatest, bool leads, bool allowsLoss)
+    public static string? Of(Candidacy decision, bool isLatest, bool leads, UncleanSetting setting)
     {
         BrokerId other = decision.Awaited;
         string cause = isLatest ? "the log is damaged" : "the log may be outdated";
         string repair = isLatest
             ? "To repair it, stop this broker, and restore its files or run 'barnabas fsck'"
-            : "To repair it, restart this broker with only the right folder in its log directories";
+            : "To repair it, do what the error about the partition says";
         string accept = $"To continue with the records {(isLatest ? "before the damage" : "that are here")}, "
-            + HowToAccept(leads, allowsLoss);
+            + HowToAccept(leads, setting);
         string handOver = $"stop the brokers of all other replicas, this one last, and if it is not elected, {Elect}";
+        string takeOver = $"Stop this broker, and if there is no leader then, {Elect}. {First}";
         string better = $"{cause}, and broker {other} is in sync or has at least as much";
         return decision.Step switch
         {
             CandidacyStep.GiveWay when leads =>
-                $"{better}. The controller keeps this broker as the leader. Stop it, and if there is no leader then, "
-                + Elect,
-            CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}",
+                $"{better}. The controller keeps this broker as the leader. {takeOver}",
+            CandidacyStep.AwaitShutdown =>
+                $"{better}. Giving way would complete a reassignment, and remove the other replica. {takeOver}",
+            CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}. {First}",
             CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
                 $"{cause}, and broker {other} has not said where its log ends. To do without that broker, stop it",
             CandidacyStep.AwaitPreferred when decision.Successor == BrokerId.None =>
@@ -52,11 +55,14 @@ internal static class CandidacyAdvice
     }
 
     /// <summary>The setting is polled. Without a leader it may elect any running replica at once.</summary>
-    private static string HowToAccept(bool leads, bool allowsLoss)
+    private static string HowToAccept(bool leads, UncleanSetting setting)
     {
-        string set = allowsLoss
-            ? $"set {Setting}=false for the topic, wait five seconds, and set it to true again"
-            : $"set {Setting}=true for the topic";
+        string set = setting switch
+        {
+            UncleanSetting.On => $"set {Setting}=false for the topic, wait five seconds, and set it to true again",
+            UncleanSetting.Off => $"set {Setting}=true for the topic",
+            _ => $"finish the restore and resume retention, until which {Setting}=true is ignored",
+        };
         return leads ? set : $"first stop the brokers of the other replicas. Then {set}, and {Elect}";
     }
 }

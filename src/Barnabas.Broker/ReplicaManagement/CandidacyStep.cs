@@ -6,6 +6,9 @@ internal enum CandidacyStep
     /// <summary>The log is reported as offline, because the controller then takes a better one.</summary>
     GiveWay,
 
+    /// <summary>It would give way, but that report would complete a reassignment and remove other replicas.</summary>
+    AwaitShutdown,
+
     /// <summary>The replica that the controller would elect has not answered. The last report stays.</summary>
     AwaitSuccessor,
 

@@ -50,6 +50,33 @@ internal sealed class DamagedLeaders(
         Fire();
     }));
 
+    /// <summary>
+    /// Ends a controlled shutdown. The metadata name the directories with the latest folders again, so that a start
+    /// with only those finds them current.
+    /// </summary>
+    public void Leave(Action whenDone)
+    {
+        Stop();
+        List<TopicIdPartition> unnamed =
+        [
+            .. from entry in _reported
+               where entry.Value.Place == DirectoryId.Migrating
+                   && metadata.HasDirectoryAssignment
+                   && metadata.StateOf(entry.Key) is { } state
+                   && !Candidacy.MayCompleteReassignment(state, metadata.Self)
+               select entry.Key,
+        ];
+        unnamed.ForEach(id => assignments.Add(id, logs.Folders.OfflinePlaceOf(id)));
+        if (unnamed.Count > 0)
+        {
+            assignments.WhenAcknowledged(whenDone);
+        }
+        else
+        {
+            whenDone();
+        }
+    }
+
     public void Stop() => _isStopped = true;
 
     public override void Fire()
@@ -104,16 +131,18 @@ internal sealed class DamagedLeaders(
     private Reported Review(Partition partition, PartitionImage state, Reported? last)
     {
         TopicIdPartition id = new(partition.TopicId, partition.Id.Partition);
+        UncleanSetting setting =
+            metadata.AllowsUncleanElections(partition.Id.Topic) ? UncleanSetting.On : UncleanSetting.Off;
         if (_areLogsIgnored == false)
         {
             candidates.Remove(partition.Id);
         }
-        else if (candidates.Review(partition, state, metadata.AllowsUncleanElections(partition.Id.Topic)))
+        else if (candidates.Review(partition, state, setting))
         {
             replicas.AcceptLoss(partition);
             replicas.LeadOrFollow(partition.Id, partition.TopicId, state);
             coordinators.OnApplied(partition.Id.Topic);
-            return new Reported(partition.Id, state.DirectoryOf(metadata.Self), Problem: null);
+            return new Reported(partition.Id, Place: null, Problem: null);
         }
 
         Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition) : null;
@@ -131,8 +160,8 @@ internal sealed class DamagedLeaders(
     }
 
     /// <summary>
-    /// The metadata must not name a folder that may be outdated, because the next start would trust it. That start
-    /// then needs the generations instead, so the result is null until they are stored.
+    /// The metadata must not name a folder that may be outdated, because the next start would trust it. Only the
+    /// generations then tell that start which folder is the latest, so the result is null until they are stored.
     /// </summary>
     private Uuid? OnlinePlaceOf(Partition partition) =>
         logs.HomeIfLatest(partition)?.Id ?? (logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
@@ -150,6 +179,6 @@ internal sealed class DamagedLeaders(
         }
     }
 
-    /// <param name="Place">The directory that the controller was last told.</param>
-    private sealed record Reported(TopicPartition Id, Uuid Place, string? Problem);
+    /// <param name="Place">The directory that the controller was last told, unless the log was opened since.</param>
+    private sealed record Reported(TopicPartition Id, Uuid? Place, string? Problem);
 }

@@ -35,7 +35,10 @@ internal sealed class LogComparison(UnopenedLog own)
             ErrorCode.KafkaStorageError => PeerLog.Offline,
             ErrorCode.TopicAuthorizationFailed => PeerLog.Refused,
             ErrorCode.None or ErrorCode.OffsetOutOfRange when Last.Epoch.Value < 0 => PeerLog.Conflicting,
-            // It has neither the requested epoch nor a later one.
+            // It has neither the requested epoch nor a later one. Apache Kafka sends no offsets with that.
+            ErrorCode.OffsetOutOfRange when response.LogStartOffset >= own.LogEnd.Value => PeerLog.Sufficient,
+            ErrorCode.OffsetOutOfRange when common is null && response.HighWatermark > Last.StartOffset.Value =>
+                PeerLog.Conflicting,
             ErrorCode.OffsetOutOfRange => LacksCommitted(common ?? Last.StartOffset) ? PeerLog.Behind : PeerLog.Shorter,
             ErrorCode.None when response.DivergingEpoch is { Epoch: >= 0 } end => common is { } offset
                 ? DivergesAt(offset)

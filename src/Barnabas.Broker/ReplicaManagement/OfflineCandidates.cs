@@ -38,13 +38,12 @@ internal sealed class OfflineCandidates(
         && logs.FindRemains(partition) is not null;
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
-    /// <param name="allowsLoss"><c>unclean.leader.election.enable</c> of the topic.</param>
     /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>
     /// <param name="mayBeRestored">The state may be from a backup, so its ISR proves nothing.</param>
     public bool Review(
         Partition partition,
         PartitionImage state,
-        bool allowsLoss,
+        UncleanSetting setting,
         bool mayLackDirectory = false,
         bool mayBeRestored = false)
     {
@@ -67,18 +66,26 @@ internal sealed class OfflineCandidates(
         }
 
         // An operator who turns the setting on while the log waits gives up the replicas that were not compared.
-        candidate.MayContinueAlone |= !allowsLoss;
+        candidate.MayContinueAlone |= setting == UncleanSetting.Off;
         List<PeerReplica> peers =
             comparisons.Compare(id, state.LeaderEpoch, logs.FindRemains(partition)!, PeersOf(partition, state));
         peers.RemoveAll(peer => peer.Log == PeerLog.Unreachable && MayHaveStopped(peer.Broker));
-        Candidacy decision = Candidacy.Decide(peers, allowsLoss, candidate.MayContinueAlone);
+        Candidacy decision = Candidacy.Decide(peers, setting == UncleanSetting.On, candidate.MayContinueAlone);
+        bool leads = state.Leader == metadata.Self;
+        if (decision.Step == CandidacyStep.GiveWay
+            && leads
+            && metadata.HasDirectoryAssignment
+            && Candidacy.MayCompleteReassignment(state, metadata.Self))
+        {
+            decision = decision with { Step = CandidacyStep.AwaitShutdown };
+        }
+
         if (decision.Step != CandidacyStep.AwaitSuccessor)
         {
             candidate.IsOffered = decision.Step != CandidacyStep.GiveWay;
         }
 
-        bool leads = state.Leader == metadata.Self;
-        candidate.OnProblem(CandidacyAdvice.Of(decision, isLatest, leads, allowsLoss), time.Monotonic);
+        candidate.OnProblem(CandidacyAdvice.Of(decision, isLatest, leads, setting), time.Monotonic);
         if (decision.Step != CandidacyStep.Continue || !leads || time.Monotonic < candidate.NextAttempt)
         {
             return false;

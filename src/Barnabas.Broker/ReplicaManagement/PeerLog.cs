@@ -21,7 +21,7 @@ internal enum PeerLog
     /// <summary>It lacks only records that may be uncommitted.</summary>
     Shorter,
 
-    /// <summary>It has a later leader epoch but lacks committed records, or the offline log has no epochs.</summary>
+    /// <summary>One of them has replaced committed records of the other, or the offline log has no epochs.</summary>
     Conflicting,
 
     /// <summary>It has all of these records, or a later leader has replaced only uncommitted ones.</summary>

@@ -36,6 +36,20 @@ public sealed class CandidacyTests
         Assert.Equal(expected, $"{comparison.Result}");
     }
 
+    [Theory]
+    [InlineData(40, 40, nameof(PeerLog.Sufficient))]
+    [InlineData(0, 11, nameof(PeerLog.Conflicting))]
+    [InlineData(0, 10, nameof(PeerLog.Behind))]
+    public void A_log_that_lacks_the_last_epoch_is_judged_by_its_offsets(long start, long committed, string expected)
+    {
+        LogComparison comparison = new(Own);
+
+        comparison.OnResponse(
+            new() { ErrorCode = (short)ErrorCode.OffsetOutOfRange, LogStartOffset = start, HighWatermark = committed });
+
+        Assert.Equal(expected, $"{comparison.Result}");
+    }
+
     [Fact]
     public void A_log_without_epochs_cannot_be_compared()
     {

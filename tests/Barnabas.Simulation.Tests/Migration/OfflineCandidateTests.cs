@@ -149,6 +149,39 @@ public sealed class OfflineCandidateTests
         Assert.Equal((1, (0L, 6L)), (rig.Leader, rig.Served));
     }
 
+    [Fact]
+    public void The_latest_folder_is_trusted_alone_after_a_controlled_shutdown()
+    {
+        ModeRig rig = Prepare(Fault.Outdated);
+        rig.Start(1);
+        rig.Stop(1);
+
+        rig.Start(1, ModeRig.Kept);
+        rig.Start(2);
+
+        Assert.Equal((1, (0L, 6L)), (rig.Leader, rig.Served));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_outdated_disk_image_is_recognized_a_second_time(bool isKilled)
+    {
+        ModeRig rig = Prepare(Fault.Outdated);
+        SimulatedSnapshot? image = rig[1].Node.Disk.TakeSnapshot(ModeRig.Home);
+        rig.Start(1);
+        (isKilled ? (Action<int>)rig.Kill : rig.Stop)(1);
+        rig[1].Node.Disk.Restore(ModeRig.Home, image);
+
+        rig.Start(1);
+
+        Assert.Null(rig.Served);
+        rig.Kill(1);
+        rig.Start(1, ModeRig.Home, ModeRig.Kept);
+        rig.Start(3);
+        Assert.Equal((0L, 6L), rig.Served);
+    }
+
     private static ModeRig Prepare(Fault fault, bool allowsLoss = true)
     {
         ModeRig rig = new(ClusterMode.KRaft, [1, 2, 3]);

@@ -149,8 +149,14 @@ public sealed class LastInSyncReplicaTests
         }
 
         Assert.Equal(ErrorCode.KafkaStorageError, _controller.Order(1));
-        _rig.World.RunFor(TimeSpan.FromSeconds(5));
+        // Apache Kafka stops a replica that is offline. It must not ask to come back.
+        _controller.Write(-1, 1);
+        _controller.Stop(1, _controller.LeaderEpoch, deletes: false);
+        _controller.Order(2);
+        _controller.Update(1);
         int notices = Notices();
+        _rig.AwaitLine(1, "To continue with that replica");
+        Assert.Equal(notices, Notices());
         _controller.Write(2, 2);
         _controller.Order(2);
         _controller.Update(1);

@@ -211,7 +211,7 @@ internal sealed class ReplicaSupervision
         _broker.Local.LeadOrFollow(id, order.TopicId, state);
         _unreadable.OnCarried(id, _broker.Topics.Find(id), order.State);
         ForgetIfFound(id);
-        if (!order.IsStopped && MayBeCandidate(id, _orders.Latest(id)))
+        if (MayBeCandidate(id, _orders.Latest(id)))
         {
             _held[id] = _broker.Candidates.ProblemOf(id);
         }
@@ -331,7 +331,8 @@ internal sealed class ReplicaSupervision
     private void AcceptLossIfElected(TopicPartition id, ReplicaOrder order)
     {
         PartitionImage latest = _orders.Latest(id);
-        bool isCandidate = !order.IsStopped && MayBeCandidate(id, latest);
+        // Also while it is stopped, as Apache Kafka orders for one that has given way.
+        bool isCandidate = MayBeCandidate(id, latest);
         if (!isCandidate)
         {
             _broker.Candidates.Remove(id);
@@ -343,9 +344,9 @@ internal sealed class ReplicaSupervision
                 ? _broker.Candidates.Review(
                     partition,
                     latest,
-                    _broker.AllowsUncleanElections(id.Topic),
+                    _broker.UncleanSettingOf(id.Topic),
                     mayLackDirectory: _missing.Contains(id),
-                    mayBeRestored: _outdated.Contains(id))
+                    mayBeRestored: _outdated.Contains(id)) && !order.IsStopped
                 : (order.IsFromKRaft || _broker.Brokers.HasComparingController)
                     && _unreadable.IsElected(partition, order.State)))
         {

@@ -4,7 +4,6 @@ using Barnabas.Replication;
 namespace Barnabas.Broker.ZooKeeperMode;
 
 /// <summary>The parts of the broker that <see cref="ReplicaSupervision"/> acts on.</summary>
-/// <param name="AllowsUncleanElections"><c>unclean.leader.election.enable</c> of a topic.</param>
 internal sealed record SupervisedBroker(
     BrokerId Self,
     LocalReplicas Local,
@@ -12,6 +11,9 @@ internal sealed record SupervisedBroker(
     LocalTopics Topics,
     CoordinatorLeaderships Coordinators,
     ClusterBrokers Brokers,
-    Func<string, bool> AllowsUncleanElections,
+    Func<string, UncleanSetting> UncleanSettingOf,
     ZooKeeperProblems Problems,
-    IMailbox Mailbox);
+    IMailbox Mailbox)
+{
+    public bool AllowsUncleanElections(string topic) => UncleanSettingOf(topic) == UncleanSetting.On;
+}

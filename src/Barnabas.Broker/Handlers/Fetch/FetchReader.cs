@@ -216,6 +216,11 @@ internal readonly record struct FetchReader
         if (diverging == EpochEndOffset.Unknown)
         {
             Refuse(ref item, ErrorCode.OffsetOutOfRange);
+            if (IsDebugging)
+            {
+                // A log without that epoch may be further ahead nevertheless.
+                CopyOffsets(ref item, log);
+            }
         }
         else if (diverging is not null)
         {
