@@ -78,14 +78,14 @@ internal sealed class DualWriteRig
             """;
     }
 
-    public void Reassign(List<int> replicas)
+    public void Reassign(List<int> replicas, int broker = 1)
     {
         AlterPartitionReassignmentsRequest move = new()
         {
             TimeoutMs = 5000,
             Topics = [new() { Name = BrokerRig.Topic, Partitions = [new() { Replicas = replicas }] }],
         };
-        var response = Cluster.Ask<AlterPartitionReassignmentsResponse>(1, move, 0);
+        var response = Cluster.Ask<AlterPartitionReassignmentsResponse>(broker, move, 0);
         Assert.Equal(0, response.Responses[0].Partitions[0].ErrorCode);
     }
 

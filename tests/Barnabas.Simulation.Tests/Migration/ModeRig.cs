@@ -107,6 +107,9 @@ internal sealed class ModeRig
 
     public ErrorCode TryProduce() => _rig.Cluster.Produce(Leader);
 
+    /// <param name="broker">Takes the request.</param>
+    public void Reassign(List<int> replicas, int broker) => _rig.Reassign(replicas, broker);
+
     /// <summary>Moves the replica of broker 1 to another of its directories.</summary>
     public void Move(string directory)
     {

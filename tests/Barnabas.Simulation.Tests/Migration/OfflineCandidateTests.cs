@@ -182,6 +182,22 @@ public sealed class OfflineCandidateTests
         Assert.Equal((0L, 6L), rig.Served);
     }
 
+    [Fact]
+    public void It_does_not_give_way_while_that_could_complete_a_reassignment()
+    {
+        ModeRig rig = Prepare(Fault.Damaged, allowsLoss: false);
+        rig.Start(2);
+        rig.Reassign([1, 2], broker: 2);
+        rig.Start(1);
+
+        rig.Start(3);
+
+        Assert.Equal((1, null), (rig.Leader, rig.Served));
+        Assert.Single(rig[1].Events, static line => line.Contains("a reassignment", StringComparison.Ordinal));
+        rig.Stop(1);
+        Assert.Equal((3, (0L, 6L)), (rig.Leader, rig.Served));
+    }
+
     private static ModeRig Prepare(Fault fault, bool allowsLoss = true)
     {
         ModeRig rig = new(ClusterMode.KRaft, [1, 2, 3]);
