@@ -30,7 +30,7 @@ internal static class CandidacyAdvice
             CandidacyStep.GiveWay when leads =>
                 $"{better}. The controller keeps this broker as the leader. {takeOver}",
             CandidacyStep.AwaitShutdown =>
-                $"{better}. Giving way would complete a reassignment, and remove the other replica. {takeOver}",
+                $"{better}. Giving way could complete a reassignment, and remove the other replica. {takeOver}",
             CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}. {First}",
             CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
                 $"{cause}, and broker {other} has not said where its log ends. To do without that broker, stop it",

@@ -24,6 +24,9 @@ internal sealed class DamagedLeaders(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A shutdown must end cleanly also without a controller.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<TopicIdPartition, Reported> _reported = [];
     private Action? _whenReported;
     private bool? _areLogsIgnored;
@@ -51,8 +54,8 @@ internal sealed class DamagedLeaders(
     }));
 
     /// <summary>
-    /// Ends a controlled shutdown. The metadata name the directories with the latest folders again, so that a start
-    /// with only those finds them current.
+    /// Ends a controlled shutdown. The metadata name the directories with the latest folders again, so that the next
+    /// start recognizes any other folder as outdated.
     /// </summary>
     public void Leave(Action whenDone)
     {
@@ -67,14 +70,17 @@ internal sealed class DamagedLeaders(
                select entry.Key,
         ];
         unnamed.ForEach(id => assignments.Add(id, logs.Folders.OfflinePlaceOf(id)));
-        if (unnamed.Count > 0)
+        Action? pending = whenDone;
+        void Finish() => Interlocked.Exchange(ref pending, null)?.Invoke();
+
+        if (unnamed.Count == 0)
         {
-            assignments.WhenAcknowledged(whenDone);
+            Finish();
+            return;
         }
-        else
-        {
-            whenDone();
-        }
+
+        mailbox.Arm(new ActionTimer(Finish), LeaveTimeout);
+        assignments.WhenAcknowledged(Finish);
     }
 
     public void Stop() => _isStopped = true;
@@ -145,7 +151,7 @@ internal sealed class DamagedLeaders(
             return new Reported(partition.Id, Place: null, Problem: null);
         }
 
-        Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition) : null;
+        Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition, setting) : null;
         Uuid place = offered ?? logs.Folders.OfflinePlaceOf(id);
         // Apache Kafka elects only with an assignment that finds the replica online already.
         bool awaitsElection = offered is not null && !state.HasLeader && IsElectedCleanly(state);
@@ -160,11 +166,13 @@ internal sealed class DamagedLeaders(
     }
 
     /// <summary>
-    /// The metadata must not name a folder that may be outdated, because the next start would trust it. Only the
-    /// generations then tell that start which folder is the latest, so the result is null until they are stored.
+    /// The metadata must not name a folder that may be outdated, because the next start would trust it. Without a
+    /// directory they no longer show the latest folder, and only the generations in this broker's present directories
+    /// do. So the result is null unless those are stored, and the topic allows a loss.
     /// </summary>
-    private Uuid? OnlinePlaceOf(Partition partition) =>
-        logs.HomeIfLatest(partition)?.Id ?? (logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
+    private Uuid? OnlinePlaceOf(Partition partition, UncleanSetting setting) =>
+        logs.HomeIfLatest(partition)?.Id
+        ?? (setting == UncleanSetting.On && logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
 
     private bool IsElectedCleanly(PartitionImage state) =>
         state.Isr.Contains(metadata.Self)

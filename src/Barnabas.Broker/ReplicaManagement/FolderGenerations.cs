@@ -27,9 +27,6 @@ internal sealed class FolderGenerations(LogDirectories directories)
     /// <summary>The directories of successors that have not had a leader, and so have no later records.</summary>
     private readonly Dictionary<TopicIdPartition, Uuid> _unused = [];
 
-    /// <summary>Stands for a directory whose id the metadata have lost. It is "Barnabas unnamed" in ASCII.</summary>
-    public static Uuid UnnamedHome => new(0x4261726E_61626173, 0x20756E6E_616D6564);
-
     /// <summary>True until all directories that are online have the changes.</summary>
     public bool NeedsSave { get; private set; }
 
@@ -177,9 +174,7 @@ internal sealed class FolderGenerations(LogDirectories directories)
                 {
                     _unused[id] = entry.Home;
                 }
-                else if (latest.GetValueOrDefault(id) is var known
-                    && (entry.Generation > known.Generation
-                        || (entry.Generation == known.Generation && known.Home == UnnamedHome)))
+                else if (entry.Generation > latest.GetValueOrDefault(id).Generation)
                 {
                     latest[id] = entry;
                 }

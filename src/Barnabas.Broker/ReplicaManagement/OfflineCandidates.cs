@@ -32,9 +32,14 @@ internal sealed class OfflineCandidates(
     /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
     public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
 
-    /// <summary>True if the log is offline and has records, and no other replica runs and leads.</summary>
+    /// <summary>
+    /// True if the log is offline and has records, and no other replica runs and leads. Its election must not let a
+    /// reassignment remove a replica that may be complete.
+    /// </summary>
     public bool MayBeCandidate(Partition partition, PartitionImage state) =>
-        (state.Leader == metadata.Self || !ClusterView.IsAlive(metadata.Image, state.Leader))
+        (state.Leader == metadata.Self
+            || (!ClusterView.IsAlive(metadata.Image, state.Leader)
+                && (!Candidacy.MayCompleteReassignment(state, metadata.Self) || IsOnlyCandidate(state))))
         && logs.FindRemains(partition) is not null;
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>

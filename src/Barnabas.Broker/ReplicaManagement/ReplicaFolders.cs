@@ -11,9 +11,6 @@ namespace Barnabas.Broker;
 /// </summary>
 internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories directories)
 {
-    /// <summary>Decided at the start, when the metadata still have the registration of the previous process.</summary>
-    private bool? _hadReportedPlaces;
-
     public FolderGenerations Generations { get; } = new(directories);
 
     /// <summary>The id of the directory in which a log is expected; null if it has no files yet.</summary>
@@ -27,11 +24,6 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
         TopicIdPartition key = new(topicId, id.Partition);
         // In ZooKeeper mode the metadata name no directories.
         Uuid assigned = metadata.IsImageAuthoritative ? state?.DirectoryOf(metadata.Self) ?? default : default;
-        if ((_hadReportedPlaces ??= HadReportedPlaces()) && assigned == DirectoryId.Migrating)
-        {
-            assigned = FolderGenerations.UnnamedHome;
-        }
-
         int folders = directories.All.Count(directory => directory.Contains(id));
         if (folders == 0 || (folders == 1 && Generations.HomeOf(key) is null && !IsAbsent(assigned)))
         {
@@ -132,16 +124,6 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
             : holders;
     }
 
-    /// <summary>
-    /// True if this software has told the controller where the replicas are. One whose place is unknown again was then
-    /// offered for an election although its folder might be outdated: see <see cref="DamagedLeaders"/>.
-    /// </summary>
-    private bool HadReportedPlaces() =>
-        metadata is { HasDirectoryAssignment: true, IsMigrating: false }
-        && metadata.Image.TryGetBroker(metadata.Self, out BrokerRegistration? last)
-        && !last.LogDirectories.IsEmpty
-        && directories.All.Any(static directory => directory.HasHistory);
-
     /// <summary>True if the files of a directory are those of the last run, although its id is another one.</summary>
     private bool HasNewId(LogDirectory directory) => directory.HasHistory
         ? !directories.WasUsedBefore(directory.Id)
@@ -153,12 +135,10 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
         && directories.All.All(directory => directory.Id != id);
 
     private string DescribeOutdated(LogDirectory holder, Uuid later) =>
-        $"Its folder in {holder.Path} may be outdated: "
-        + (later == FolderGenerations.UnnamedHome
-            ? "only the log directory of the previous start shows which folder is the latest"
-            : "the replica was last in the log directory " + (directories.Absent.TryGetValue(later, out string? path)
-                ? $"{path}, which this broker lacks"
-                : $"with id {later}, which was replaced, has a new id, is hidden by a mount, or is not in log.dirs"))
+        $"Its folder in {holder.Path} may be outdated: the replica was last in the log directory "
+        + (directories.Absent.TryGetValue(later, out string? path)
+            ? $"{path}, which this broker lacks"
+            : $"with id {later}, which was replaced, has a new id, is hidden by a mount, or is not in log.dirs")
         + ". Stop the broker, and start it with both directories. If the other is gone for good, an unclean election "
         + "continues with this folder, unless it is unreadable or another running replica is better";
 }

@@ -165,36 +165,43 @@ public sealed class OfflineCandidateTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_outdated_disk_image_is_recognized_a_second_time(bool isKilled)
+    public void An_outdated_disk_image_is_recognized_a_second_time(bool allowsLoss)
     {
-        ModeRig rig = Prepare(Fault.Outdated);
+        ModeRig rig = Prepare(Fault.Outdated, allowsLoss);
         SimulatedSnapshot? image = rig[1].Node.Disk.TakeSnapshot(ModeRig.Home);
         rig.Start(1);
-        (isKilled ? (Action<int>)rig.Kill : rig.Stop)(1);
+        (allowsLoss ? (Action<int>)rig.Stop : rig.Kill)(1);
         rig[1].Node.Disk.Restore(ModeRig.Home, image);
 
         rig.Start(1);
 
         Assert.Null(rig.Served);
-        rig.Kill(1);
-        rig.Start(1, ModeRig.Home, ModeRig.Kept);
         rig.Start(3);
         Assert.Equal((0L, 6L), rig.Served);
     }
 
     [Fact]
-    public void It_does_not_give_way_while_that_could_complete_a_reassignment()
+    public void A_shutdown_does_not_await_a_controller_that_is_gone()
+    {
+        ModeRig rig = Prepare(Fault.Outdated);
+        rig.Start(1);
+
+        rig.World.Links.Isolate(rig[1].Node);
+
+        Assert.True(rig[1].Close(TimeSpan.FromSeconds(15)));
+    }
+
+    [Fact]
+    public void It_is_not_elected_while_that_could_complete_a_reassignment()
     {
         ModeRig rig = Prepare(Fault.Damaged, allowsLoss: false);
         rig.Start(2);
         rig.Reassign([1, 2], broker: 2);
         rig.Start(1);
+        Assert.Equal(-1, rig.Leader);
 
         rig.Start(3);
 
-        Assert.Equal((1, null), (rig.Leader, rig.Served));
-        Assert.Single(rig[1].Events, static line => line.Contains("a reassignment", StringComparison.Ordinal));
-        rig.Stop(1);
         Assert.Equal((3, (0L, 6L)), (rig.Leader, rig.Served));
     }
 
