@@ -308,7 +308,7 @@ internal sealed class MigrationSimulation
         if (mustBePaused)
         {
             _listener?.Invoke("zookeeper resume-retention");
-            _cluster.Ensemble!.Store.Delete(ZnodePaths.RetentionPaused);
+            RestoreCommand.Resume(_world, _cluster.Ensemble!.Store);
         }
     }
 
