@@ -49,7 +49,7 @@ internal sealed class BrokerLifecycle : IRegistrationListener
         _replicas.Reports.Publish();
         _registration.Start();
         // Once unfenced, the broker could be elected for a replica that it has lost.
-        _replicas.DamagedLeaders.WhenReported(() => _replicas.Assignments.WhenAcknowledged(_registration.MarkReady));
+        _replicas.OfflineLeaders.WhenReported(() => _replicas.Assignments.WhenAcknowledged(_registration.MarkReady));
     }
 
     public void ReportOffline(LogDirectory directory) => _registration.ReportOffline(directory.Id);
@@ -65,7 +65,7 @@ internal sealed class BrokerLifecycle : IRegistrationListener
     {
         _replicas.Unwritable.Stop();
         _replicas.Yielding.Stop();
-        _replicas.DamagedLeaders.Stop();
+        _replicas.OfflineLeaders.Stop();
         _registration.Stop();
     }
 
@@ -84,5 +84,5 @@ internal sealed class BrokerLifecycle : IRegistrationListener
 
     public void OnConfirmed(MonotonicTime until) => _replicas.Brokers.ConfirmedUntil = until;
 
-    public void OnMayStop() => _replicas.DamagedLeaders.Leave(MayStop);
+    public void OnMayStop() => _replicas.OfflineLeaders.Leave(MayStop);
 }

@@ -126,7 +126,7 @@ internal sealed class KRaftMetadataSource : IMetadataSource
             Failed = _fail,
         };
         registration.Lease.Witness = Witness;
-        registration.Lease.ControllerChanged = Replicas.DamagedLeaders.OnControllerChanged;
+        registration.Lease.ControllerChanged = Replicas.OfflineLeaders.OnControllerChanged;
         Witness?.Changed = registration.Lease.ReportNow;
         _silence?.AddBroker(() => registration.Lease.Epoch, Replicas.Brokers, Replicas.Topics, Cluster);
         Replicas.Yielding.Start(new KRaftYielding(

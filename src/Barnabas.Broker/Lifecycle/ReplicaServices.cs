@@ -72,7 +72,7 @@ internal sealed class ReplicaServices
         Moves.Moved = Local.OnMoved;
         Peers = new ReplicaPeers(shared.Cluster, node.Peers, configuration.InterBrokerListenerName, source.Mailbox);
         Candidates = new OfflineCandidates(metadata, logs, new LogComparisons(Peers.Fetch), seams.Time);
-        DamagedLeaders = new(metadata, Local, logs, Candidates, Assignments, Coordinators, node.Events, source.Mailbox);
+        OfflineLeaders = new(metadata, Local, logs, Candidates, Assignments, Coordinators, node.Events, source.Mailbox);
         Applier = new MetadataApplier(shared.Cluster, metadata, Local, Recovery, Topics, Configs, Coordinators)
         {
             Marks = marks,
@@ -125,7 +125,7 @@ internal sealed class ReplicaServices
 
     public OfflineCandidates Candidates { get; }
 
-    public DamagedLeaders DamagedLeaders { get; }
+    public OfflineLeaders OfflineLeaders { get; }
 
     public MetadataApplier Applier { get; }
 

@@ -40,6 +40,12 @@ internal readonly record struct Candidacy(CandidacyStep Step, BrokerId Awaited, 
     public static bool MayCompleteReassignment(PartitionImage state, BrokerId self) =>
         !state.Removing.IsEmpty && !state.Removing.Contains(self) && state.Adding.All(added => added == self);
 
+    /// <summary>True if Apache Kafka can elect the replica without the setting and without the command.</summary>
+    public static bool IsElectedCleanly(PartitionImage state, BrokerId self) =>
+        state.Isr.Contains(self)
+        || state.Elr.Contains(self)
+        || (state is { Isr.IsEmpty: true, Elr.IsEmpty: true } && state.LastKnownElr.Contains(self));
+
     private static bool CanLead(PeerReplica peer) => peer.IsElectable && peer.Log != PeerLog.Offline;
 
     private static PeerReplica? First(IEnumerable<PeerReplica> peers, Func<PeerReplica, bool> matches) =>

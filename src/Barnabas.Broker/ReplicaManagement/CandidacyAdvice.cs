@@ -30,7 +30,9 @@ internal static class CandidacyAdvice
             CandidacyStep.GiveWay when leads =>
                 $"{better}. The controller keeps this broker as the leader. {takeOver}",
             CandidacyStep.AwaitShutdown =>
-                $"{better}. Giving way could complete a reassignment, and remove the other replica. {takeOver}",
+                $"{better}. Giving way could complete a reassignment, and remove other replicas. Leave broker {other} "
+                + $"running, and {(setting == UncleanSetting.On ? "" : $"set {Setting}=true for the topic. Then ")}stop "
+                + $"this broker until broker {other} leads",
             CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}. {First}",
             CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
                 $"{cause}, and broker {other} has not said where its log ends. To do without that broker, stop it",

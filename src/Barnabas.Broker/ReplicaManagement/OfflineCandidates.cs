@@ -32,14 +32,9 @@ internal sealed class OfflineCandidates(
     /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
     public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
 
-    /// <summary>
-    /// True if the log is offline and has records, and no other replica runs and leads. Its election must not let a
-    /// reassignment remove a replica that may be complete.
-    /// </summary>
+    /// <summary>True if the log is offline and has records, and no other replica runs and leads.</summary>
     public bool MayBeCandidate(Partition partition, PartitionImage state) =>
-        (state.Leader == metadata.Self
-            || (!ClusterView.IsAlive(metadata.Image, state.Leader)
-                && (!Candidacy.MayCompleteReassignment(state, metadata.Self) || IsOnlyCandidate(state))))
+        (state.Leader == metadata.Self || !ClusterView.IsAlive(metadata.Image, state.Leader))
         && logs.FindRemains(partition) is not null;
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
@@ -78,7 +73,7 @@ internal sealed class OfflineCandidates(
         Candidacy decision = Candidacy.Decide(peers, setting == UncleanSetting.On, candidate.MayContinueAlone);
         bool leads = state.Leader == metadata.Self;
         if (decision.Step == CandidacyStep.GiveWay
-            && leads
+            && (leads || Candidacy.IsElectedCleanly(state, metadata.Self))
             && metadata.HasDirectoryAssignment
             && Candidacy.MayCompleteReassignment(state, metadata.Self))
         {

@@ -39,7 +39,7 @@ internal sealed class ReplicaLogs(
     /// <summary>The logs that could not be opened, or may be outdated.</summary>
     public IEnumerable<TopicIdPartition> Damaged => _damaged.All.Where(id => !IsLost(id));
 
-    /// <summary>While true, the controller learns of those logs only from <see cref="DamagedLeaders"/>.</summary>
+    /// <summary>While true, the controller learns of those logs only from <see cref="OfflineLeaders"/>.</summary>
     public bool DefersDamaged { get; set; } = true;
 
     public DisputedTopicIds Disputed { get; } = new(directories);

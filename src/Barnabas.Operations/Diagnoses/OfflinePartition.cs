@@ -59,8 +59,7 @@ internal static class OfflinePartition
             steps.Insert(0, new(
                 RemedyKind.BackUpFiles,
                 "After a power failure or a lost disk, first copy this partition's folders on all its brokers: Apache "
-                + "Kafka may elect a short log, and truncate the others. Only a Barnabas controller can elect a log "
-                + "that is offline"));
+                + "Kafka may elect a short log, and truncate the others. Its controller does not compare the logs"));
         }
 
         return HealthFinding.Of(

@@ -66,6 +66,12 @@ internal sealed class ModeRig
     /// <summary>The leader's first offset with this timestamp or a later one.</summary>
     public long OffsetAt(long timestamp) => _rig.Cluster.Offset(Leader, timestamp);
 
+    /// <summary>True if a KRaft controller that compares no logs would consider the replica.</summary>
+    public bool IsElectable(int broker) =>
+        this[broker].Image.TryGetBroker(new(broker), out BrokerRegistration? registration)
+        && registration.IsActive
+        && registration.HasOnline(_rig.Partition!.DirectoryOf(new(broker)));
+
     public void Stop(int broker)
     {
         _rig.Stop(broker);

@@ -1,4 +1,5 @@
 using Barnabas.Kernel;
+using Barnabas.Protocol;
 using Barnabas.ZooKeeper;
 
 namespace Barnabas.Simulation.Tests;
@@ -46,6 +47,30 @@ public sealed class OfflineCandidateTests
 
         // A log that ends within a batch has to be repaired, also as a follower.
         Assert.Equal((3, (0L, 6L), fault == Fault.Damaged ? 2 : 3), (rig.Leader, rig.Served, rig.InSync));
+    }
+
+    [Theory]
+    [InlineData(Fault.Damaged, false)]
+    [InlineData(Fault.Damaged, true)]
+    [InlineData(Fault.Outdated, false)]
+    [InlineData(Fault.Outdated, true)]
+    public void The_command_does_not_elect_a_shorter_log_instead(Fault fault, bool isReassigned)
+    {
+        ModeRig rig = Prepare(fault, allowsLoss: false);
+        rig.Start(2);
+        if (isReassigned)
+        {
+            rig.Reassign([1, 2], broker: 2);
+        }
+
+        rig.Start(1);
+        Assert.Equal((true, null), (rig.IsElectable(1), rig.Served));
+
+        Assert.Contains(rig.TryElectUncleanly(), (ErrorCode[])[ErrorCode.None, ErrorCode.ElectionNotNeeded]);
+        rig.Configure(Setting, "true");
+        rig.World.RunFor(TimeSpan.FromSeconds(10));
+
+        Assert.Equal((1, (0L, 5L), 2), (rig.Leader, rig.Served, rig.InSync));
     }
 
     [Theory]
@@ -133,12 +158,14 @@ public sealed class OfflineCandidateTests
         Assert.Equal((2, (0L, 3L)), (rig.Leader, rig.Served));
     }
 
-    [Fact]
-    public void An_outdated_folder_is_still_known_as_such_after_it_has_been_the_leader()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_outdated_folder_is_still_known_as_such_after_it_has_been_the_leader(bool isKilled)
     {
         ModeRig rig = Prepare(Fault.Outdated);
         rig.Start(1);
-        rig.Stop(1);
+        (isKilled ? (Action<int>)rig.Kill : rig.Stop)(1);
         rig.Start(1);
         Assert.Equal((1, null), (rig.Leader, rig.Served));
         rig.Stop(1);
@@ -170,7 +197,7 @@ public sealed class OfflineCandidateTests
         ModeRig rig = Prepare(Fault.Outdated, allowsLoss);
         SimulatedSnapshot? image = rig[1].Node.Disk.TakeSnapshot(ModeRig.Home);
         rig.Start(1);
-        (allowsLoss ? (Action<int>)rig.Stop : rig.Kill)(1);
+        rig.Stop(1);
         rig[1].Node.Disk.Restore(ModeRig.Home, image);
 
         rig.Start(1);
@@ -192,15 +219,18 @@ public sealed class OfflineCandidateTests
     }
 
     [Fact]
-    public void It_is_not_elected_while_that_could_complete_a_reassignment()
+    public void It_gives_way_only_by_a_shutdown_while_a_report_could_complete_a_reassignment()
     {
         ModeRig rig = Prepare(Fault.Damaged, allowsLoss: false);
         rig.Start(2);
         rig.Reassign([1, 2], broker: 2);
         rig.Start(1);
-        Assert.Equal(-1, rig.Leader);
-
         rig.Start(3);
+        Assert.Equal((1, null), (rig.Leader, rig.Served));
+        Assert.Single(rig[1].Events, static line => line.Contains("until broker 3 leads", StringComparison.Ordinal));
+
+        rig.Configure(Setting, "true");
+        rig.Stop(1);
 
         Assert.Equal((3, (0L, 6L)), (rig.Leader, rig.Served));
     }

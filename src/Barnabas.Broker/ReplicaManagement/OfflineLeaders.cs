@@ -12,7 +12,7 @@ namespace Barnabas.Broker;
 /// Only the response to a heartbeat shows the kind of controller. Until then no damaged log is reported as offline,
 /// which could trigger an unclean election, and the broker stays fenced.
 /// </remarks>
-internal sealed class DamagedLeaders(
+internal sealed class OfflineLeaders(
     IReplicaMetadata metadata,
     LocalReplicas replicas,
     ReplicaLogs logs,
@@ -151,10 +151,14 @@ internal sealed class DamagedLeaders(
             return new Reported(partition.Id, Place: null, Problem: null);
         }
 
-        Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition, setting) : null;
+        Uuid? offered = candidates.IsOffered(partition.Id) ? OnlinePlaceOf(partition, state, setting) : null;
         Uuid place = offered ?? logs.Folders.OfflinePlaceOf(id);
-        // Apache Kafka elects only with an assignment that finds the replica online already.
-        bool awaitsElection = offered is not null && !state.HasLeader && IsElectedCleanly(state);
+        // Apache Kafka elects when it unfences the broker, or with an assignment that finds the replica online already.
+        // One more assignment after the election could complete a reassignment.
+        bool awaitsElection = offered is not null
+            && !state.HasLeader
+            && ClusterView.IsAlive(metadata.Image, metadata.Self)
+            && Candidacy.IsElectedCleanly(state, metadata.Self);
         // The image may not show the last assignment yet.
         bool hasMoved = place != state.DirectoryOf(metadata.Self) || place != (last?.Place ?? place);
         if (metadata.HasDirectoryAssignment && (awaitsElection || hasMoved))
@@ -168,16 +172,15 @@ internal sealed class DamagedLeaders(
     /// <summary>
     /// The metadata must not name a folder that may be outdated, because the next start would trust it. Without a
     /// directory they no longer show the latest folder, and only the generations in this broker's present directories
-    /// do. So the result is null unless those are stored, and the topic allows a loss.
+    /// do. So the result is null unless those are stored, and the log may continue or has to keep a shorter one from
+    /// being elected. The command and a controller's own file can elect that one whatever the setting shows here.
     /// </summary>
-    private Uuid? OnlinePlaceOf(Partition partition, UncleanSetting setting) =>
-        logs.HomeIfLatest(partition)?.Id
-        ?? (setting == UncleanSetting.On && logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
-
-    private bool IsElectedCleanly(PartitionImage state) =>
-        state.Isr.Contains(metadata.Self)
-        || state.Elr.Contains(metadata.Self)
-        || (state is { Isr.IsEmpty: true, Elr.IsEmpty: true } && state.LastKnownElr.Contains(metadata.Self));
+    private Uuid? OnlinePlaceOf(Partition partition, PartitionImage state, UncleanSetting setting)
+    {
+        bool isNeeded = setting == UncleanSetting.On || state.Replicas.Length > 1;
+        return logs.HomeIfLatest(partition)?.Id
+            ?? (isNeeded && logs.Folders.Generations.WereSaved ? DirectoryId.Migrating : null);
+    }
 
     private void Forget(TopicIdPartition id)
     {
