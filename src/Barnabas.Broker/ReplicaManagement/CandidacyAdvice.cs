@@ -10,10 +10,24 @@ internal static class CandidacyAdvice
     private const string First =
         "An unclean election takes the first running replica, so leave only the one with the most records running";
 
+    private const string Reassignment =
+        "The controller may complete a pending reassignment after any of these steps, so first copy the folders of the "
+        + "replicas that it removes";
+
     /// <summary>Null if the log waits for nothing.</summary>
     /// <param name="isLatest">No other folder can have later records.</param>
     /// <param name="leads">The controller has elected the offline log.</param>
-    public static string? Of(Candidacy decision, bool isLatest, bool leads, UncleanSetting setting)
+    /// <param name="mayRemoveOthers">See <see cref="Candidacy.MayCompleteReassignment"/>.</param>
+    public static string? Of(
+        Candidacy decision, bool isLatest, bool leads, bool mayRemoveOthers, UncleanSetting setting)
+    {
+        string? advice = OfStep(decision, isLatest, leads, setting);
+        return advice is not null && mayRemoveOthers && decision.Step != CandidacyStep.AwaitShutdown
+            ? $"{advice}. {Reassignment}"
+            : advice;
+    }
+
+    private static string? OfStep(Candidacy decision, bool isLatest, bool leads, UncleanSetting setting)
     {
         BrokerId other = decision.Awaited;
         string cause = isLatest ? "the log is damaged" : "the log may be outdated";

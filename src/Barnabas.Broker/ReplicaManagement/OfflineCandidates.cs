@@ -72,10 +72,10 @@ internal sealed class OfflineCandidates(
         peers.RemoveAll(peer => peer.Log == PeerLog.Unreachable && MayHaveStopped(peer.Broker));
         Candidacy decision = Candidacy.Decide(peers, setting == UncleanSetting.On, candidate.MayContinueAlone);
         bool leads = state.Leader == metadata.Self;
-        if (decision.Step == CandidacyStep.GiveWay
-            && (leads || Candidacy.IsElectedCleanly(state, metadata.Self))
+        bool mayRemoveOthers = Candidacy.IsElectedCleanly(state, metadata.Self)
             && metadata.HasDirectoryAssignment
-            && Candidacy.MayCompleteReassignment(state, metadata.Self))
+            && Candidacy.MayCompleteReassignment(state, metadata.Self);
+        if (decision.Step == CandidacyStep.GiveWay && mayRemoveOthers)
         {
             decision = decision with { Step = CandidacyStep.AwaitShutdown };
         }
@@ -85,7 +85,7 @@ internal sealed class OfflineCandidates(
             candidate.IsOffered = decision.Step != CandidacyStep.GiveWay;
         }
 
-        candidate.OnProblem(CandidacyAdvice.Of(decision, isLatest, leads, setting), time.Monotonic);
+        candidate.OnProblem(CandidacyAdvice.Of(decision, isLatest, leads, mayRemoveOthers, setting), time.Monotonic);
         if (decision.Step != CandidacyStep.Continue || !leads || time.Monotonic < candidate.NextAttempt)
         {
             return false;

@@ -225,6 +225,7 @@ public sealed class OfflineCandidateTests
         rig.Start(2);
         rig.Reassign([1, 2], broker: 2);
         rig.Start(1);
+        Assert.Single(rig[1].Events, static line => line.Contains("pending reassignment", StringComparison.Ordinal));
         rig.Start(3);
         Assert.Equal((1, null), (rig.Leader, rig.Served));
         Assert.Single(rig[1].Events, static line => line.Contains("until broker 3 leads", StringComparison.Ordinal));
