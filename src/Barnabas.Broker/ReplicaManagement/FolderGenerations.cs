@@ -38,6 +38,13 @@ internal sealed class FolderGenerations(LogDirectories directories)
     /// <summary>The id of the directory with the latest folder; null if the replica has had only one.</summary>
     public Uuid? HomeOf(TopicIdPartition id) => Latest.TryGetValue(id, out Entry entry) ? entry.Home : null;
 
+    /// <summary>
+    /// True if that directory is present, and has used the folder itself. What another one has noted about it may be
+    /// older than the metadata.
+    /// </summary>
+    public bool IsHomeCurrent(TopicIdPartition id) =>
+        HomeOf(id) is { } home && directories.All.Any(directory => directory.Id == home && !IsOutdated(directory, id));
+
     /// <summary>True if the replica has continued elsewhere while this directory was absent.</summary>
     public bool IsOutdated(LogDirectory directory, TopicIdPartition id) =>
         Latest.ContainsKey(id) && _outdated.Contains((directory, id));

@@ -44,7 +44,8 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
 
         // In a migration the assignment may be old. The generations cover the directories that are known here.
         if (holders.Count > 0
-            && Generations.HomeOf(key) is null
+            && Generations.HomeOf(key) != assigned
+            && !Generations.IsHomeCurrent(key)
             && IsAbsent(assigned)
             && !(metadata.IsMigrating && directories.WasUsedBefore(assigned)))
         {

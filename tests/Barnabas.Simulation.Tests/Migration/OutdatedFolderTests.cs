@@ -9,6 +9,7 @@ public sealed class OutdatedFolderTests
     private const string Kept = ModeRig.Kept;
     private const string Home = ModeRig.Home;
     private const string Typo = "/typo";
+    private const string Third = "/third";
 
     public static TheoryData<ClusterMode> Modes => [.. Enum.GetValues<ClusterMode>()];
 
@@ -48,6 +49,38 @@ public sealed class OutdatedFolderTests
         rig.Start(1, Kept, Home);
         rig.Start(2);
         Assert.Equal((0, 6), rig.Served);
+    }
+
+    [Theory]
+    [InlineData(Home, Home + "," + Typo + "," + Third)]
+    [InlineData(Home, Third)]
+    [InlineData(Home + "," + Typo, Home + "," + Typo + "," + Third)]
+    [InlineData(Home + "," + Typo, Third)]
+    public void What_an_earlier_directory_has_noted_does_not_replace_a_later_assignment(string wrong, string right)
+    {
+        ModeRig rig = new(ClusterMode.KRaft, [1, 2]);
+        rig[1].MetadataDirectory = Kept;
+        rig.Stop(1);
+        rig.Start(1, Typo);
+        rig.Produce(3);
+        rig.Stop(1);
+        rig.Stop(2);
+        // This directory notes that the replica has continued in the second one.
+        rig.Start(1, Home);
+        rig.Stop(1);
+        rig.Start(2);
+        rig.Start(1, Third);
+        rig.Stop(2);
+        rig.Produce(1);
+        rig.Stop(1);
+
+        rig.Start(1, wrong.Split(','));
+        Assert.Null(rig.Served);
+        rig.Stop(1);
+        rig.Start(1, right.Split(','));
+        rig.Start(2);
+
+        Assert.Equal(((0L, 6L), 2), (rig.Served, rig.InSync));
     }
 
     [Theory]
