@@ -19,6 +19,39 @@ public sealed class UnopenedLogTests
         Assert.InRange(reported.Length, 650, 1000);
     }
 
+    [Theory]
+    [InlineData(new[] { 1 }, 7, true)]
+    [InlineData(new[] { 1, 2, 5 }, 7, true)]
+    [InlineData(new[] { 5, 6 }, 5, false)]
+    [InlineData(new[] { 0, 6 }, 6, true)]
+    public void A_lost_end_does_not_cost_the_records_after_a_wrong_checksum(int[] flipped, int end, bool isDamaged)
+    {
+        TestLog test = new(1, LogConfig.Default);
+        PartitionLog log = test.Open();
+        for (int i = 0; i < 10; i++)
+        {
+            log.Append(TestLog.Batch(), epoch: 0);
+        }
+
+        string path = log.Contents.Segments.All[0].Path;
+        Assert.True(test.Directory.Close(1));
+        int batch = TestLog.Batch().Length;
+        Array.ForEach(flipped, number => test.Simulated.FlipBit(path, ((number + 1) * batch) - 2, 0));
+        using (IDiskFile file = test.Disk.Open(path, FileOpening.ReadWrite))
+        {
+            file.SetLength((7 * batch) + 30);
+        }
+
+        test = test.Restart();
+        IncompleteLogs logs = test.Directory.Incomplete;
+        UnopenedLog found = logs.FindUnopened(TestLog.Partition, test.Config)!;
+        LogOpenResult opened =
+            logs.OpenRemains(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now, found.LogEnd);
+
+        Assert.Equal(
+            (end, end, isDamaged), (found.LogEnd.Value, opened.Log!.LogEndOffset.Value, found.HasDamagedBatches));
+    }
+
     /// <summary>False if nothing is reported.</summary>
     private static bool Check(int seed, bool isClean, bool losesPower)
     {

@@ -170,7 +170,8 @@ internal sealed class ReplicaLogs(
         TopicIdPartition key = new(topicId, id.Partition);
         LogDirectory? best = folders.Choose(id, topicId, metadata.StateOf(key))?.Directory;
         // It may have won by its reported end. An empty log would then make a better replica truncate.
-        LogOpenResult? continued = _damaged.FindRecords(key) is not { } reported
+        UnopenedLog? reported = _damaged.FindRecords(key);
+        LogOpenResult? continued = reported is null
             ? null
             : (best ?? folders.HoldersOf(id, topicId).FirstOrDefault())
                 ?.Incomplete.OpenRemains(id, topicId, config, time.UnixMilliseconds, reported.LogEnd);
@@ -191,6 +192,9 @@ internal sealed class ReplicaLogs(
         }
 
         _givenUp.Add(key);
+        string warning = reported is { HasDamagedBatches: true }
+            ? ". Some of them are damaged, and consumers and followers may stop there: 'barnabas fsck' shows where"
+            : "";
         // A log that has failed while it was open must be closed first.
         foreach (LogDirectory directory in directories.All
             .OrderBy(directory => (directory.Find(id) is null, directory != best)))
@@ -202,7 +206,7 @@ internal sealed class ReplicaLogs(
             else if (continued?.Log is { } log)
             {
                 events.ClusterImpaired($"The unreadable replica of {id} was elected uncleanly: it continues at offset "
-                    + $"{log.LogEndOffset} with the records that are left");
+                    + $"{log.LogEndOffset} with the records that are left{warning}");
             }
             else if (directory.Incomplete.AcceptLoss(id, topicId, config, time.UnixMilliseconds) is { } result)
             {

@@ -42,6 +42,25 @@ internal static class LeaderEpochCheckpoint
         }
     }
 
+    /// <summary>True if Apache Kafka would fail on a folder's file. It accepts an empty one.</summary>
+    public static bool IsMalformed(IDisk disk, string folder)
+    {
+        string path = $"{folder}/{Name}";
+        try
+        {
+            if (AtomicFile.TryRead(disk, path) is { Length: > 0 } text)
+            {
+                Parse(text, path);
+            }
+
+            return false;
+        }
+        catch (CheckpointFormatException)
+        {
+            return true;
+        }
+    }
+
     public static List<EpochEntry> Parse(ReadOnlySpan<byte> content, string name)
     {
         ReadOnlySpan<byte> lines = CheckpointText.Parse(content, name, out int count);

@@ -6,9 +6,16 @@ namespace Barnabas.Storage;
 /// <param name="Epochs">Those that have records, oldest first; at least one.</param>
 public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogStart, Offset HighWatermark, Offset LogEnd)
 {
+    /// <summary>Apache Kafka would not open the log.</summary>
+    public bool HasMalformedEpochFile { get; init; }
+
+    /// <summary>Some flushed batches before <see cref="LogEnd"/> do not match their checksums.</summary>
+    public bool HasDamagedBatches { get; init; }
+
     /// <summary>
-    /// Reads the segments that recovery would, up to the first damage. Null if no record is readable, or the offsets
-    /// cannot be trusted. Blocks; throws <see cref="DiskException"/>.
+    /// Reads the segments that recovery would, up to the first damage. A wrong checksum in flushed records counts only
+    /// if no valid batch follows, since a start would not meet it. Null if no record is readable, or the offsets cannot
+    /// be trusted. Blocks; throws <see cref="DiskException"/>.
     /// </summary>
     internal static UnopenedLog? Find(IDisk disk, LogOpening opening)
     {
@@ -17,7 +24,8 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
         int first = Math.Max(0, segments.FindLastIndex(segment => segment <= opening.TrustedEnd));
         HeaderCorrections corrections = new(disk, opening, segments[Math.Max(0, first - 1)..]);
         Offset knownEnd = opening.MayHaveGaps ? Offset.Zero : opening.RecoveryPoint;
-        Scan Read(List<Offset> part) => new Scan(disk, opening, corrections, knownEnd).Run(part);
+        Offset flushedEnd = Offset.Min(opening.TrustedEnd, opening.RecoveryPoint);
+        Scan Read(List<Offset> part) => new Scan(disk, opening, corrections, knownEnd, flushedEnd).Run(part);
 
         Scan scan = Read(segments[first..]);
         if (scan.End < opening.RecoveryPoint)
@@ -44,7 +52,11 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
             Join(earlier, scan.Epochs),
             Offset.Min(Offset.Max(opening.LogStartOffset, segments[0]), scan.End),
             Offset.Min(opening.HighWatermark, scan.End),
-            scan.End);
+            scan.End)
+        {
+            HasMalformedEpochFile = LeaderEpochCheckpoint.IsMalformed(disk, opening.Directory),
+            HasDamagedBatches = scan.HasPassedDamage,
+        };
     }
 
     /// <summary>No checksum covers the offset of a batch. A closed log cannot end later without having grown.</summary>
@@ -57,8 +69,12 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
     private static List<EpochEntry> Join(List<EpochEntry> stored, List<EpochEntry> read) =>
         [.. stored.Where(entry => entry.Epoch <= read[0].Epoch).Concat(read).DistinctBy(static entry => entry.Epoch)];
 
-    private sealed class Scan(IDisk disk, LogOpening opening, HeaderCorrections corrections, Offset knownEnd)
+    private sealed class Scan(
+        IDisk disk, LogOpening opening, HeaderCorrections corrections, Offset knownEnd, Offset flushedEnd)
     {
+        /// <summary>The end before batches with wrong checksums, until a valid one has followed.</summary>
+        private (Offset End, (Offset, long) Position, Offset? BeforeGap)? _beforeDamage;
+
         /// <summary>The end before the last batch, if a gap lies between them.</summary>
         private Offset? _beforeGap;
 
@@ -69,21 +85,22 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
         /// <summary>Where the last valid batch ends.</summary>
         public (Offset Segment, long Byte) Position { get; private set; }
 
+        public bool HasPassedDamage { get; private set; }
+
         public Scan Run(List<Offset> segments)
         {
             Offset compactedTo = PartitionFiles.From(opening.Names).CompactedTo;
-            foreach (Offset segment in segments)
+            bool Follows(Offset segment) =>
+                segment == segments[0]
+                || segment == End
+                || (segment > End && _beforeDamage is null && opening.AllowsGapBefore(segment, compactedTo));
+
+            if (!segments.TrueForAll(segment => Follows(segment) && TryRead(segment)) || _beforeDamage is not null)
             {
-                bool follows = segment == segments[0]
-                    || segment == End
-                    || (segment > End && opening.AllowsGapBefore(segment, compactedTo));
-                if (!follows || !TryRead(segment))
-                {
-                    // Beside damage, a gap is more likely a wrong offset than compaction.
-                    End = _beforeGap ?? End;
-                    Epochs.RemoveAll(entry => entry.StartOffset >= End);
-                    break;
-                }
+                (End, Position, _beforeGap) = _beforeDamage ?? (End, Position, _beforeGap);
+                // Beside damage, a gap is more likely a wrong offset than compaction.
+                End = _beforeGap ?? End;
+                Epochs.RemoveAll(entry => entry.StartOffset >= End);
             }
 
             return this;
@@ -100,7 +117,21 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
             {
                 BatchHeader header = corrections.Apply(BatchHeader.Of(scanner.Current, segment, scanner.Position));
                 if (header.FindMisorder(End, LeaderEpoch.None, knownEnd) is not null
-                    || (header.NextOffset > opening.TrustedEnd && !scanner.ReadWhole(ref large).IsCrcValid()))
+                    || (_beforeDamage is not null && header.BaseOffset != End))
+                {
+                    return false;
+                }
+
+                if (header.NextOffset <= opening.TrustedEnd || scanner.ReadWhole(ref large).IsCrcValid())
+                {
+                    HasPassedDamage |= _beforeDamage is not null;
+                    _beforeDamage = null;
+                }
+                else if (header.NextOffset <= flushedEnd)
+                {
+                    _beforeDamage ??= (End, Position, _beforeGap);
+                }
+                else
                 {
                     return false;
                 }
