@@ -8,7 +8,12 @@ internal static class CandidacyAdvice
     private const string Setting = "unclean.leader.election.enable";
     private const string Elect = "run 'barnabas leader-election --election-type unclean'";
     private const string First =
-        "An unclean election takes the first running replica, so leave only the one with the most records running";
+        "An unclean election takes the first running replica, so of the others leave only the one with the most "
+        + "records running";
+
+    private const string WholeTopic =
+        "That setting also lets shorter logs lead the topic's other partitions, so check first that those have "
+        + "leaders, and turn it off afterwards";
 
     private const string Reassignment =
         "The controller may complete a pending reassignment after any of these steps, so first copy the folders of the "
@@ -22,9 +27,7 @@ internal static class CandidacyAdvice
         Candidacy decision, bool isLatest, bool leads, bool mayRemoveOthers, UncleanSetting setting)
     {
         string? advice = OfStep(decision, isLatest, leads, setting);
-        return advice is not null && mayRemoveOthers && decision.Step != CandidacyStep.AwaitShutdown
-            ? $"{advice}. {Reassignment}"
-            : advice;
+        return advice is not null && mayRemoveOthers ? $"{advice}. {Reassignment}" : advice;
     }
 
     private static string? OfStep(Candidacy decision, bool isLatest, bool leads, UncleanSetting setting)
@@ -37,16 +40,17 @@ internal static class CandidacyAdvice
         string accept = $"To continue with the records {(isLatest ? "before the damage" : "that are here")}, "
             + HowToAccept(leads, setting);
         string handOver = $"stop the brokers of all other replicas, this one last, and if it is not elected, {Elect}";
-        string takeOver = $"Stop this broker, and if there is no leader then, {Elect}. {First}";
+        string takeOver = $"{First}. Then stop this broker, and if there is no leader after that, {Elect}";
         string better = $"{cause}, and broker {other} is in sync or has at least as much";
         return decision.Step switch
         {
             CandidacyStep.GiveWay when leads =>
                 $"{better}. The controller keeps this broker as the leader. {takeOver}",
             CandidacyStep.AwaitShutdown =>
-                $"{better}. Giving way could complete a reassignment, and remove other replicas. Leave broker {other} "
-                + $"running, and {(setting == UncleanSetting.On ? "" : $"set {Setting}=true for the topic. Then ")}stop "
-                + $"this broker until broker {other} leads",
+                $"{better}. Giving way could remove other replicas. {takeOver}",
+            CandidacyStep.AwaitSettingAndShutdown =>
+                $"{better}. Giving way or the election command could remove other replicas. {First}. Then set "
+                + $"{Setting}=true for the topic, and stop this broker until another one leads. {WholeTopic}",
             CandidacyStep.GiveWay => $"{better}. {repair}. To continue with that replica, {Elect}. {First}",
             CandidacyStep.AwaitSuccessor or CandidacyStep.AwaitResponse =>
                 $"{cause}, and broker {other} has not said where its log ends. To do without that broker, stop it",
@@ -79,6 +83,7 @@ internal static class CandidacyAdvice
             UncleanSetting.Off => $"set {Setting}=true for the topic",
             _ => $"finish the restore and resume retention, until which {Setting}=true is ignored",
         };
-        return leads ? set : $"first stop the brokers of the other replicas. Then {set}, and {Elect}";
+        string steps = leads ? set : $"first stop the brokers of the other replicas. Then {set}, and {Elect}";
+        return setting == UncleanSetting.Off ? $"{steps}. {WholeTopic}" : steps;
     }
 }

@@ -9,6 +9,9 @@ internal enum CandidacyStep
     /// <summary>It would give way, but that report would complete a reassignment and remove other replicas.</summary>
     AwaitShutdown,
 
+    /// <summary>The same, and the controller has to elect the successor in the change that stops this leader.</summary>
+    AwaitSettingAndShutdown,
+
     /// <summary>The replica that the controller would elect has not answered. The last report stays.</summary>
     AwaitSuccessor,
 

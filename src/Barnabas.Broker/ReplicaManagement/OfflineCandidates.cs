@@ -1,6 +1,7 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
+using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
@@ -32,10 +33,16 @@ internal sealed class OfflineCandidates(
     /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
     public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
 
-    /// <summary>True if the log is offline and has records, and no other replica runs and leads.</summary>
+    /// <summary>
+    /// True if the log is offline and has records, and no other replica runs and leads. A log that Apache Kafka would
+    /// not open must not complete a reassignment either, because that removes other replicas.
+    /// </summary>
     public bool MayBeCandidate(Partition partition, PartitionImage state) =>
         (state.Leader == metadata.Self || !ClusterView.IsAlive(metadata.Image, state.Leader))
-        && logs.FindRemains(partition) is not null;
+        && logs.FindRemains(partition) is { } remains
+        && (state.Isr.Contains(metadata.Self)
+            || !Candidacy.MayCompleteReassignment(state, metadata.Self)
+            || !IsRefusedByKafka(partition, remains));
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
     /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>
@@ -72,12 +79,18 @@ internal sealed class OfflineCandidates(
         peers.RemoveAll(peer => peer.Log == PeerLog.Unreachable && MayHaveStopped(peer.Broker));
         Candidacy decision = Candidacy.Decide(peers, setting == UncleanSetting.On, candidate.MayContinueAlone);
         bool leads = state.Leader == metadata.Self;
-        bool mayRemoveOthers = Candidacy.IsElectedCleanly(state, metadata.Self)
-            && metadata.HasDirectoryAssignment
-            && Candidacy.MayCompleteReassignment(state, metadata.Self);
-        if (decision.Step == CandidacyStep.GiveWay && mayRemoveOthers)
+        bool mayRemoveOthers = Candidacy.MayCompleteReassignment(state, metadata.Self);
+        if (decision.Step == CandidacyStep.GiveWay
+            && mayRemoveOthers
+            && metadata.IsControlledByQuorum(id)
+            && Candidacy.IsElectedCleanly(state, metadata.Self))
         {
-            decision = decision with { Step = CandidacyStep.AwaitShutdown };
+            // Without ELR this replica stays in the ISR when it stops, so a later election completes the reassignment.
+            bool needsSetting = setting != UncleanSetting.On && !metadata.Image.HasEligibleLeaderReplicas;
+            decision = decision with
+            {
+                Step = needsSetting ? CandidacyStep.AwaitSettingAndShutdown : CandidacyStep.AwaitShutdown,
+            };
         }
 
         if (decision.Step != CandidacyStep.AwaitSuccessor)
@@ -105,6 +118,9 @@ internal sealed class OfflineCandidates(
             comparisons.Remove(id);
         }
     }
+
+    private bool IsRefusedByKafka(Partition partition, UnopenedLog remains) =>
+        remains.HasMalformedEpochFile || logs.Folders.HoldersOf(partition.Id, partition.TopicId).Count > 1;
 
     /// <summary>Without in-sync and eligible replicas, Apache Kafka elects the last known leader.</summary>
     private bool IsOnlyCandidate(PartitionImage state) =>

@@ -74,6 +74,40 @@ public sealed class DamagedLeaderTests
         Assert.Equal((2, (0L, 6L)), (rig.Leader, rig.Served));
     }
 
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void Its_advice_warns_that_the_setting_applies_to_the_whole_topic(ClusterMode mode)
+    {
+        ModeRig rig = Prepare(mode);
+
+        rig.Start(1);
+
+        Assert.Contains(rig[1].Events, static line => line.Contains("other partitions", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [MemberData(nameof(Modes))]
+    public void During_a_reassignment_it_advises_the_setting_instead_of_the_command(ClusterMode mode)
+    {
+        ModeRig rig = new(mode, [1, 2, 3]);
+        rig[1].HasUncleanRecovery = false;
+        rig.Stop(2);
+        rig.Produce(4);
+        rig.Reassign([1, 2], broker: 1);
+        rig.Stop(3);
+        rig.Stop(1);
+        Damage(rig);
+        rig.Start(1);
+        rig.Start(3);
+        Assert.Equal((1, null), (rig.Leader, rig.Served));
+        Assert.Single(rig[1].Events, static line => line.Contains("command could remove", StringComparison.Ordinal));
+
+        rig.Configure(Setting, "true");
+        rig.Stop(1);
+
+        Assert.Equal((3, (0L, 6L)), (rig.Leader, rig.Served));
+    }
+
     [Fact]
     public void Our_quorum_is_not_taken_for_such_a_one_after_a_rollback()
     {
@@ -98,8 +132,13 @@ public sealed class DamagedLeaderTests
 
         rig.Produce(4);
         rig.Stop(1);
+        Damage(rig);
+        return rig;
+    }
+
+    private static void Damage(ModeRig rig)
+    {
         using IDiskFile log = rig[1].Node.Disk.Open($"{ModeRig.Home}/t-0/{0:D20}.log", FileOpening.ReadWrite);
         log.SetLength(log.Length - 1);
-        return rig;
     }
 }

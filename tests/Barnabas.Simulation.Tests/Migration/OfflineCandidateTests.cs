@@ -228,12 +228,37 @@ public sealed class OfflineCandidateTests
         Assert.Single(rig[1].Events, static line => line.Contains("pending reassignment", StringComparison.Ordinal));
         rig.Start(3);
         Assert.Equal((1, null), (rig.Leader, rig.Served));
-        Assert.Single(rig[1].Events, static line => line.Contains("until broker 3 leads", StringComparison.Ordinal));
+        Assert.Single(rig[1].Events, static line => line.Contains("Then stop this broker", StringComparison.Ordinal));
 
-        rig.Configure(Setting, "true");
         rig.Stop(1);
 
         Assert.Equal((3, (0L, 6L)), (rig.Leader, rig.Served));
+    }
+
+    [Theory]
+    [InlineData(Fault.Damaged, true)]
+    [InlineData(Fault.Damaged, false)]
+    [InlineData(Fault.Outdated, true)]
+    public void A_log_that_Kafka_would_refuse_is_electable_only_outside_a_reassignment(Fault fault, bool isReassigned)
+    {
+        ModeRig rig = Prepare(fault, allowsLoss: false);
+        SimulatedDisk disk = rig[1].Node.Disk;
+        using (IDiskFile file = disk.Open($"{ModeRig.Home}/t-0/leader-epoch-checkpoint", FileOpening.ReadWrite))
+        {
+            file.Write(new byte[file.Length], 0);
+        }
+
+        rig.Start(2);
+        if (isReassigned)
+        {
+            rig.Reassign([1, 2], broker: 2);
+        }
+
+        rig.Start(1);
+        Assert.Equal(!isReassigned, rig.IsElectable(1));
+
+        rig.Start(3);
+        Assert.Equal((0L, 6L), rig.Served);
     }
 
     private static ModeRig Prepare(Fault fault, bool allowsLoss = true)
