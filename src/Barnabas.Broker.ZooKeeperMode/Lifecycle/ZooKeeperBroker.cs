@@ -269,7 +269,12 @@ internal sealed class ZooKeeperBroker
         try
         {
             _source.Problems.Clear(Topics);
-            OpenLogs(tree);
+            if (UnelectableLogs.FindProblem(OpenLogs(tree), _source.Brokers, _replicas) is { } problem)
+            {
+                _failure.Fail(problem);
+                return;
+            }
+
             CatchUp();
             StartBroker();
         }
@@ -300,7 +305,7 @@ internal sealed class ZooKeeperBroker
     private bool IsUnderQuorum(bool isRestored) =>
         _startedUnderQuorum || (isRestored && _lastQuorum.ControllerEpoch >= 0);
 
-    private void OpenLogs(ZnodeTree tree)
+    private TreeContents OpenLogs(ZnodeTree tree)
     {
         TreeContents contents = TreeContents.Of(tree, new PasswordEncoder(new(), _node.Seams.Entropy));
         foreach (ZnodeProblem malformed in contents.Problems)
@@ -357,6 +362,7 @@ internal sealed class ZooKeeperBroker
         }
 
         OnLogsOpened(tree, contents, topics);
+        return contents;
     }
 
     private void OnLogsOpened(ZnodeTree tree, TreeContents contents, List<TreeTopic> topics)

@@ -30,6 +30,12 @@ internal static class CandidacyAdvice
         return advice is not null && mayRemoveOthers ? $"{advice}. {Reassignment}" : advice;
     }
 
+    /// <summary>See <see cref="OfflineCandidates.MustNotBeElected"/>.</summary>
+    public static string OfUnelectable(IEnumerable<TopicPartition> ids) =>
+        $"Apache Kafka's controller could elect the offline log of {PartitionNames.Of(ids)}, complete a reassignment, "
+        + "and remove better replicas. Let another replica lead first, or cancel the reassignment. To do without the "
+        + "others, move the log's second folder or its malformed leader-epoch-checkpoint away";
+
     private static string? OfStep(Candidacy decision, bool isLatest, bool leads, UncleanSetting setting)
     {
         BrokerId other = decision.Awaited;

@@ -1,7 +1,6 @@
 using Barnabas.Kernel;
 using Barnabas.Metadata;
 using Barnabas.Replication;
-using Barnabas.Storage;
 
 namespace Barnabas.Broker;
 
@@ -33,16 +32,22 @@ internal sealed class OfflineCandidates(
     /// <summary>What a replica has been waiting for, and what the operator can do; null if nothing.</summary>
     public string? ProblemOf(TopicPartition id) => _candidates.GetValueOrDefault(id)?.LastingProblem;
 
-    /// <summary>
-    /// True if the log is offline and has records, and no other replica runs and leads. A log that Apache Kafka would
-    /// not open must not complete a reassignment either, because that removes other replicas.
-    /// </summary>
+    /// <summary>True if the log is offline and has records, no other replica runs and leads, and it may.</summary>
     public bool MayBeCandidate(Partition partition, PartitionImage state) =>
         (state.Leader == metadata.Self || !ClusterView.IsAlive(metadata.Image, state.Leader))
+        && logs.FindRemains(partition) is not null
+        && !MustNotBeElected(partition, state);
+
+    /// <summary>
+    /// True if electing the offline log could complete a reassignment, and so remove replicas that Apache Kafka would
+    /// keep: its broker would not start with that log.
+    /// </summary>
+    public bool MustNotBeElected(Partition partition, PartitionImage state) =>
+        Candidacy.MayCompleteReassignment(state, metadata.Self)
+        && !state.Isr.Contains(metadata.Self)
+        && !ClusterView.IsAlive(metadata.Image, state.Leader)
         && logs.FindRemains(partition) is { } remains
-        && (state.Isr.Contains(metadata.Self)
-            || !Candidacy.MayCompleteReassignment(state, metadata.Self)
-            || !IsRefusedByKafka(partition, remains));
+        && (remains.HasMalformedEpochFile || logs.Folders.HoldersOf(partition.Id, partition.TopicId).Count > 1);
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
     /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>
@@ -118,9 +123,6 @@ internal sealed class OfflineCandidates(
             comparisons.Remove(id);
         }
     }
-
-    private bool IsRefusedByKafka(Partition partition, UnopenedLog remains) =>
-        remains.HasMalformedEpochFile || logs.Folders.HoldersOf(partition.Id, partition.TopicId).Count > 1;
 
     /// <summary>Without in-sync and eligible replicas, Apache Kafka elects the last known leader.</summary>
     private bool IsOnlyCandidate(PartitionImage state) =>

@@ -31,12 +31,13 @@ internal sealed class OfflineLeaders(
     private Action? _whenReported;
     private bool? _areLogsIgnored;
     private bool _isRequestInFlight;
+    private bool _hasReportedFencing;
     private bool _isStopped;
 
     /// <summary>Runs an action once the places of the logs that were damaged at the start are decided.</summary>
     public void WhenReported(Action action)
     {
-        if (metadata.HasDirectoryAssignment && logs.Damaged.Any())
+        if (metadata.HasDirectoryAssignment ? logs.Damaged.Any() : FindUnelectable().Count > 0)
         {
             _whenReported = action;
         }
@@ -98,8 +99,7 @@ internal sealed class OfflineLeaders(
             ReviewAll();
             _isRequestInFlight = true;
             assignments.WhenAcknowledged(() => _isRequestInFlight = false);
-            (Action? action, _whenReported) = (_whenReported, null);
-            action?.Invoke();
+            EndStart(compares);
         }
 
         if (!compares)
@@ -107,6 +107,34 @@ internal sealed class OfflineLeaders(
             mailbox.Arm(this, Interval);
         }
     }
+
+    /// <summary>Without directories in the metadata, only a fenced broker keeps a log from being elected.</summary>
+    private void EndStart(bool compares)
+    {
+        if (_whenReported is null
+            || compares
+            || metadata.HasDirectoryAssignment
+            || FindUnelectable() is not [_, ..] unelectable)
+        {
+            (Action? action, _whenReported) = (_whenReported, null);
+            action?.Invoke();
+        }
+        else if (!_hasReportedFencing)
+        {
+            _hasReportedFencing = true;
+            events.ClusterImpaired($"This broker stays fenced: {CandidacyAdvice.OfUnelectable(unelectable)}");
+        }
+    }
+
+    private List<TopicPartition> FindUnelectable() =>
+    [
+        .. from id in logs.Damaged
+           let partition = replicas.Find(id)
+           where partition is not null
+               && metadata.StateOf(id) is { } state
+               && candidates.MustNotBeElected(partition, state)
+           select partition.Id,
+    ];
 
     private void ReviewAll()
     {

@@ -109,6 +109,33 @@ public sealed class DamagedLeaderTests
     }
 
     [Fact]
+    public void Without_directories_in_the_metadata_it_stays_fenced_rather_than_complete_a_reassignment()
+    {
+        ModeRig rig = new(ClusterMode.KRaft, [1, 2, 3], release: "3.6");
+        rig[1].HasUncleanRecovery = false;
+        rig.Stop(2);
+        rig.Stop(1);
+        rig.Produce(4);
+        rig.Reassign([1, 2], broker: 3);
+        rig.Stop(3);
+        Damage(rig);
+        using (IDiskFile file =
+            rig[1].Node.Disk.Open($"{ModeRig.Home}/t-0/leader-epoch-checkpoint", FileOpening.ReadWrite))
+        {
+            file.Write(new byte[file.Length], 0);
+        }
+
+        rig[1].Start();
+        rig.World.RunFor(TimeSpan.FromSeconds(20));
+        Assert.False(rig[1].IsReady);
+        Assert.Single(rig[1].Events, static line => line.Contains("stays fenced", StringComparison.Ordinal));
+
+        rig.Start(3);
+
+        Assert.Equal((true, 3, (0L, 6L)), (rig[1].IsReady, rig.Leader, rig.Served));
+    }
+
+    [Fact]
     public void Our_quorum_is_not_taken_for_such_a_one_after_a_rollback()
     {
         MigrationRig rig = new();

@@ -16,10 +16,11 @@ internal sealed class ModeRig
     private readonly DualWriteRig _rig;
 
     /// <summary>Broker 1 leads, and the partition has two records.</summary>
-    public ModeRig(ClusterMode mode, List<int> replicas, string properties = "")
+    public ModeRig(ClusterMode mode, List<int> replicas, string properties = "", string release = "3.9")
     {
         int brokers = Math.Max(2, replicas.Count);
-        _rig = new(properties: $"log.retention.check.interval.ms=1000\n{properties}", directories: 2, brokers: brokers);
+        properties = $"log.retention.check.interval.ms=1000\n{properties}";
+        _rig = new(properties: properties, release: release, directories: 2, brokers: brokers);
         Stop(1);
         Start(1, Home, Kept);
         Assert.Equal(ErrorCode.None, _rig.Cluster.CreateTopic(_rig.Cluster.Controller, replicas, replicas));

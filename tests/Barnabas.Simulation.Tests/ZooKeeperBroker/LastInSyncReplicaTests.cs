@@ -96,6 +96,40 @@ public sealed class LastInSyncReplicaTests
         }
     }
 
+    [Theory]
+    [InlineData(true, -1, false)]
+    [InlineData(true, 2, true)]
+    [InlineData(false, -1, true)]
+    public void A_log_that_Kafka_would_refuse_keeps_its_broker_from_completing_a_reassignment(
+        bool isReassigned, int leader, bool starts)
+    {
+        _controller.Start(1);
+        Assert.True(_rig[1].Close(Minute));
+        SimulatedDisk disk = _rig[1].Node.Disk;
+        using (IDiskFile log = disk.Open($"{Data}/t-0/{0:D20}.log", FileOpening.ReadWrite))
+        using (IDiskFile epochs = disk.Open($"{Data}/t-0/leader-epoch-checkpoint", FileOpening.ReadWrite))
+        {
+            log.SetLength(log.Length - 10);
+            epochs.Write(new byte[epochs.Length], 0);
+        }
+
+        _controller.Write(leader, 2);
+        if (leader == 2)
+        {
+            _rig.RegisterKafka(2);
+        }
+
+        _rig.Tree.Put("/brokers/topics/t", $$"""
+            {"version":3,"topic_id":"{{_controller.TopicId}}","partitions":{"0":[1,2]},
+             "removing_replicas":{ {{(isReassigned ? "\"0\":[2]" : "")}} } }
+            """);
+        _rig[1].Start();
+        _rig.World.RunFor(TimeSpan.FromSeconds(20));
+
+        Assert.Equal(starts, _rig.EpochOf(1) >= 0);
+        Assert.Equal(starts, _rig[1].Failure?.Contains("complete a reassignment", StringComparison.Ordinal) != true);
+    }
+
     [Fact]
     public void A_damaged_log_does_not_await_a_stopped_broker_that_is_listed_as_alive()
     {
