@@ -26,6 +26,6 @@ internal static class UnelectableLogs
                    && replicas.Services.Candidates.MustNotBeElected(partition, entry.Value)
                select entry.Key,
         ];
-        return ids.Count == 0 ? null : $"The broker does not start: {CandidacyAdvice.OfUnelectable(ids)}.";
+        return ids.Count == 0 ? null : $"{CandidacyAdvice.OfUnelectable(ids)}.";
     }
 }
