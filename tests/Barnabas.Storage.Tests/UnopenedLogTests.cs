@@ -20,11 +20,13 @@ public sealed class UnopenedLogTests
     }
 
     [Theory]
-    [InlineData(new[] { 1 }, 7, true)]
-    [InlineData(new[] { 1, 2, 5 }, 7, true)]
-    [InlineData(new[] { 5, 6 }, 5, false)]
-    [InlineData(new[] { 0, 6 }, 6, true)]
-    public void A_lost_end_does_not_cost_the_records_after_a_wrong_checksum(int[] flipped, int end, bool isDamaged)
+    [InlineData(new[] { 1 }, true, 7)]
+    [InlineData(new[] { 1, 2, 5 }, true, 7)]
+    [InlineData(new[] { 5, 6 }, true, 5)]
+    [InlineData(new[] { 1, 6 }, true, 6)]
+    [InlineData(new[] { 1 }, false, 1)]
+    public void A_closed_log_keeps_the_records_after_a_wrong_checksum_but_is_compared_without_them(
+        int[] flipped, bool isClean, int end)
     {
         TestLog test = new(1, LogConfig.Default);
         PartitionLog log = test.Open();
@@ -34,7 +36,9 @@ public sealed class UnopenedLogTests
         }
 
         string path = log.Contents.Segments.All[0].Path;
-        Assert.True(test.Directory.Close(1));
+        log.Flusher.Flush(FlushScope.Everything);
+        test.Directory.CheckpointOffsets();
+        Assert.True(!isClean || test.Directory.Close(1));
         int batch = TestLog.Batch().Length;
         Array.ForEach(flipped, number => test.Simulated.FlipBit(path, ((number + 1) * batch) - 2, 0));
         using (IDiskFile file = test.Disk.Open(path, FileOpening.ReadWrite))
@@ -46,10 +50,9 @@ public sealed class UnopenedLogTests
         IncompleteLogs logs = test.Directory.Incomplete;
         UnopenedLog found = logs.FindUnopened(TestLog.Partition, test.Config)!;
         LogOpenResult opened =
-            logs.OpenRemains(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now, found.LogEnd);
+            logs.OpenRemains(TestLog.Partition, TestLog.TopicId, test.Config, TestLog.Now, found.KeptEnd);
 
-        Assert.Equal(
-            (end, end, isDamaged), (found.LogEnd.Value, opened.Log!.LogEndOffset.Value, found.HasDamagedBatches));
+        Assert.Equal((flipped[0], end), (found.LogEnd.Value, opened.Log!.LogEndOffset.Value));
     }
 
     /// <summary>False if nothing is reported.</summary>
@@ -74,7 +77,7 @@ public sealed class UnopenedLogTests
         }
 
         test = test.Restart();
-        if (test.Directory.Incomplete.FindUnopened(TestLog.Partition, test.Config) is not { LogEnd: var end })
+        if (test.Directory.Incomplete.FindUnopened(TestLog.Partition, test.Config) is not { KeptEnd: var end })
         {
             return false;
         }

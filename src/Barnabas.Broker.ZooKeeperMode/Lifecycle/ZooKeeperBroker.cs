@@ -269,7 +269,8 @@ internal sealed class ZooKeeperBroker
         try
         {
             _source.Problems.Clear(Topics);
-            if (UnelectableLogs.FindProblem(OpenLogs(tree), _source.Brokers, _replicas) is { } problem)
+            UnelectableLogs unelectable = new(_source.Brokers, _replicas, _directories, _node.Self);
+            if (unelectable.FindProblem(OpenLogs(tree)) is { } problem)
             {
                 _failure.Fail(problem);
                 return;

@@ -39,15 +39,16 @@ internal sealed class OfflineCandidates(
         && !MustNotBeElected(partition, state);
 
     /// <summary>
-    /// True if electing the offline log could complete a reassignment, and so remove replicas that Apache Kafka would
-    /// keep: its broker would not start with that log.
+    /// True if electing an offline log could complete a reassignment, and so remove replicas that Apache Kafka would
+    /// keep: its broker would not start with that log, or would fail its directory.
     /// </summary>
     public bool MustNotBeElected(Partition partition, PartitionImage state) =>
         Candidacy.MayCompleteReassignment(state, metadata.Self)
         && !state.Isr.Contains(metadata.Self)
         && !ClusterView.IsAlive(metadata.Image, state.Leader)
-        && logs.FindRemains(partition) is { } remains
-        && (remains.HasMalformedEpochFile || logs.Folders.HoldersOf(partition.Id, partition.TopicId).Count > 1);
+        && !partition.IsOnline
+        && logs.Folders.HoldersOf(partition.Id, partition.TopicId) is [var holder, .. var others]
+        && (others.Count > 0 || holder.Incomplete.HasMalformedEpochFile(partition.Id));
 
     /// <summary>Decides anew. True if the log has to be opened now, with the records that are left.</summary>
     /// <param name="mayLackDirectory">Later records may be in a directory that this broker lacks.</param>

@@ -194,7 +194,11 @@ internal sealed class OfflineLeaders(
             assignments.Add(id, place);
         }
 
-        return new Reported(partition.Id, place, candidates.ProblemOf(partition.Id));
+        bool isBarred = _areLogsIgnored != false
+            && metadata.HasDirectoryAssignment
+            && candidates.MustNotBeElected(partition, state);
+        string? problem = isBarred ? CandidacyAdvice.OfUnelectable([partition.Id]) : candidates.ProblemOf(partition.Id);
+        return new Reported(partition.Id, place, problem);
     }
 
     /// <summary>

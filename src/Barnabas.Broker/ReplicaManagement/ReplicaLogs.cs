@@ -174,7 +174,7 @@ internal sealed class ReplicaLogs(
         LogOpenResult? continued = reported is null
             ? null
             : (best ?? folders.HoldersOf(id, topicId).FirstOrDefault())
-                ?.Incomplete.OpenRemains(id, topicId, config, time.UnixMilliseconds, reported.LogEnd);
+                ?.Incomplete.OpenRemains(id, topicId, config, time.UnixMilliseconds, reported.KeptEnd);
         if (continued is { Log: null })
         {
             if (!continued.IsTransient)
@@ -192,7 +192,7 @@ internal sealed class ReplicaLogs(
         }
 
         _givenUp.Add(key);
-        string warning = reported is { HasDamagedBatches: true }
+        string warning = reported?.KeptEnd > reported?.LogEnd
             ? ". Some of them are damaged, and consumers and followers may stop there: 'barnabas fsck' shows where"
             : "";
         // A log that has failed while it was open must be closed first.

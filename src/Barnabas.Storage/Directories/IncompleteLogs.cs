@@ -16,6 +16,9 @@ public sealed class IncompleteLogs
     public UnopenedLog? FindUnopened(TopicPartition partition, LogConfig config) =>
         _opener.FindUnopened(partition, config);
 
+    /// <summary>True if Apache Kafka would fail the whole directory because of that file. Blocks.</summary>
+    public bool HasMalformedEpochFile(TopicPartition partition) => _opener.HasMalformedEpochFile(partition);
+
     /// <summary>
     /// The operator accepts the loss of what cannot be read. A log that only lacks segments or its end is opened as it
     /// is. Other files are set aside, or forgotten if the directory has failed. Blocks.

@@ -122,6 +122,20 @@ internal sealed class LogOpener(
         }
     }
 
+    /// <summary>See <see cref="LeaderEpochCheckpoint.IsMalformed"/>. False if the file cannot be read.</summary>
+    public bool HasMalformedEpochFile(TopicPartition partition)
+    {
+        string path = $"{found.Path}/{PartitionDirectoryName.Of(partition)}";
+        try
+        {
+            return LeaderEpochCheckpoint.IsMalformed(services.Disk, path);
+        }
+        catch (DiskException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Looks for missing records between the segments of recently opened logs, a few logs at a time.</summary>
     public void FindGaps() => _gaps.CheckSome();
 

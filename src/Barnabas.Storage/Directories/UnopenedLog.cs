@@ -6,16 +6,15 @@ namespace Barnabas.Storage;
 /// <param name="Epochs">Those that have records, oldest first; at least one.</param>
 public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogStart, Offset HighWatermark, Offset LogEnd)
 {
-    /// <summary>Apache Kafka would not open the log.</summary>
-    public bool HasMalformedEpochFile { get; init; }
-
-    /// <summary>Some flushed batches before <see cref="LogEnd"/> do not match their checksums.</summary>
-    public bool HasDamagedBatches { get; init; }
+    /// <summary>
+    /// Where the log ends if it continues. After a clean shutdown that includes the valid batches after a wrong
+    /// checksum, which Apache Kafka keeps too. They do not count in a comparison, since readers stop before them.
+    /// </summary>
+    public Offset KeptEnd { get => Offset.Max(field, LogEnd); init; }
 
     /// <summary>
-    /// Reads the segments that recovery would, up to the first damage. A wrong checksum in flushed records counts only
-    /// if no valid batch follows, since a start would not meet it. Null if no record is readable, or the offsets cannot
-    /// be trusted. Blocks; throws <see cref="DiskException"/>.
+    /// Reads the segments that recovery would, up to the first damage. Null if no record is readable, or the offsets
+    /// cannot be trusted. Blocks; throws <see cref="DiskException"/>.
     /// </summary>
     internal static UnopenedLog? Find(IDisk disk, LogOpening opening)
     {
@@ -24,8 +23,9 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
         int first = Math.Max(0, segments.FindLastIndex(segment => segment <= opening.TrustedEnd));
         HeaderCorrections corrections = new(disk, opening, segments[Math.Max(0, first - 1)..]);
         Offset knownEnd = opening.MayHaveGaps ? Offset.Zero : opening.RecoveryPoint;
-        Offset flushedEnd = Offset.Min(opening.TrustedEnd, opening.RecoveryPoint);
-        Scan Read(List<Offset> part) => new Scan(disk, opening, corrections, knownEnd, flushedEnd).Run(part);
+        Offset closedEnd = opening.CleanShutdown ? opening.RecoveryPoint : Offset.Zero;
+        Scan Read(List<Offset> part, Offset passesDamageTo = default) =>
+            new Scan(disk, opening, corrections, knownEnd, passesDamageTo).Run(part);
 
         Scan scan = Read(segments[first..]);
         if (scan.End < opening.RecoveryPoint)
@@ -45,6 +45,7 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
             return null;
         }
 
+        Scan kept = scan.End < closedEnd ? Read(segments[first..], closedEnd) : scan;
         List<EpochEntry> earlier = new EpochRecovery(disk).TryLoad(opening, files)
             ? LeaderEpochCheckpoint.ReadBefore(disk, opening.Directory, oldest.StartOffset)
             : new BatchHeaders(disk, opening).ReadEpochs(segments[..first]);
@@ -54,8 +55,7 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
             Offset.Min(opening.HighWatermark, scan.End),
             scan.End)
         {
-            HasMalformedEpochFile = LeaderEpochCheckpoint.IsMalformed(disk, opening.Directory),
-            HasDamagedBatches = scan.HasPassedDamage,
+            KeptEnd = kept.HasPassedDamage && kept.End <= closedEnd ? kept.End : scan.End,
         };
     }
 
@@ -70,7 +70,7 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
         [.. stored.Where(entry => entry.Epoch <= read[0].Epoch).Concat(read).DistinctBy(static entry => entry.Epoch)];
 
     private sealed class Scan(
-        IDisk disk, LogOpening opening, HeaderCorrections corrections, Offset knownEnd, Offset flushedEnd)
+        IDisk disk, LogOpening opening, HeaderCorrections corrections, Offset knownEnd, Offset passesDamageTo)
     {
         /// <summary>The end before batches with wrong checksums, until a valid one has followed.</summary>
         private (Offset End, (Offset, long) Position, Offset? BeforeGap)? _beforeDamage;
@@ -127,7 +127,7 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
                     HasPassedDamage |= _beforeDamage is not null;
                     _beforeDamage = null;
                 }
-                else if (header.NextOffset <= flushedEnd)
+                else if (header.NextOffset <= passesDamageTo)
                 {
                     _beforeDamage ??= (End, Position, _beforeGap);
                 }

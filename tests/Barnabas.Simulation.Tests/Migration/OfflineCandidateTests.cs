@@ -256,6 +256,7 @@ public sealed class OfflineCandidateTests
 
         rig.Start(1);
         Assert.Equal(!isReassigned, rig.IsElectable(1));
+        Assert.Equal(isReassigned, rig[1].Events.Any(static line => line.Contains("cancel the reassignment")));
 
         rig.Start(3);
         Assert.Equal((0L, 6L), rig.Served);

@@ -97,11 +97,13 @@ public sealed class LastInSyncReplicaTests
     }
 
     [Theory]
-    [InlineData(true, -1, false)]
-    [InlineData(true, 2, true)]
-    [InlineData(false, -1, true)]
+    [InlineData("1,2", "2", -1, true, false)]
+    [InlineData("1,2", "2", -1, false, false)]
+    [InlineData("1,2", "2", 2, true, true)]
+    [InlineData("1,2", "", -1, true, true)]
+    [InlineData("1,3,2", "2", -1, true, true)]
     public void A_log_that_Kafka_would_refuse_keeps_its_broker_from_completing_a_reassignment(
-        bool isReassigned, int leader, bool starts)
+        string replicas, string removing, int leader, bool hasRecords, bool starts)
     {
         _controller.Start(1);
         Assert.True(_rig[1].Close(Minute));
@@ -109,7 +111,7 @@ public sealed class LastInSyncReplicaTests
         using (IDiskFile log = disk.Open($"{Data}/t-0/{0:D20}.log", FileOpening.ReadWrite))
         using (IDiskFile epochs = disk.Open($"{Data}/t-0/leader-epoch-checkpoint", FileOpening.ReadWrite))
         {
-            log.SetLength(log.Length - 10);
+            log.SetLength(hasRecords ? log.Length - 10 : 10);
             epochs.Write(new byte[epochs.Length], 0);
         }
 
@@ -120,8 +122,8 @@ public sealed class LastInSyncReplicaTests
         }
 
         _rig.Tree.Put("/brokers/topics/t", $$"""
-            {"version":3,"topic_id":"{{_controller.TopicId}}","partitions":{"0":[1,2]},
-             "removing_replicas":{ {{(isReassigned ? "\"0\":[2]" : "")}} } }
+            {"version":3,"topic_id":"{{_controller.TopicId}}","partitions":{"0":[{{replicas}}]},
+             "removing_replicas":{"0":[{{removing}}]} }
             """);
         _rig[1].Start();
         _rig.World.RunFor(TimeSpan.FromSeconds(20));
