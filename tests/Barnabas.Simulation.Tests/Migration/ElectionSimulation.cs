@@ -104,12 +104,13 @@ internal sealed class ElectionSimulation
     private void Produce()
     {
         _rig.World.RunFor(TimeSpan.FromMilliseconds(10));
-        if (IsServed && _rig.NowMs is var now && _rig.TryProduce() == ErrorCode.None)
+        if (IsServed && (_rig.NowMs, _rig.Leader) is var (now, leader) && _rig.TryAppend() is (ErrorCode.None, long at))
         {
-            _acknowledgedEnd = _rig.Served!.Value.End;
-            _history.Add((_acknowledgedEnd - 1, now));
+            // The leader may change right after its response.
+            _acknowledgedEnd = Math.Max(at + 1, _rig.Served?.End ?? 0);
+            _history.Add((at, now));
             _acknowledged.Add(_history[^1]);
-            Note($"{_rig.Leader} acknowledges offset {_acknowledgedEnd - 1}");
+            Note($"{leader} acknowledges offset {at}");
         }
     }
 

@@ -112,7 +112,9 @@ internal sealed class ModeRig
     public void Produce(int records) => Assert.All(
         Enumerable.Range(0, records), _ => Assert.Equal(ErrorCode.None, TryProduce()));
 
-    public ErrorCode TryProduce() => _rig.Cluster.Produce(Leader);
+    public ErrorCode TryProduce() => TryAppend().Error;
+
+    public (ErrorCode Error, long Offset) TryAppend() => _rig.Cluster.Append(Leader);
 
     /// <param name="broker">Takes the request.</param>
     public void Reassign(List<int> replicas, int broker) => _rig.Reassign(replicas, broker);

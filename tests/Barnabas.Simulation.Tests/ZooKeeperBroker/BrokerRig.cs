@@ -140,12 +140,15 @@ internal sealed class BrokerRig
         return (ErrorCode)error;
     }
 
-    public ErrorCode Produce(int broker, int partition = 0)
+    public ErrorCode Produce(int broker, int partition = 0) => Append(broker, partition).Error;
+
+    public (ErrorCode Error, long Offset) Append(int broker, int partition = 0)
     {
         byte[] batch = Values.ToBatch(new RecordBatchBuilder(SimulatedBroker.Codecs, 4096), new(), [1], _time);
         ProduceRequest request = new() { Acks = -1, TimeoutMs = 5000 };
         request.TopicData.Add(new() { Name = Topic, PartitionData = [new() { Index = partition, Records = batch }] });
-        return (ErrorCode)Ask<ProduceResponse>(broker, request, 9).Responses[0].PartitionResponses[0].ErrorCode;
+        var response = Ask<ProduceResponse>(broker, request, 9).Responses[0].PartitionResponses[0];
+        return ((ErrorCode)response.ErrorCode, response.BaseOffset);
     }
 
     /// <param name="timestamp">-1 for the end, -2 for the start.</param>
