@@ -55,6 +55,31 @@ public sealed class UnopenedLogTests
         Assert.Equal((flipped[0], end), (found.LogEnd.Value, opened.Log!.LogEndOffset.Value));
     }
 
+    [Fact]
+    public void A_damaged_batch_that_may_be_a_transaction_marker_ends_the_log()
+    {
+        TestLog test = new(1, LogConfig.Default);
+        PartitionLog log = test.Open();
+        for (int i = 0; i < 5; i++)
+        {
+            log.Append(TestLog.Batch(), epoch: 0);
+        }
+
+        string path = log.Contents.Segments.All[0].Path;
+        Assert.True(test.Directory.Close(1));
+        int batch = TestLog.Batch().Length;
+        // The control bit of the second batch's attributes.
+        test.Simulated.FlipBit(path, batch + 22, 5);
+        using (IDiskFile file = test.Disk.Open(path, FileOpening.ReadWrite))
+        {
+            file.SetLength(file.Length - 1);
+        }
+
+        test = test.Restart();
+
+        Assert.Equal(1, test.Directory.Incomplete.FindUnopened(TestLog.Partition, test.Config)!.KeptEnd.Value);
+    }
+
     /// <summary>False if nothing is reported.</summary>
     private static bool Check(int seed, bool isClean, bool losesPower)
     {

@@ -29,7 +29,7 @@ internal sealed class UnelectableLogs(
                    && (isUnderQuorum || IsOnlyTarget(entry.Value))
                    && replicas.Services.Topics.Find(entry.Key) is { } partition
                    && replicas.Services.Candidates.MustNotBeElected(partition, entry.Value)
-                   && StopsApacheKafka(entry.Key)
+                   && (isUnderQuorum || StopsApacheKafka(entry.Key))
                select entry.Key,
         ];
         return ids.Count == 0 ? null : $"{CandidacyAdvice.OfUnelectable(ids)}.";
@@ -38,7 +38,7 @@ internal sealed class UnelectableLogs(
     /// <summary>A controller in ZooKeeper mode completes a reassignment only when all targets are in sync.</summary>
     private bool IsOnlyTarget(PartitionImage state) => state.Replicas.Except(state.Removing).SequenceEqual([self]);
 
-    /// <summary>Its broker exits when it finds two folders, or when its last directory has failed.</summary>
+    /// <summary>Its broker exits on two folders, or when its last directory fails; in a migration, any.</summary>
     private bool StopsApacheKafka(TopicPartition id) =>
         directories.All.Count(static directory => directory.OfflineReason is null) == 1
         || directories.All.Count(directory => directory.Contains(id)) > 1;

@@ -42,12 +42,12 @@ internal sealed class ReplicaFolders(IReplicaMetadata metadata, LogDirectories d
             return new FolderChoice(reported);
         }
 
-        // In a migration the assignment may be old. The generations cover the directories that are known here.
+        // In a migration and after it the assignment may be old. The generations cover the directories known here.
         if (holders.Count > 0
             && Generations.HomeOf(key) != assigned
             && !Generations.IsHomeCurrent(key)
             && IsAbsent(assigned)
-            && !(metadata.IsMigrating && directories.WasUsedBefore(assigned)))
+            && !((metadata.IsMigrating || Generations.HomeOf(key) is not null) && directories.WasUsedBefore(assigned)))
         {
             Generations.AddAbsent(key, assigned, directories.All.Where(directory => !HasNewId(directory)));
         }

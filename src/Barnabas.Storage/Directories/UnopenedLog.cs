@@ -122,12 +122,14 @@ public sealed record UnopenedLog(IReadOnlyList<EpochEntry> Epochs, Offset LogSta
                     return false;
                 }
 
+                // The index of aborted transactions would be rebuilt from a damaged marker.
+                bool mayBeMarker = scanner.Current.IsControl || scanner.Current.IsTransactional;
                 if (header.NextOffset <= opening.TrustedEnd || scanner.ReadWhole(ref large).IsCrcValid())
                 {
                     HasPassedDamage |= _beforeDamage is not null;
                     _beforeDamage = null;
                 }
-                else if (header.NextOffset <= passesDamageTo)
+                else if (header.NextOffset <= passesDamageTo && !mayBeMarker)
                 {
                     _beforeDamage ??= (End, Position, _beforeGap);
                 }
